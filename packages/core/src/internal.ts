@@ -23,3 +23,5 @@ export { checkChange, checkMembershipOptions } from './node/membership/validate-
 export { checkLevelFields } from './node/options/read-level.js';
 export { checkSettingName } from './node/options/settings.js';
 export { escapeControls } from './escape-controls.js';
+export { OutOfOrderError } from './node/sessions/order.js';
+export type { OrderedPosition } from './node/sessions/order.js';

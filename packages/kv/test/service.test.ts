@@ -16,6 +16,7 @@ import {
 import { kvV1 } from '@raft/proto';
 import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
+import { followFakeTimers } from '../../../tests/support/timers.js';
 import { parseCommand } from '../src/wire/command.js';
 import { encodeCompareAndSet, encodeDelete, encodeSet, kvService, KvStateMachine } from '../src/index.js';
 import type { KvNode } from '../src/index.js';
@@ -428,6 +429,7 @@ describe('the service', () => {
     const node = new FakeNode();
     const handler = kvService(node);
     const start = Math.ceil(performance.now());
+    followFakeTimers();
     const clock = vi.spyOn(performance, 'now').mockReturnValue(start);
     try {
       for (let n = 0; n < 1024; n++) ask(handler, set);
@@ -450,6 +452,7 @@ describe('the service', () => {
   ])('rejects requests on arrival while the queue is at its limit of %s', async (_, request, capacity) => {
     const node = new FakeNode();
     const handler = kvService(node);
+    followFakeTimers();
     const clock = vi.spyOn(performance, 'now').mockReturnValue(Math.ceil(performance.now()));
     const rejected = (payload: Uint8Array, count: number): number =>
       Array.from({ length: count }, () => ask(handler, payload)).filter(

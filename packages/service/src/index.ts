@@ -1,4 +1,4 @@
-// A request goes from client/dispatcher.ts through wire/, which encodes it, to server/call-handler.ts, which passes it
+// A request goes from client/stages/ through wire/, which encodes it, to server/call-handler.ts, which passes it
 // to the route for its type.
 
 // For servers.

@@ -6,7 +6,7 @@ export { ClusterClient } from './client/cluster-client.js';
 export { Dispatcher } from './client/dispatcher.js';
 export type { KnownHistory, Scope } from './client/known-history.js';
 export { checkCall, clientOptionNames } from './client/options.js';
-export type { Answer, PreparedRequest, Protocol } from './client/request.js';
+export type { Answer, PreparedRequest, Protocol, SeenIndexes } from './client/request.js';
 export { callOptionNames, noOptions, rejectUnknownOptions } from './client/unknown-options.js';
 export { detached } from './detached.js';
 export { HistoryChangedError } from './errors.js';

@@ -3939,6 +3939,9 @@ export namespace kv {
             /** Session firstUnacknowledged. */
             firstUnacknowledged: number;
 
+            /** Session ordered. */
+            ordered: boolean;
+
             /**
              * Encodes the specified Session message. Does not implicitly {@link kv.v1.Session.verify|verify} messages.
              * @param message Session message or plain object to encode
@@ -3971,6 +3974,9 @@ export namespace kv {
 
                 /** Session firstUnacknowledged */
                 firstUnacknowledged?: (number|null);
+
+                /** Session ordered */
+                ordered?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -4020,6 +4026,9 @@ export namespace kv {
             /** Error historyId. */
             historyId: number;
 
+            /** Error outOfOrder. */
+            outOfOrder: boolean;
+
             /**
              * Encodes the specified Error message. Does not implicitly {@link kv.v1.Error.verify|verify} messages.
              * @param message Error message or plain object to encode
@@ -4064,6 +4073,9 @@ export namespace kv {
 
                 /** Error historyId */
                 historyId?: (number|null);
+
+                /** Error outOfOrder */
+                outOfOrder?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -5993,6 +5993,7 @@ export const kv = $root.kv = (() => {
             Session.prototype.id = 0;
             Session.prototype.sequence = 0;
             Session.prototype.firstUnacknowledged = 0;
+            Session.prototype.ordered = false;
 
             Session.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -6007,6 +6008,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(16).uint64(message.sequence);
                 if (message.firstUnacknowledged != null && $Object.hasOwnProperty.call(message, "firstUnacknowledged") && (typeof message.firstUnacknowledged === "object" ? message.firstUnacknowledged.low || message.firstUnacknowledged.high : message.firstUnacknowledged !== 0))
                     writer.uint32(24).uint64(message.firstUnacknowledged);
+                if (message.ordered != null && $Object.hasOwnProperty.call(message, "ordered") && message.ordered !== false)
+                    writer.uint32(32).bool(message.ordered);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6067,6 +6070,15 @@ export const kv = $root.kv = (() => {
                                 delete message.firstUnacknowledged;
                             continue;
                         }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.ordered = value;
+                            else
+                                delete message.ordered;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -6103,6 +6115,7 @@ export const kv = $root.kv = (() => {
             Error.prototype.maybeDone = false;
             Error.prototype.oldestRevision = 0;
             Error.prototype.historyId = 0;
+            Error.prototype.outOfOrder = false;
 
             Error.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -6125,6 +6138,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(48).uint64(message.oldestRevision);
                 if (message.historyId != null && $Object.hasOwnProperty.call(message, "historyId") && (typeof message.historyId === "object" ? message.historyId.low || message.historyId.high : message.historyId !== 0))
                     writer.uint32(56).uint64(message.historyId);
+                if (message.outOfOrder != null && $Object.hasOwnProperty.call(message, "outOfOrder") && message.outOfOrder !== false)
+                    writer.uint32(64).bool(message.outOfOrder);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6219,6 +6234,15 @@ export const kv = $root.kv = (() => {
                                 message.historyId = value;
                             else
                                 delete message.historyId;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.outOfOrder = value;
+                            else
+                                delete message.outOfOrder;
                             continue;
                         }
                     }

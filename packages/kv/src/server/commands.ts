@@ -1,9 +1,8 @@
 import { InvalidArgumentError } from '@raft/core';
 import { decodeMessage, kvV1 } from '@raft/proto';
-import { checkKeyBytes, checkValueBytes, type KvLimits } from '../limits.js';
+import { checkKeyBytes, checkValueBytes, type KvLimits, maxListItems } from '../limits.js';
 import { checkRepeated } from '../wire/request.js';
 
-const maxTransactionItems = 128;
 const maxRenewedLeases = 1000;
 
 /** Approximate heap bytes that a key or a lease needs beyond its bytes in the command. */
@@ -23,7 +22,7 @@ export interface CheckedCommand {
 export type CheckCommand = (body: Uint8Array, limits: KvLimits) => CheckedCommand;
 
 export const checkTransaction: CheckCommand = (body, limits) => {
-  checkRepeated(body, ['comparisons', 'success operations', 'failure operations'], maxTransactionItems);
+  checkRepeated(body, ['comparisons', 'success operations', 'failure operations'], maxListItems);
   const { compare, success, failure } = decodeMessage(kvV1.TransactionRequest, body, 'transaction request');
   for (const comparison of compare) checkComparison(comparison, limits);
   const writes = Math.max(checkOperations(success, limits), checkOperations(failure, limits));

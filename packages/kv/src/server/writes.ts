@@ -59,7 +59,7 @@ export function writeRoutes(
     repliesOf: (results) => results,
     encode: encodeAccepted,
     bytesOf: resultBytes,
-    setRevisionOf: (result) => (result.type === 'set' ? result.revision : 0),
+    compactIndexOf: (result) => (result.type === 'set' ? result.revision : 0),
   });
 }
 

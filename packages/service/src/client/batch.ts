@@ -1,10 +1,8 @@
-import type { CallOptions } from '@raft/core';
 import { kvV1 } from '@raft/proto';
 import { allocatePooled, varintBytes, writeVarint } from '@raft/proto/wire';
 import { batchElementBytes, batchTag, startBatchElement } from '../wire/batch.js';
 import { headerBytes, type RequestHeader, writeHeader } from '../wire/request.js';
-import type { KnownHistory } from './known-history.js';
-import type { Answer, BatchAnswer, BatchRequest, PreparedRequest, Protocol } from './request.js';
+import type { Answer, BatchAnswer, BatchRequest, PreparedRequest } from './request.js';
 
 /** A change to the state machine that may share a request with others. */
 export interface Command<Result = unknown> extends Pick<
@@ -86,6 +84,15 @@ export class Batch implements BatchRequest {
     return this.#members[position]!.command.type;
   }
 
+  commandAt(position: number): Command {
+    return this.#members[position]!.command;
+  }
+
+  /** Picks one command's response out of the response to this batch. */
+  answerAt(answer: Answer, position: number): Answer {
+    return this.#members.length === 1 ? answer : (answer as BatchAnswer).answers[position]!;
+  }
+
   /** Copies the command into the request, and returns the caller's promise. */
   add<Result>(command: Command<Result>): Promise<Result> {
     const start = headroom + this.bytes;
@@ -122,15 +129,13 @@ export class Batch implements BatchRequest {
     return out;
   }
 
-  /** Gives each caller its result, after recording the log indexes in it. `answer` must not contain errors. */
-  resolve(answer: Answer, protocol: Protocol<Answer>, history: KnownHistory, epoch: number): void {
+  /** Gives each caller its result. `answer` must not contain errors. */
+  resolve(answer: Answer): void {
     const members = this.#members;
     for (let position = 0; position < members.length; position++) {
       const { command, resolve, reject } = members[position]!;
-      const own = members.length === 1 ? answer : (answer as BatchAnswer).answers[position]!;
       try {
-        protocol.observe(own, history, epoch, command.scope, command.scopes);
-        resolve(command.result(own) as never);
+        resolve(command.result(this.answerAt(answer, position)) as never);
       } catch (error) {
         reject(error);
       }
@@ -140,70 +145,4 @@ export class Batch implements BatchRequest {
   reject(error: unknown): void {
     for (const { reject } of this.#members) reject(error);
   }
-}
-
-/** A full batch is sent immediately, so that the server works on it while the client fills the next one. */
-const maxCommands = 64;
-/** Keeps a small command from waiting for a large one on a slow link. A larger command is sent on its own. */
-const maxBytes = 30 * 1024;
-
-const resolved = Promise.resolve();
-
-/**
- * Collects consecutive commands into batches. Commands share a batch only if they have the same timeout, signal and
- * history epoch, so whatever ends a batch early would have ended each of its commands.
- */
-export class Batcher {
-  readonly #send: (batch: Batch, options: CallOptions) => void;
-  #open: Batch | undefined;
-  #options: CallOptions = {};
-  /** The size of the last batch of several commands, or 0 after a lone one. It predicts the size of the next. */
-  #lastBytes = 0;
-  #isScheduled = false;
-
-  constructor(send: (batch: Batch, options: CallOptions) => void) {
-    this.#send = send;
-  }
-
-  add<Result>(command: Command<Result>, { timeoutMs, signal }: CallOptions): Promise<Result> {
-    const bytes = batchElementBytes(command.length);
-    let batch = this.#open;
-    if (
-      batch === undefined ||
-      !command.hasSmallResult ||
-      timeoutMs !== this.#options.timeoutMs ||
-      signal !== this.#options.signal ||
-      command.epoch !== batch.epoch ||
-      batch.bytes + bytes > maxBytes
-    ) {
-      this.flush();
-      batch = Batch.withCapacity(command.hasSmallResult ? Math.max(bytes, this.#lastBytes) : bytes);
-    }
-    const result = batch.add(command);
-    if (batch.size === 1) this.#start(batch, { timeoutMs, signal });
-    if (batch.size === maxCommands || !command.hasSmallResult) this.flush();
-    return result;
-  }
-
-  flush(): void {
-    const batch = this.#open;
-    if (batch === undefined) return;
-    this.#open = undefined;
-    this.#lastBytes = batch.size === 1 ? 0 : batch.bytes;
-    this.#send(batch, this.#options);
-  }
-
-  /** The flush is a microtask, so it follows the callers that are already runnable and does not wait for the event loop. */
-  #start(batch: Batch, options: CallOptions): void {
-    this.#open = batch;
-    this.#options = options;
-    if (this.#isScheduled) return;
-    this.#isScheduled = true;
-    void resolved.then(this.#flushScheduled);
-  }
-
-  readonly #flushScheduled = (): void => {
-    this.#isScheduled = false;
-    this.flush();
-  };
 }

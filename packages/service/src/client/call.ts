@@ -1,57 +1,94 @@
-import type { RaftError } from '@raft/core';
-import type { ErrorResponse } from '../wire/response.js';
+import type { RaftError, Timer } from '@raft/core';
 import type { Batch } from './batch.js';
+import { sliceAnswer } from './parts.js';
 import { type Answer, type BatchAnswer, isBatchAnswer, isError, type PreparedRequest } from './request.js';
-import { unknownOutcome } from './retry.js';
-import type { CommandSlot } from './sessions.js';
+import { unknownOutcome } from './retry-policy.js';
+import type { Slot } from './session-window.js';
 
-/** The state of a call across its attempts. A call carries one request, which may be a batch of commands. */
-export class ClientCall {
-  readonly request: PreparedRequest;
-  /** The number of commands in a batch, and 1 for any other request. */
-  readonly size: number;
+/** The limits of a call. */
+export interface CallLimits {
   readonly timeoutMs: number;
   readonly deadline: number;
   /** Milliseconds that an attempt may run past the deadline while transferring a large request or response. */
   readonly overtimeMs: number;
   readonly signal: AbortSignal | undefined;
-  /** How much of `maxInFlight` the call holds. */
-  admitted = 0;
-  /** The server and the history id of the last attempt. */
-  address = '';
-  historyId = 0;
-  /** Set while the commands hold session slots. */
-  slot: CommandSlot | undefined;
+}
+
+/** Settles the promises of those who wait for a call. */
+export interface Caller {
+  resolve(answer: Answer): void;
+  reject(error: unknown): void;
+}
+
+/**
+ * What the stages pass to each other: one request, which may be a batch of commands, and its state across attempts. The
+ * fields are grouped by the stage that maintains them.
+ */
+export class ClientCall implements CallLimits {
+  readonly request: PreparedRequest;
+  readonly caller: Caller;
+  /** The number of commands in a batch, and 1 for any other request. */
+  readonly size: number;
+  readonly timeoutMs: number;
+  readonly deadline: number;
+  readonly overtimeMs: number;
+  readonly signal: AbortSignal | undefined;
+
+  // Batching.
+  /** Whether the call counts toward `maxInFlight`. */
+  isCounted = false;
+
+  // Session.
+  /** The position of the first command among all commands of the client, from 1. */
+  order = 0;
+  /** Set while the commands hold sequence numbers. */
+  slot: Slot | undefined;
+  lostSessions = 0;
+
+  // History.
   /** The `KnownHistory.epoch` of the attempts so far. */
-  epoch = 0;
+  epoch: number | undefined;
+  historyId = 0;
+
+  // Retry.
+  /** Identifies the attempt whose response is awaited. Changing it abandons that attempt. */
+  attempt = 0;
+  /** The timeout of that attempt, and the time that the call had left when it started. */
+  attemptMs = 0;
+  leftMs = 0;
   failures = 0;
   /** Attempts that were rejected for their history id. */
   historyRejections = 0;
-  lostSessions = 0;
   /** Attempts that a server received and refused to handle. */
   refusals = 0;
   /** Why the last attempt failed. */
   lastError: RaftError | undefined;
   /** Whether an attempt may have applied the write. */
   isUncertain = false;
-  /** Resolves with the response to a timed-out attempt. It is still valid, because sessions deduplicate commands. */
-  lateAnswer: Promise<Answer> | undefined;
-  #giveLateAnswer: ((answer: Answer) => void) | undefined;
+  /** The response to a timed-out attempt. It is still valid, because sessions deduplicate commands. */
+  lateAnswer: Answer | undefined;
+  /** Set while the call can use a late response immediately. */
+  onLateAnswer: ((call: ClientCall) => void) | undefined;
 
-  constructor(
-    request: PreparedRequest,
-    size: number,
-    timeoutMs: number,
-    overtimeMs: number,
-    deadline: number,
-    signal: AbortSignal | undefined,
-  ) {
+  // Connection.
+  /** The server of the last attempt. */
+  address = '';
+  /** Whether the last attempt acknowledged all earlier commands of its session. */
+  wasOldest = false;
+
+  /** Ends the call's wait, in whichever stage it is waiting. */
+  timer: Timer | undefined;
+  /** The calls that have replaced this one. */
+  #parts: { readonly from: number; readonly part: ClientCall }[] | undefined;
+
+  constructor(request: PreparedRequest, caller: Caller, size: number, limits: CallLimits) {
     this.request = request;
+    this.caller = caller;
     this.size = size;
-    this.timeoutMs = timeoutMs;
-    this.deadline = deadline;
-    this.overtimeMs = overtimeMs;
-    this.signal = signal;
+    this.timeoutMs = limits.timeoutMs;
+    this.deadline = limits.deadline;
+    this.overtimeMs = limits.overtimeMs;
+    this.signal = limits.signal;
   }
 
   /** Whether the call is safe to retry even if an earlier attempt succeeded. */
@@ -64,70 +101,40 @@ export class ClientCall {
     return this.isUncertain ? unknownOutcome(error) : error;
   }
 
-  expectLateAnswer(): Promise<Answer> {
-    return (this.lateAnswer ??= new Promise((resolve) => (this.#giveLateAnswer = resolve)));
+  stopWaiting(): void {
+    this.timer?.cancel();
+    this.timer = undefined;
   }
 
   /** Ignores a response in which nothing succeeded, because a later attempt may still succeed. */
   answeredLate(response: Answer): void {
-    if (isBatchAnswer(response) ? !response.answers.every(isError) : !isError(response))
-      this.#giveLateAnswer?.(response);
+    if (isBatchAnswer(response) ? response.answers.every(isError) : isError(response)) return;
+    if (this.#parts === undefined) {
+      this.lateAnswer = response;
+      return this.onLateAnswer?.(this);
+    }
+    for (const { from, part } of this.#parts) {
+      part.answeredLate(sliceAnswer(response as BatchAnswer, from, from + part.size));
+    }
   }
 
   /** Returns a call that continues with some commands of this batch, under the same deadline and sequence numbers. */
   part(from: number, to: number): ClientCall {
     const batch = (this.request as Batch).slice(from, to);
-    const part = new ClientCall(batch, to - from, this.timeoutMs, this.overtimeMs, this.deadline, this.signal);
-    part.admitted = part.size;
-    part.address = this.address;
-    part.historyId = this.historyId;
+    const part = new ClientCall(batch, batch, to - from, this);
+    part.isCounted = this.isCounted;
+    part.order = this.order + from;
     part.slot = this.slot?.slice(from, to);
+    part.lostSessions = this.lostSessions;
     part.epoch = this.epoch;
+    part.historyId = this.historyId;
     part.failures = this.failures;
     part.historyRejections = this.historyRejections;
-    part.lostSessions = this.lostSessions;
     part.lastError = this.lastError;
     part.isUncertain = this.isUncertain;
-    if (this.lateAnswer !== undefined) {
-      void part.expectLateAnswer();
-      void this.lateAnswer.then((late) => part.answeredLate(sliceAnswer(late as BatchAnswer, from, to)));
-    }
+    part.address = this.address;
+    part.wasOldest = this.wasOldest && from === 0;
+    (this.#parts ??= []).push({ from, part });
     return part;
   }
-}
-
-/** Consecutive commands of a batch that continue as one call. */
-export interface Part {
-  readonly from: number;
-  readonly to: number;
-  /** The outcome of their last attempt, if it has not been handled yet. */
-  readonly response?: Answer | undefined;
-}
-
-export function singleParts(size: number): Part[] {
-  return Array.from({ length: size }, (_, from) => ({ from, to: from + 1 }));
-}
-
-/** Divides a batch into runs of commands that all succeeded, or all failed with the same error. */
-export function partsByOutcome(response: BatchAnswer): Part[] {
-  const { answers } = response;
-  const parts: Part[] = [];
-  for (let from = 0, to = 1; from < answers.length; from = to++) {
-    const first = answers[from]!;
-    while (to < answers.length && isSameOutcome(first, answers[to]!)) to++;
-    parts.push({ from, to, response: isError(first) ? first : sliceAnswer(response, from, to) });
-  }
-  return parts;
-}
-
-function isSameOutcome(a: Answer, b: Answer): boolean {
-  return isError(a) ? isError(b) && isSameError(a, b) : !isError(b);
-}
-
-function isSameError(a: ErrorResponse, b: ErrorResponse): boolean {
-  return a.maybeDone === b.maybeDone && a.error.code === b.error.code && a.error.message === b.error.message;
-}
-
-function sliceAnswer({ answers }: BatchAnswer, from: number, to: number): Answer | BatchAnswer {
-  return to - from === 1 ? answers[from]! : { type: 'batch', answers: answers.slice(from, to) };
 }

@@ -102,8 +102,8 @@ const protocol: Protocol<StateMachineAnswer> = {
     if (propose) return { type: 'propose', result: propose.result, index: propose.index ?? 0 };
     return read ? { type: 'read', answer: read.answer } : clusterResponseFrom(response);
   },
-  observe(answer, history, epoch) {
-    if (answer.type === 'propose') history.note(epoch, answer.index);
+  observe(answer, seen) {
+    if (answer.type === 'propose') seen.note(answer.index);
   },
 };
 

@@ -3,7 +3,7 @@ import type { LogIndex, ReadLevel } from '@raft/core';
 /** Maximum number of confirmed indexes to keep. An evicted index is rejected until it is read again. */
 const maxConfirmed = 100_000;
 
-/** The part of the state, such as a key, that a log index refers to. A string stands for its UTF-8 bytes. */
+/** The part of the state that a log index refers to. A string stands for its UTF-8 bytes. */
 export type Scope = Uint8Array | string;
 
 /** An epoch that is never the current one. */
@@ -42,7 +42,7 @@ export class KnownHistory {
 
   /**
    * Returns the epoch of a log index passed by the application, or undefined if there is none. With `scope`, the index
-   * refers to one part of the state, such as a key's revision.
+   * refers to one part of the state.
    */
   epochOf(index: LogIndex | undefined, scope?: Uint8Array): number | undefined {
     if (index === undefined || index === 0) return undefined;

@@ -1,9 +1,7 @@
-import { RaftError } from '@raft/core';
-import { DecodeError } from '@raft/proto';
+import type { LogIndex, RaftError } from '@raft/core';
 import { type EncodeRequest, protoRequest } from '../wire/request.js';
 import type { ClusterResponse, ErrorResponse } from '../wire/response.js';
-import { decodeBatchResponse } from '../wire/batch.js';
-import type { KnownHistory, Scope } from './known-history.js';
+import type { Scope } from './known-history.js';
 
 /** A request that can be sent any number of times. */
 export interface PreparedRequest<Type extends string = string> {
@@ -16,7 +14,7 @@ export interface PreparedRequest<Type extends string = string> {
    * - `change`: is retried only if it was certainly not applied.
    */
   readonly kind: 'read' | 'command' | 'change';
-  /** The part of the state, such as a key, that the log indexes in the response refer to. */
+  /** The part of the state that the log indexes in the response refer to. */
   readonly scope?: Scope | undefined;
   /** Replaces `scope` in a request with several parts. It has one element per part. */
   readonly scopes?: readonly Uint8Array[] | undefined;
@@ -31,16 +29,16 @@ export interface PreparedRequest<Type extends string = string> {
   readonly needsUpgrade?: boolean | undefined;
   /** Set if the request contains a number from an earlier response: it is valid only in this `KnownHistory.epoch`. */
   readonly epoch?: number | undefined;
+  /** The size of a command that may be large. */
+  readonly bytes?: number | undefined;
+  /** Receives the error of each attempt that is followed by another. */
+  onRetry?(error: RaftError): void;
 }
 
 /** A request that carries commands of several callers. `type` is the type of the first. */
 export interface BatchRequest extends PreparedRequest {
   readonly size: number;
   typeAt(position: number): string;
-}
-
-function isSeveral(request: PreparedRequest): request is BatchRequest {
-  return request.kind === 'command' && 'size' in request && (request as BatchRequest).size > 1;
 }
 
 /** A decoded response that is not an error. */
@@ -58,15 +56,23 @@ export type AnswerOf<Own extends Answer, Type> = Type extends ClusterResponse['t
   ? ClusterResponse & { readonly type: Type }
   : Own & { readonly type: Type };
 
+/** Collects the log indexes of a response, so that they are accepted when the application passes them back. */
+export interface SeenIndexes {
+  /** If false, it is enough to note the highest index. */
+  readonly needsAll: boolean;
+  note(index: LogIndex, scope?: Scope): void;
+}
+
 /** Handles the responses of one kind of service. `Own` are those that it has in addition to the common ones. */
 export interface Protocol<Own extends Answer> {
   /** Throws {@link DecodeError}. */
   decode(bytes: Uint8Array): Own | ClusterResponse | ErrorResponse;
-  /** Reports the log indexes in a response to {@link KnownHistory.note}. */
+  /** Rebuilds the response to a command from its log index, if the service's batch responses can be that compact. */
+  compactAnswer?(index: LogIndex): Own;
+  /** Reports the log indexes in a response. */
   observe(
     answer: Own | ClusterResponse,
-    history: KnownHistory,
-    epoch: number,
+    seen: SeenIndexes,
     scope: Scope | undefined,
     scopes?: readonly Uint8Array[],
   ): void;
@@ -84,41 +90,4 @@ export function isError(response: Answer): response is ErrorResponse {
 
 export function isBatchAnswer(response: Answer): response is BatchAnswer {
   return response.type === 'batch';
-}
-
-/** Returns an {@link ErrorResponse} both for the server's own error and for a response that cannot be decoded. */
-export function decodeServerResponse(
-  protocol: Protocol<Answer>,
-  bytes: Uint8Array,
-  address: string,
-  request: PreparedRequest,
-): Answer {
-  try {
-    if (isSeveral(request)) return decodeBatch(protocol, bytes, request);
-    return expectType(protocol.decode(bytes), request.type);
-  } catch (error) {
-    if (!(error instanceof DecodeError)) throw error;
-    const message = `invalid response from ${address}: ${error.message}`;
-    // The server may have applied a change whose response cannot be decoded.
-    const unreadable = new RaftError('RAFT_CHANNEL_REFUSED', message, { maybeDone: true });
-    const response: ErrorResponse = { type: 'error', error: unreadable, maybeDone: request.kind !== 'read' };
-    return response;
-  }
-}
-
-function decodeBatch(protocol: Protocol<Answer>, bytes: Uint8Array, batch: BatchRequest): Answer | BatchAnswer {
-  const outcomes = decodeBatchResponse(bytes, batch.size);
-  if (outcomes === undefined) return expectType(protocol.decode(bytes), 'batch');
-  const answers: Answer[] = [];
-  for (let at = 0; at < batch.size; at++) {
-    const answer =
-      typeof outcomes === 'number' ? { type: 'set', revision: outcomes + at } : protocol.decode(outcomes[at]!);
-    answers.push(expectType(answer, batch.typeAt(at)));
-  }
-  return { type: 'batch', answers };
-}
-
-function expectType(response: Answer, type: string): Answer {
-  if (response.type === type || response.type === 'error') return response;
-  throw new DecodeError(`expected a ${type} response, got ${response.type}`);
 }

@@ -1,4 +1,5 @@
 import { type Caller, RaftError } from '@raft/core';
+import { requireSync } from '@raft/core/internal';
 
 /** A client's access level. Each role includes the permissions of the roles listed before it. */
 export type ClientRole = 'read' | 'write' | 'admin';
@@ -50,7 +51,7 @@ export class Access {
     if (caller?.token === undefined) return undefined;
     const known = this.#grants.get(caller);
     if (known?.role !== undefined) return known;
-    const grant = tokens(caller.token);
+    const grant = requireSync(tokens(caller.token), 'tokens');
     if (grant !== undefined) this.#grants.set(caller, grant);
     return grant;
   }

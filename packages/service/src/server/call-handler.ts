@@ -25,7 +25,7 @@ export function callHandler(
   // This response is sent very often under overload, so it is encoded once.
   const overloaded = encodeError(new OverloadedError('too many requests are queued on the server: try again later'));
   const reject = ({ call }: ReceivedCall): void => call.respond(overloaded);
-  const enqueue = queueCalls(start, reject);
+  const enqueue = queueCalls(start, reject, () => context.clock.now());
 
   function receive(call: Call): void {
     let request: ParsedRequest<Route> | undefined;

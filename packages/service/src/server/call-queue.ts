@@ -41,6 +41,7 @@ export interface QueuedCall {
 export function queueCalls<Call extends QueuedCall>(
   start: (call: Call, waitedMs: number) => void,
   reject: (call: Call) => void,
+  now: () => number,
 ): (call: Call) => void {
   let started = 0;
   let bypassed = 0;
@@ -65,11 +66,11 @@ export function queueCalls<Call extends QueuedCall>(
     if (queue.length === 0) return;
     let taken = 0;
     while (taken < queue.length && started < limit) count(queue[taken++]!.call.requests);
-    const now = performance.now();
+    const startedAt = now();
     for (const { call, since } of queue.splice(0, taken)) {
       queuedRequests -= call.requests;
       queuedBytes -= call.bytes;
-      start(call, now - since);
+      start(call, startedAt - since);
     }
   };
   return (call) => {
@@ -85,7 +86,7 @@ export function queueCalls<Call extends QueuedCall>(
     } else {
       queuedRequests += call.requests;
       queuedBytes += call.bytes;
-      queue.push({ call, since: performance.now() });
+      queue.push({ call, since: now() });
     }
   };
 }

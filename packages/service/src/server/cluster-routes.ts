@@ -71,7 +71,7 @@ function perform(
   if (!forward || connector === undefined) return performHere(options);
   // The leader authorizes the request by the client's own token, as this server has done.
   const request = { tag, body, isChange: kind === 'change', token: caller?.token };
-  return performAtLeader(context.node, connector, request, options, performHere);
+  return performAtLeader(context, connector, request, options, performHere);
 }
 
 async function openSession({ history }: ServiceContext, _: Uint8Array, options: CallOptions): Promise<ResponseBody> {

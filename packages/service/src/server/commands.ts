@@ -24,8 +24,8 @@ export interface Commands<Command, Result, Reply> extends CommandTarget<Command,
   encode(reply: Reply): Uint8Array;
   /** The approximate size of the response, or 0 if it is always small. */
   bytesOf(reply: Reply): number;
-  /** The revision of a successful set, or 0 for any other reply. */
-  setRevisionOf?(reply: Reply): number;
+  /** The log index of a reply that the client can rebuild from that index alone, or 0 for any other reply. */
+  compactIndexOf?(reply: Reply): number;
 }
 
 /** The approximate size of an error response. */
@@ -88,7 +88,7 @@ export function commandRoutes<Command, Result, Reply>(
       const batch = check(parseBatch(body));
       return batch.propose(options) ?? Promise.resolve(batch);
     },
-    encode: (batch) => encodeBatchResponse(firstRevisionOf(batch, commands) ?? encodeEach(batch, commands, context)),
+    encode: (batch) => encodeBatchResponse(firstIndexOf(batch, commands) ?? encodeEach(batch, commands, context)),
     bytesOf: (batch) => Math.min(responseBytes(batch, commands), maxBatchBytes),
   };
 
@@ -102,7 +102,7 @@ function notACommand(types: object): RaftError {
 }
 
 type Outcomes<Reply> = Pick<CommandBatch<unknown, unknown, Reply>, 'size' | 'replies' | 'errorAt'>;
-type Encoding<Reply> = Pick<Commands<unknown, unknown, Reply>, 'encode' | 'bytesOf' | 'setRevisionOf'>;
+type Encoding<Reply> = Pick<Commands<unknown, unknown, Reply>, 'encode' | 'bytesOf' | 'compactIndexOf'>;
 
 function responseBytes<Reply>(batch: Outcomes<Reply>, encoding: Encoding<Reply>): number {
   let bytes = 0;
@@ -112,14 +112,14 @@ function responseBytes<Reply>(batch: Outcomes<Reply>, encoding: Encoding<Reply>)
   return bytes;
 }
 
-/** Returns the first revision if every command is a successful set and the revisions are consecutive. */
-function firstRevisionOf<Reply>(batch: Outcomes<Reply>, encoding: Encoding<Reply>): number | undefined {
+/** Returns the first log index if every reply is compact and the indexes are consecutive. */
+function firstIndexOf<Reply>(batch: Outcomes<Reply>, encoding: Encoding<Reply>): number | undefined {
   let first = 0;
   for (let at = 0; at < batch.size; at++) {
-    const revision = batch.errorAt(at) === undefined ? (encoding.setRevisionOf?.(batch.replies[at]!) ?? 0) : 0;
-    if (at === 0) first = revision;
-    // A retry gets the original revisions of the commands that were already applied, so there may be gaps.
-    if (revision === 0 || revision !== first + at) return undefined;
+    const index = batch.errorAt(at) === undefined ? (encoding.compactIndexOf?.(batch.replies[at]!) ?? 0) : 0;
+    if (at === 0) first = index;
+    // A retry gets the original indexes of the commands that were already applied, so there may be gaps.
+    if (index === 0 || index !== first + at) return undefined;
   }
   return first;
 }

@@ -1,21 +1,22 @@
 import {
   type CallOptions,
+  type Clock,
   type Logger,
   type ProposeOptions,
   RaftError,
   type ReadLevel,
   type ReadOptions,
-  silent,
+  systemClock,
   UnknownOutcomeError,
 } from '@raft/core';
-import { instrumentsOf } from '@raft/core/internal';
-import { checkTimeout } from '../check-timeout.js';
+import { checkTimeout, checkType, guardLogger, instrumentsOf, requireSync } from '@raft/core/internal';
 import type { ServerStatus } from '../status.js';
 import { Access } from './access.js';
 import { HistoryGuard } from './history-guard.js';
+import { LeaderWait } from './leader-wait.js';
 import type { ClusterNode } from './node.js';
 import { NodeRole } from './node-role.js';
-import type { ServiceOptions } from './options.js';
+import { checkServiceOptions, type ServiceOptions } from './options.js';
 import type { RouteOptions } from './route.js';
 import { ResponseThrottle } from './throttle.js';
 
@@ -44,20 +45,31 @@ export class ServiceContext {
   readonly history: HistoryGuard;
   readonly role: NodeRole;
   readonly answers: ResponseThrottle = new ResponseThrottle(responseBytesPerIteration);
+  readonly #leaderWait = new LeaderWait(
+    () => this.clock.now(),
+    (timeoutMs, signal) => this.barrier({ boundedStalenessMs: leaderContactMs }, { timeoutMs, signal }),
+  );
   readonly #application: Application;
   readonly #defaultTimeoutMs: number;
 
   /** Throws {@link InvalidArgumentError} for invalid options. */
   constructor(node: ClusterNode, options: ServiceOptions, application: Application) {
+    checkType('node.status', (node as Partial<ClusterNode> | undefined)?.status, 'function');
+    checkServiceOptions(options);
     this.node = node;
     this.options = options;
-    this.logger = options.logger ?? silent;
+    this.logger = guardLogger(options.logger);
     this.access = new Access(options.tokens);
     this.history = new HistoryGuard(node);
     this.role = new NodeRole(node);
     this.#application = application;
     this.#defaultTimeoutMs = options.defaultTimeoutMs ?? 5000;
     checkTimeout(this.#defaultTimeoutMs, 'defaultTimeoutMs');
+  }
+
+  /** The node's clock. It is looked up on use, because a server creates the service before its node. */
+  get clock(): Clock {
+    return instrumentsOf(this.node)?.host.clock ?? systemClock();
   }
 
   /** Returns the effective timeout of a request in milliseconds. A `timeoutMs` of 0 selects the default. */
@@ -78,8 +90,13 @@ export class ServiceContext {
       id: this.history.sessionIndex(given.id),
       sequence: given.sequence,
       firstUnacknowledged: given.firstUnacknowledged,
+      ordered: given.ordered,
     };
-    return this.throughLeader(forward, { timeoutMs, waitedMs, shed, signal, session }, propose);
+    const proposeOptions = { timeoutMs, waitedMs, shed, signal, session };
+    // An urgent command is idempotent, so an unknown outcome does no harm. The wait for a leader would, because it lasts
+    // until this node has applied its backlog.
+    if (forward && shed === false) return propose(proposeOptions);
+    return this.throughLeader(forward, proposeOptions, propose);
   }
 
   /**
@@ -92,13 +109,13 @@ export class ServiceContext {
     options: Options,
     perform: (options: Options) => Promise<T>,
   ): Promise<T> {
-    if (this.role.isLeader) return perform(options);
+    if (this.role.isLeader) {
+      this.#leaderWait.startAll();
+      return perform(options);
+    }
     if (!forward) throw this.role.notLeader();
     const { timeoutMs = this.#defaultTimeoutMs, signal } = options;
-    const startedAt = performance.now();
-    return this.barrier({ boundedStalenessMs: leaderContactMs }, { timeoutMs: timeoutMs / 2, signal }).then(() =>
-      perform({ ...options, timeoutMs: Math.max(1, timeoutMs - (performance.now() - startedAt)) }),
-    );
+    return this.#leaderWait.run(timeoutMs, signal, (leftMs) => perform({ ...options, timeoutMs: leftMs }));
   }
 
   /** Calls `read` at the granted level. Throws {@link NotLeaderError} and {@link HistoryChangedError}. */
@@ -151,10 +168,10 @@ export class ServiceContext {
       removed,
       memoryLimitBytes: this.#application.memoryLimitBytes?.(),
       writeMs: rest.writeMs ?? 0,
-      writeP99Ms: this.options.writeP99Ms?.() ?? instruments?.writeP99Ms() ?? 0,
+      writeP99Ms: requireSync(this.options.writeP99Ms?.(), 'writeP99Ms') ?? instruments?.writeP99Ms() ?? 0,
       votedFor: rest.votedFor,
       terms: rest.terms,
-      sent: this.options.sent?.() ?? instruments?.sent(),
+      sent: requireSync(this.options.sent?.(), 'sent') ?? instruments?.sent(),
     };
   }
 }

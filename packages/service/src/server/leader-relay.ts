@@ -3,7 +3,7 @@ import { DecodeError, decodeMessage, kvV1 } from '@raft/proto';
 import { errorFrom } from '../wire/errors.js';
 import { serializedRequest } from '../wire/request.js';
 import type { ResponseBody } from '../wire/response.js';
-import type { ClusterNode } from './node.js';
+import type { ServiceContext } from './context.js';
 
 interface SerializedRequest {
   readonly tag: number;
@@ -23,15 +23,15 @@ const retryMs = 50;
  * {@link NotLeaderError}, {@link ChannelError}, or {@link UnknownOutcomeError} if the response to a change was lost.
  */
 export async function performAtLeader(
-  node: ClusterNode,
+  { node, clock }: Pick<ServiceContext, 'node' | 'clock'>,
   connector: Connector,
   request: SerializedRequest,
   { timeoutMs = 5000, signal }: CallOptions,
   perform: (options: CallOptions) => Promise<ResponseBody>,
 ): Promise<ResponseBody> {
-  const deadline = performance.now() + timeoutMs;
+  const deadline = clock.now() + timeoutMs;
   for (;;) {
-    const options = { timeoutMs: Math.max(1, deadline - performance.now()), signal };
+    const options = { timeoutMs: Math.max(1, deadline - clock.now()), signal };
     const { id, leaderId, membership } = node.status();
     const address = membership.addresses[leaderId ?? ''];
     try {
@@ -40,8 +40,8 @@ export async function performAtLeader(
       return await forward(connector, address, request, options);
     } catch (error) {
       const isUndone = error instanceof NotLeaderError || (error instanceof ChannelError && error.delivered === 'no');
-      if (!isUndone || signal?.aborted === true || performance.now() + retryMs >= deadline) throw error;
-      await new Promise((resolve) => void setTimeout(resolve, retryMs));
+      if (!isUndone || signal?.aborted === true || clock.now() + retryMs >= deadline) throw error;
+      await new Promise<void>((resolve) => void clock.setTimer(clock.now() + retryMs, resolve));
     }
   }
 }

@@ -1,4 +1,5 @@
-import type { Connector, Logger } from '@raft/core';
+import { type Connector, InvalidArgumentError, type Logger } from '@raft/core';
+import { checkFlag, checkObject, checkOptional, checkType } from '@raft/core/internal';
 import type { ServerStatus } from '../status.js';
 import type { Tokens } from './access.js';
 
@@ -28,4 +29,20 @@ export interface ServiceOptions {
   readonly sent?: (() => ServerStatus['sent']) | undefined;
   /** Receives internal errors of the service or the node. Default: none. */
   readonly logger?: Logger | undefined;
+}
+
+/** Throws {@link InvalidArgumentError}. */
+export function checkServiceOptions(options: ServiceOptions): void {
+  checkObject('options', options);
+  for (const name of ['tokens', 'logger', 'writeP99Ms', 'sent'] as const) {
+    checkOptional(name, options[name] ?? undefined, 'function');
+  }
+  checkOptional('version', options.version ?? undefined, 'string');
+  checkFlag('leaseReads', options.leaseReads, false);
+  if (options.connector)
+    checkType('connector.connect', (options.connector as { connect?: unknown }).connect, 'function');
+  // This misspelling would leave the service open to everyone.
+  if ('token' in options && options.token !== undefined && !options.tokens) {
+    throw new InvalidArgumentError('unknown option "token" for the service; use tokens');
+  }
 }

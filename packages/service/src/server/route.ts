@@ -1,4 +1,5 @@
-import type { Call, Caller, CallOptions, SessionPosition } from '@raft/core';
+import type { Call, Caller, CallOptions } from '@raft/core';
+import type { OrderedPosition } from '@raft/core/internal';
 import type { Permission } from './access.js';
 
 /** Responses up to this size are encoded immediately. Larger ones are subject to connection backpressure. */
@@ -6,7 +7,7 @@ export const shortResponseBytes = 1024;
 
 /** Request metadata that is passed to a route along with the body. */
 export interface RouteOptions extends CallOptions {
-  readonly session?: SessionPosition | undefined;
+  readonly session?: OrderedPosition | undefined;
   /** Milliseconds that the request waited in the call queue. The node uses them to shed load. */
   readonly waitedMs?: number | undefined;
   /** See `ProposeOptions.shed`. */

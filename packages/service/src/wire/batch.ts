@@ -16,7 +16,7 @@ import { headerBytes, type RequestHeader, writeHeader } from './request.js';
 /** The tag of `batch` in Request and Response. It takes two bytes. */
 export const batchTag = 0x10a;
 const elementTag = 0x0a;
-const firstRevisionTag = 0x10;
+const firstIndexTag = 0x10;
 
 /** The most commands in one batch, which is also the most that a session may have unacknowledged. */
 export const maxBatchCommands = 1024;
@@ -78,8 +78,8 @@ export function parseBatch(body: Uint8Array): Uint8Array[] {
 }
 
 /**
- * The outcome of a batch: one serialized Response per command, or the revision of the first command if all are sets
- * with consecutive revisions.
+ * The outcome of a batch: one serialized Response per command, or the log index of the first command if the indexes
+ * are consecutive and each says all there is to say about its command.
  */
 export type BatchResponse = readonly Uint8Array[] | number;
 
@@ -87,7 +87,7 @@ export function encodeBatchResponse(response: BatchResponse): Uint8Array {
   if (typeof response !== 'number') return encodeElements(0, response);
   const bodyBytes = varintFieldBytes(response);
   const out = startBatchField(0, bodyBytes);
-  writeVarintField(out, out.length - bodyBytes, firstRevisionTag, response);
+  writeVarintField(out, out.length - bodyBytes, firstIndexTag, response);
   return out;
 }
 
@@ -100,17 +100,17 @@ export function decodeBatchResponse(bytes: Uint8Array, count: number): BatchResp
   if (outer.varint() !== batchTag) return undefined;
   const reader = outer.message();
   const responses: Uint8Array[] = [];
-  let firstRevision = 0;
+  let firstIndex = 0;
   while (!reader.done && responses.length <= count) {
     const tag = reader.varint();
     if (tag === elementTag) responses.push(reader.bytes());
-    else if (tag === firstRevisionTag) firstRevision = reader.varint();
+    else if (tag === firstIndexTag) firstIndex = reader.varint();
     else reader.skip(tag % 8);
   }
-  if (responses.length !== (firstRevision === 0 ? count : 0)) {
+  if (responses.length !== (firstIndex === 0 ? count : 0)) {
     throw new DecodeError(`malformed response: expected one outcome for each of ${count} commands`);
   }
-  return firstRevision === 0 ? responses : firstRevision;
+  return firstIndex === 0 ? responses : firstIndex;
 }
 
 /** Allocates a message with `before` bytes for the caller to fill, followed by a `batch` field of `bodyBytes`. */

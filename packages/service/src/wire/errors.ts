@@ -11,6 +11,7 @@ import {
   TransferError,
   UnknownOutcomeError,
 } from '@raft/core';
+import { OutOfOrderError } from '@raft/core/internal';
 import type { kvV1 } from '@raft/proto';
 import { HistoryChangedError } from '../errors.js';
 
@@ -26,6 +27,7 @@ function mayBeDone(error: RaftError): boolean {
 export function errorToProto(error: RaftError): kvV1.Error.$Properties {
   const { code, message } = error;
   if (error instanceof HistoryChangedError) return { code, message, historyId: error.historyId };
+  if (error instanceof OutOfOrderError) return { code, message, outOfOrder: true };
   if (!(error instanceof NotLeaderError)) return { code, message, maybeDone: mayBeDone(error) };
   return { code, message, leaderId: error.leaderId ?? '', leaderAddress: error.leaderAddress ?? '' };
 }
@@ -44,7 +46,7 @@ function revive(proto: kvV1.Error.$Properties, message: string, maybeDone: boole
     case 'RAFT_INVALID_ARGUMENT':
       return new InvalidArgumentError(message);
     case 'RAFT_OVERLOADED':
-      return new OverloadedError(message);
+      return proto.outOfOrder === true ? new OutOfOrderError() : new OverloadedError(message);
     case 'RAFT_STORAGE_FULL':
     case 'RAFT_MEMORY_FULL':
       return new OverloadedError(message, proto.code);

@@ -1,4 +1,4 @@
-import type { SessionPosition } from '@raft/core';
+import type { OrderedPosition } from '@raft/core/internal';
 import { DecodeError, kvV1 } from '@raft/proto';
 import {
   bytesFieldBytes,
@@ -20,7 +20,7 @@ export interface RequestHeader {
   /** Milliseconds that the client will wait for the response. */
   readonly timeoutMs: number;
   /** Set for commands in a session. */
-  readonly session?: SessionPosition | undefined;
+  readonly session?: OrderedPosition | undefined;
   /** A server that is not the leader forwards the request instead of rejecting it. */
   readonly forward?: boolean | undefined;
   /** A server in another history rejects the request. 0 asks for the id. */
@@ -53,7 +53,13 @@ export function protoRequest(body: kvV1.Request.$Properties): EncodeRequest {
       ...body,
       ...(session === undefined
         ? {}
-        : { session: { ...session, firstUnacknowledged: session.firstUnacknowledged ?? 0 } }),
+        : {
+            session: {
+              ...session,
+              firstUnacknowledged: session.firstUnacknowledged ?? 0,
+              ordered: session.ordered ?? null,
+            },
+          }),
       ...(forward === true ? { forward } : {}),
       ...(historyId === undefined ? {} : { historyId }),
     }).finish();
@@ -74,42 +80,51 @@ function wireTimeout(timeoutMs: number): number {
   return Math.min(Math.max(Math.ceil(timeoutMs), 1), maxTimeoutMs);
 }
 
-const SessionTag = { id: 0x08, sequence: 0x10, firstUnacknowledged: 0x18 } as const;
+const SessionTag = { id: 0x08, sequence: 0x10, firstUnacknowledged: 0x18, ordered: 0x20 } as const;
 
-function measureSession({ id, sequence, firstUnacknowledged = 0 }: SessionPosition): number {
-  return varintFieldBytes(id) + varintFieldBytes(sequence) + varintFieldBytes(firstUnacknowledged);
+function measureSession({ id, sequence, firstUnacknowledged = 0, ordered }: OrderedPosition): number {
+  return (
+    varintFieldBytes(id) +
+    varintFieldBytes(sequence) +
+    varintFieldBytes(firstUnacknowledged) +
+    (ordered === true ? 2 : 0)
+  );
 }
 
-function writeSession(out: Uint8Array, start: number, session: SessionPosition): number {
+function writeSession(out: Uint8Array, start: number, session: OrderedPosition): number {
   out[start] = sessionTag;
   let at = writeVarint(out, start + 1, measureSession(session));
   at = writeVarintField(out, at, SessionTag.id, session.id);
   at = writeVarintField(out, at, SessionTag.sequence, session.sequence);
+  if (session.ordered === true) at = writeVarintField(out, at, SessionTag.ordered, 1);
   return writeVarintField(out, at, SessionTag.firstUnacknowledged, session.firstUnacknowledged ?? 0);
 }
 
 /** Throws {@link DecodeError}. */
-function parseSession(reader: WireReader): SessionPosition {
+function parseSession(reader: WireReader): OrderedPosition {
   let id = 0;
   let sequence = 0;
   let firstUnacknowledged = 0;
+  let ordered = false;
   while (!reader.done) {
     const tag = reader.varint();
     if (tag === SessionTag.id) id = reader.varint();
     else if (tag === SessionTag.sequence) sequence = reader.varint();
     else if (tag === SessionTag.firstUnacknowledged) firstUnacknowledged = reader.varint();
+    else if (tag === SessionTag.ordered) ordered = reader.varint() !== 0;
     else reader.skip(tag % 8);
   }
   if (id === 0 || sequence === 0) {
     throw new DecodeError('malformed session: the id and the sequence number must both be at least 1');
   }
+  if (ordered) return { id, sequence, firstUnacknowledged: Math.max(1, firstUnacknowledged), ordered };
   return firstUnacknowledged === 0 ? { id, sequence } : { id, sequence, firstUnacknowledged };
 }
 
 /** Reads the session field of a request body, where unary gRPC calls carry it. Throws {@link DecodeError}. */
-export function sessionWithin(body: Uint8Array): SessionPosition | undefined {
+export function sessionWithin(body: Uint8Array): OrderedPosition | undefined {
   const reader = new WireReader(body);
-  let session: SessionPosition | undefined;
+  let session: OrderedPosition | undefined;
   while (!reader.done) {
     const tag = reader.varint();
     if (tag === sessionTag) session = parseSession(reader.message());
@@ -124,7 +139,7 @@ export interface ParsedRequest<Type> {
   readonly timeoutMs: number;
   readonly type: Type;
   readonly body: Uint8Array;
-  readonly session: SessionPosition | undefined;
+  readonly session: OrderedPosition | undefined;
   readonly forward: boolean;
   /** Undefined if the client does not track histories. */
   readonly historyId: number | undefined;
@@ -141,7 +156,7 @@ export function parseRequest<Type extends { readonly includesTag?: boolean }>(
   const reader = new WireReader(bytes);
   let timeoutMs = 0;
   let type: Type | undefined;
-  let session: SessionPosition | undefined;
+  let session: OrderedPosition | undefined;
   let forward = false;
   let historyId: number | undefined;
   let start = 0;

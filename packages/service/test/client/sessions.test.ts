@@ -8,7 +8,7 @@ import {
 } from '@raft/core';
 import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
-import { Pauses } from '../../src/client/pauses.js';
+import { Lifetime } from '../../src/client/lifetime.js';
 import { type Outcome, watch } from '../fakes/outcome.js';
 import { type Asked, inSequence, leads, proposed, respondsWith, type Script, silent } from '../fakes/servers.js';
 import { batchingWorld, type World, worlds } from '../fakes/world.js';
@@ -178,7 +178,7 @@ describe.each(worlds)('writes in a session (%s)', (_client, world) => {
     const made = world({ sessions: true });
     made.servers.on('a', opens(leads));
     await made.client.propose('k');
-    const wait = vi.spyOn(Pauses.prototype, 'wait');
+    const wait = vi.spyOn(Lifetime.prototype, 'wakeAt');
     const keys = Array.from({ length: 4000 }, (_, at) => String(at));
     await Promise.all(keys.map(async (key) => made.client.propose(key)));
     const waits = wait.mock.calls.length;
@@ -201,7 +201,12 @@ describe.each(worlds)('writes in a session (%s)', (_client, world) => {
     expect(waiting.length).toBe(1024);
     waiting[0]!.error(new SessionExpiredError(100));
     await made.clock.settle();
-    expect(positions(made).filter((position) => position.startsWith('200/')).length).toBe(7);
+    const inNewSession = (): number => positions(made).filter((position) => position.startsWith('200/')).length;
+    // The other commands of the old session were called earlier, and may have to move too.
+    expect(inNewSession()).toBe(0);
+    for (const asked of waiting.slice(1)) asked.error(new SessionExpiredError(100));
+    await made.clock.settle();
+    expect(inNewSession()).toBe(1024);
     made.client.close();
     await made.clock.settle();
     expect(calls.every(({ settled }) => settled)).toBe(true);

@@ -25,8 +25,8 @@ const protocol: Protocol<TextAnswer> = {
     if (propose) return { type: 'propose', text: textOf(propose.result), index: propose.index ?? 0 };
     return read ? { type: 'read', text: textOf(read.answer), index: 0 } : clusterResponseFrom(response);
   },
-  observe(answer, history, epoch) {
-    if (answer.type === 'propose') history.note(epoch, answer.index);
+  observe(answer, seen) {
+    if (answer.type === 'propose') seen.note(answer.index);
   },
 };
 

@@ -1,8 +1,9 @@
 import type { Raft } from '../../consensus/raft.js';
 import type { ForwardedCommand, Message, ProposeResponse } from '../../messages.js';
-import type { Term } from '../../types.js';
+import type { LogIndex, Term } from '../../types.js';
 import { LeaderBackoff } from '../calls/leader-backoff.js';
 import { validateSessionEntry } from '../sessions/entries.js';
+import type { SessionOrder } from '../sessions/order.js';
 import type { ProposalQueue } from './proposal-queue.js';
 import type { Proposal } from './proposal.js';
 
@@ -32,6 +33,10 @@ class ForwardedMessage {
   id = 0;
   readonly term: Term;
   readonly parts: ForwardedPart[] = [];
+  /** By ordered session, the sequence number after its last command in this message. */
+  readonly sessions = new Map<LogIndex, number>();
+  /** The proposals that were left out because an earlier command of their session is missing. */
+  readonly outOfOrder: Proposal[] = [];
   /** The totals of the parts whose callers are still waiting. */
   count = 0;
   bytes = 0;
@@ -49,10 +54,12 @@ class ForwardedMessage {
  *
  * A message carries the commands of many calls. A call that is too large for one message is sent in parts, each after
  * the response to the previous one. Otherwise, the leader could reject one part and accept the next, and retrying the
- * first would reorder the commands.
+ * first would reorder the commands. For the same reason, and because a message can be lost, the commands of an ordered
+ * session wait while earlier ones are in another message. Other calls pass them.
  */
 export class Forwarding {
   readonly #options: ForwardingOptions;
+  readonly #order: SessionOrder;
   readonly #backoff: LeaderBackoff;
   readonly #messages = new Map<number, ForwardedMessage>();
   readonly #inflight = new Map<Proposal, { readonly message: ForwardedMessage; readonly part: ForwardedPart }>();
@@ -60,7 +67,8 @@ export class Forwarding {
   /** Until when the queue waits for the rest of a call that spans messages, so that later calls do not overtake it. */
   #heldUntil: number | undefined;
 
-  constructor(options: ForwardingOptions) {
+  constructor(options: ForwardingOptions, order: SessionOrder) {
+    this.#order = order;
     this.#options = options;
     this.#backoff = new LeaderBackoff(options.retryDelayMs);
   }
@@ -79,15 +87,21 @@ export class Forwarding {
     this.#backoff.rejected(raft, now);
   }
 
-  /** Takes proposals from the queue and sends them in order, up to the limits. Sends nothing without a leader. */
-  send(raft: Raft, queue: ProposalQueue, now: number): void {
+  /**
+   * Takes proposals from the queue and sends them in order, up to the limits. Sends nothing without a leader. Returns
+   * the proposals that it took but did not send, because an earlier command of their session is missing.
+   */
+  send(raft: Raft, queue: ProposalQueue, now: number): readonly Proposal[] {
+    const outOfOrder: Proposal[] = [];
     if (this.#heldUntil !== undefined && now >= this.#heldUntil) this.#heldUntil = undefined;
-    if (!this.#backoff.maySend(raft, now)) return;
+    if (!this.#backoff.maySend(raft, now)) return outOfOrder;
     while (queue.size > 0 && this.#heldUntil === undefined) {
       const message = this.#fill(raft.term, queue.list());
+      if (message.outOfOrder.length > 0) queue.take(message.outOfOrder);
+      for (const proposal of message.outOfOrder) outOfOrder.push(proposal);
       const id = message.count === 0 ? undefined : raft.forward(commandsOf(message), now);
-      if (id === undefined) return;
-      queue.take(message.parts.length);
+      if (id === undefined) break;
+      queue.take(message.parts.map(({ proposal }) => proposal));
       message.id = id;
       this.#messages.set(id, message);
       this.#inflightBytes += message.bytes;
@@ -97,6 +111,7 @@ export class Forwarding {
       }
       if (message.isUnfinished) this.#heldUntil = now + MAX_HOLD_DELAYS * this.#options.retryDelayMs;
     }
+    return outOfOrder;
   }
 
   /** Builds the next message. It is empty if too many bytes are in flight. */
@@ -106,7 +121,12 @@ export class Forwarding {
     const room = Math.min(maxMessageBytes, maxInflightBytes - this.#inflightBytes);
     for (const proposal of proposals) {
       const end = proposal.nextRun();
-      const { data, next } = proposal;
+      const { data, next, ordered } = proposal;
+      if (ordered !== undefined && !this.#order.allows(ordered, next, term)) {
+        const follows = ordered.sequence + next <= (message.sessions.get(ordered.id) ?? 0);
+        if (!follows && !this.#isInflight(ordered.id)) message.outOfOrder.push(proposal);
+        if (!follows) continue;
+      }
       let count = 0;
       let bytes = 0;
       for (; next + count < end && message.count + count < MAX_MESSAGE_COMMANDS; count++) {
@@ -119,12 +139,18 @@ export class Forwarding {
       // Splitting a call costs a round trip, so prefer to start the next message with it.
       if (count === 0 || (next + count < end && message.count > 0)) break;
       message.parts.push({ proposal, count, bytes });
+      if (ordered !== undefined) message.sessions.set(ordered.id, ordered.sequence + next + count);
       message.count += count;
       message.bytes += bytes;
       message.isUnfinished = proposal.hasPending(next + count, data.length);
       if (message.isUnfinished) break;
     }
     return message;
+  }
+
+  #isInflight(session: LogIndex): boolean {
+    for (const { sessions } of this.#messages.values()) if (sessions.has(session)) return true;
+    return false;
   }
 
   /**

@@ -16,7 +16,7 @@ export class ProposalQueue {
     return this.#bytes;
   }
 
-  /** Adds a new proposal, or one that `take` has removed. `bytes` is the size of its remaining commands. */
+  /** Adds a new proposal, or one that was taken. `bytes` is the size of its remaining commands. */
   add(proposal: Proposal, bytes: number): void {
     if (proposal.serial < (this.#proposals.at(-1)?.serial ?? 0)) this.#isSorted = false;
     this.#proposals.push(proposal);
@@ -39,12 +39,18 @@ export class ProposalQueue {
     return this.#proposals;
   }
 
-  /** Removes and returns the first `count` proposals. */
-  take(count: number = this.#size): readonly Proposal[] {
-    this.list();
-    const taken = this.#proposals.splice(0, count);
+  /** Removes and returns all proposals. */
+  takeAll(): readonly Proposal[] {
+    const taken = this.list();
+    this.#proposals = [];
     for (const proposal of taken) this.#release(proposal);
     return taken;
+  }
+
+  /** Removes queued proposals, which may be added again. */
+  take(proposals: readonly Proposal[]): void {
+    for (const proposal of proposals) this.#release(proposal);
+    this.#sweep();
   }
 
   #release(proposal: Proposal): void {

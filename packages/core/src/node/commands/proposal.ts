@@ -1,6 +1,8 @@
 import { PartialFailureError, RaftError } from '../../errors.js';
 import type { EntryType, LogIndex } from '../../types.js';
+import type { ProposeOptions, SessionPosition } from '../api.js';
 import type { PendingCall, TimedCall } from '../calls/pending-calls.js';
+import type { OrderedPosition } from '../sessions/order.js';
 
 /** The contents of the log entries that one call proposes. */
 export interface Payload {
@@ -44,6 +46,8 @@ export class Proposal implements PendingCall<void> {
   data: readonly Uint8Array[];
   readonly versions: readonly number[] | undefined;
   readonly onAppended: ((index: LogIndex) => void) | undefined;
+  /** The session position of the first command, if the commands must enter the log in the session's order. */
+  readonly ordered: SessionPosition | undefined;
   /** Increases with each call, so that a proposal that returns to the queue regains its position. */
   readonly serial: number;
   /** Assigned right after construction. */
@@ -60,11 +64,12 @@ export class Proposal implements PendingCall<void> {
   #pending: number;
   #hasFailure = false;
 
-  constructor(payload: Payload, serial: number, onAppended: Proposal['onAppended'], proposer: Proposer) {
+  constructor(payload: Payload, serial: number, { onAppended, session }: ProposeOptions, proposer: Proposer) {
     this.type = payload.type;
     this.data = payload.data;
     this.versions = payload.versions;
     this.onAppended = onAppended;
+    this.ordered = (session as OrderedPosition | undefined)?.ordered === true ? session : undefined;
     this.serial = serial;
     this.#proposer = proposer;
     this.#outcomes = payload.data.map(pending);

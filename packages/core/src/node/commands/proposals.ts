@@ -12,6 +12,7 @@ import type { Entry, LogIndex, Term } from '../../types.js';
 import type { ProposeOptions } from '../api.js';
 import { diskFullError } from '../calls/errors.js';
 import type { Expiry, PendingCalls } from '../calls/pending-calls.js';
+import { OutOfOrderError, SessionOrder } from '../sessions/order.js';
 import { unsupportedVersionError } from './command-versions.js';
 import { Forwarding } from './forwarding.js';
 import type { ForwardingOptions } from './forwarding.js';
@@ -42,6 +43,9 @@ export class Proposals {
   readonly #logged = new LoggedProposals();
   readonly #shedder: LoadShedder;
   readonly #queue = new ProposalQueue();
+  readonly #order = new SessionOrder();
+  /** Shared by the rejections of one step, because one lost command can be followed by a thousand others. */
+  #outOfOrderError: OutOfOrderError | undefined;
   #serial = 0;
   /** The highest command version among the queued proposals that have not been checked yet. */
   #uncheckedVersion = 0;
@@ -51,7 +55,7 @@ export class Proposals {
   constructor(calls: PendingCalls, options: ProposalsOptions) {
     this.#calls = calls;
     this.#options = options;
-    this.#forwarding = new Forwarding(options);
+    this.#forwarding = new Forwarding(options, this.#order);
     this.#shedder = new LoadShedder(calls.clock);
   }
 
@@ -71,7 +75,7 @@ export class Proposals {
     if (queuedBytes > 0 && queuedBytes + bytes > maxUncommittedBytes) {
       return proposer.reject(overloaded(`the proposal queue is full with ${queuedBytes} bytes`, maxUncommittedBytes));
     }
-    const proposal = new Proposal(payload, ++this.#serial, options.onAppended, proposer);
+    const proposal = new Proposal(payload, ++this.#serial, options, proposer);
     proposal.call = this.#calls.add(proposal, options, (why) => this.#expired(proposal, why), data.length);
     if (invalid !== undefined) for (const [position, error] of invalid) proposal.fail(position, position + 1, error);
     if (versions !== undefined)
@@ -85,6 +89,7 @@ export class Proposals {
    */
   propose(raft: Raft, now: number): void {
     this.#shedder.step();
+    this.#outOfOrderError = undefined;
     if (this.#forwarding.inflight > 0) this.#failForwarded(raft.term, leaderChangedError);
     this.#isHeld = false;
     if (this.#queue.size === 0) return;
@@ -93,8 +98,8 @@ export class Proposals {
     else this.#isHeld = isTooEarly && this.#options.forward;
     if (this.#isHeld) return;
     if (raft.role === 'leader') this.#append(raft, now);
-    else if (this.#options.forward) this.#forwarding.send(raft, this.#queue, now);
-    else for (const proposal of this.#queue.take()) failRest(proposal, this.#options.notLeader());
+    else if (this.#options.forward) this.#forward(raft, now);
+    else for (const proposal of this.#queue.takeAll()) failRest(proposal, this.#options.notLeader());
   }
 
   /**
@@ -122,10 +127,14 @@ export class Proposals {
   }
 
   #append(raft: Raft, now: number): void {
-    for (const proposal of this.#queue.take()) {
-      const { type, data } = proposal;
+    for (const proposal of this.#queue.takeAll()) {
+      const { type, data, ordered } = proposal;
       let rejection: Refusal | undefined;
       for (let end = proposal.nextRun(); proposal.next < end && rejection === undefined; end = proposal.nextRun()) {
+        if (ordered !== undefined && !this.#order.allows(ordered, proposal.next, raft.term)) {
+          rejection = 'outOfOrder';
+          break;
+        }
         const index = raft.lastIndex + 1;
         let count = 0;
         for (; proposal.next + count < end; count++) {
@@ -136,10 +145,15 @@ export class Proposals {
         }
         if (count === 0) break;
         this.#logged.add(proposal, count, index, raft.term, true);
+        if (ordered !== undefined) this.#order.appended(ordered, proposal.next, raft.term);
         this.#shedder.appended(index + count - 1, now);
       }
       if (rejection !== undefined) this.#rejected(proposal, rejection);
     }
+  }
+
+  #forward(raft: Raft, now: number): void {
+    for (const proposal of this.#forwarding.send(raft, this.#queue, now)) this.#rejected(proposal, 'outOfOrder');
   }
 
   /** Handles the leader's responses to forwarded commands. The leader accepts a prefix of each message. */
@@ -164,6 +178,7 @@ export class Proposals {
 
   /** The leader appended the next `count` commands from `first` on. This node may already have applied some of them. */
   #accepted(proposal: Proposal, count: number, first: LogIndex, term: Term, raft: Raft, appliedIndex: LogIndex): void {
+    if (proposal.ordered !== undefined) this.#order.appended(proposal.ordered, proposal.next + count, term);
     const end = first + count;
     let index = first;
     while (index < end && index <= appliedIndex && mayHaveTerm(raft.termAt(index), term)) index++;
@@ -180,6 +195,8 @@ export class Proposals {
         return failRest(proposal, overloaded('too many uncommitted bytes', this.#options.maxUncommittedBytes));
       case 'diskFull':
         return failRest(proposal, diskFullError());
+      case 'outOfOrder':
+        return failRest(proposal, (this.#outOfOrderError ??= new OutOfOrderError()));
       case 'notLeader':
       case 'transferring':
         // Keep the commands for the next leader.
@@ -250,11 +267,11 @@ export class Proposals {
   stop(error: () => RaftError): void {
     this.#logged.stop(error);
     this.#failForwarded(undefined, error);
-    this.#queue.take();
+    this.#queue.takeAll();
   }
 }
 
-type Refusal = NonNullable<ProposeResponse['refusal']>;
+type Refusal = NonNullable<ProposeResponse['refusal']> | 'outOfOrder';
 
 function bytesFrom(data: readonly Uint8Array[], first: number): number {
   let bytes = 0;

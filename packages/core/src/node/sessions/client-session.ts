@@ -1,3 +1,4 @@
+import { checkCallOptions } from '../../check-options.js';
 import type { Clock, Timer } from '../../clock.js';
 import {
   AbortedError,
@@ -60,7 +61,7 @@ export class ClientSession<Command, Result> implements Session<Command, Result> 
   }
 
   async propose(command: Command, options: CallOptions = {}): Promise<Result> {
-    const { timeoutMs = DEFAULT_TIMEOUT_MS, signal } = options;
+    const { timeoutMs = DEFAULT_TIMEOUT_MS, signal } = checkCallOptions(options);
     this.#checkOpen();
     const payload = this.#host.encode(command);
     // Fail early, because the cluster rejects commands beyond its limit of unacknowledged results.
@@ -121,6 +122,7 @@ export class ClientSession<Command, Result> implements Session<Command, Result> 
   }
 
   async keepAlive(options: CallOptions = {}): Promise<void> {
+    checkCallOptions(options);
     this.#checkOpen();
     this.#lastUsedAt = this.#host.clock.now();
     try {
@@ -132,6 +134,7 @@ export class ClientSession<Command, Result> implements Session<Command, Result> 
   }
 
   async close(options: CallOptions = {}): Promise<void> {
+    checkCallOptions(options);
     this.#end();
     await this.#host.closeSession(this.id, options);
   }

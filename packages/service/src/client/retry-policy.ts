@@ -16,7 +16,6 @@ export function decideRetry(error: RaftError, isUncertain: boolean, isRetrySafe:
   switch (error.code) {
     case 'RAFT_NOT_LEADER':
       return { type: 'retry', where: 'elsewhere', hint: error as NotLeaderError };
-    case 'RAFT_HISTORY_CHANGED':
     case 'RAFT_OVERLOADED':
     case 'RAFT_CHANNEL_BUSY':
     case 'RAFT_PROPOSAL_DROPPED':

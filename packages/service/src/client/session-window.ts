@@ -1,0 +1,76 @@
+import type { LogIndex } from '@raft/core';
+import type { OrderedPosition } from '@raft/core/internal';
+import { assert } from './stages/stage.js';
+
+/**
+ * The cluster keeps results for this many commands, counted from the oldest in flight. The client enforces the limit
+ * because the cluster would reject excess commands only after replicating them.
+ */
+export const maxSlots = 1024;
+
+/** Assigns the sequence numbers of one session, and tracks which of them are in flight. */
+export class SessionWindow {
+  readonly id: LogIndex;
+  /** The lowest sequence number in flight, or the next one to assign if there are none. */
+  firstInFlight = 1;
+  #lastSequence = 0;
+  /** 1 for the commands in flight, at their sequence numbers modulo {@link maxSlots}. */
+  readonly #inFlight = new Uint8Array(maxSlots);
+
+  constructor(id: LogIndex) {
+    this.id = id;
+  }
+
+  /** The window starts at the oldest command in flight, so later slots stay taken until that one completes. */
+  get freeSlots(): number {
+    return maxSlots - (this.#lastSequence - this.firstInFlight + 1);
+  }
+
+  take(size: number): Slot {
+    assert(size <= this.freeSlots, 'a session stays within its window');
+    const first = this.#lastSequence + 1;
+    for (let taken = 0; taken < size; taken++) this.#inFlight[++this.#lastSequence % maxSlots] = 1;
+    return new Slot(this, first, size);
+  }
+
+  /** Call this when the slot's commands have completed, with any outcome, and will not be retried. */
+  release({ sequence: first, size }: Slot): void {
+    assert(first >= this.firstInFlight && this.#inFlight[first % maxSlots] === 1, 'a slot is released once');
+    for (let sequence = first; sequence < first + size; sequence++) this.#inFlight[sequence % maxSlots] = 0;
+    while (this.firstInFlight <= this.#lastSequence && this.#inFlight[this.firstInFlight % maxSlots] === 0)
+      this.firstInFlight++;
+  }
+}
+
+/** The consecutive sequence numbers of a call's commands, held from its first attempt until it completes. */
+export class Slot {
+  readonly session: SessionWindow;
+  readonly sequence: number;
+  readonly size: number;
+
+  constructor(session: SessionWindow, sequence: number, size: number) {
+    this.session = session;
+    this.sequence = sequence;
+    this.size = size;
+  }
+
+  /** Whether all earlier commands of the session have completed. */
+  get isOldest(): boolean {
+    return this.sequence === this.session.firstInFlight;
+  }
+
+  /** Read this on every attempt, because the first unacknowledged sequence number advances as commands complete. */
+  get position(): OrderedPosition {
+    const { id, firstInFlight } = this.session;
+    return { id, sequence: this.sequence, firstUnacknowledged: firstInFlight, ordered: true };
+  }
+
+  follows(other: Slot | undefined): boolean {
+    return other?.session === this.session && other.sequence + other.size === this.sequence;
+  }
+
+  /** Hands a part of the range to another call, which then releases it. */
+  slice(from: number, to: number): Slot {
+    return new Slot(this.session, this.sequence + from, to - from);
+  }
+}

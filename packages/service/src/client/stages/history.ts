@@ -1,0 +1,118 @@
+import type { LogIndex } from '@raft/core';
+import { HistoryChangedError } from '../../errors.js';
+import type { ClusterResponse, ErrorResponse } from '../../wire/response.js';
+import { Batch } from '../batch.js';
+import type { ClientCall } from '../call.js';
+import type { KnownHistory, Scope } from '../known-history.js';
+import { type Answer, isError, type PreparedRequest, type Protocol, type SeenIndexes } from '../request.js';
+import { assert, failure, isFailure, type Links, type Outcome, type Stage } from './stage.js';
+
+export interface HistoryLinks extends Links {
+  /** Discards the session, which does not exist in the history that the client has just learned of. */
+  forgetSession(): void;
+  /** Discards what the client knows about the members, whose log indexes start again. */
+  forgetMembers(): void;
+}
+
+/**
+ * Keeps a call within one history of the cluster. When the cluster was restored or restarted empty, a call moves to the
+ * new history, unless it refers to a log index of the old one or may have been applied there.
+ */
+export class HistoryStage implements Stage {
+  readonly #known: KnownHistory;
+  readonly #protocol: Pick<Protocol<Answer>, 'observe'>;
+  readonly #links: HistoryLinks;
+  readonly #seen: ResponseIndexes;
+
+  constructor(known: KnownHistory, protocol: Pick<Protocol<Answer>, 'observe'>, links: HistoryLinks) {
+    this.#known = known;
+    this.#protocol = protocol;
+    this.#links = links;
+    this.#seen = new ResponseIndexes(known);
+  }
+
+  send(call: ClientCall): void {
+    const { epoch, id } = this.#known;
+    const requiredEpoch = call.request.epoch ?? (call.isUncertain ? call.epoch : undefined) ?? epoch;
+    if (requiredEpoch !== epoch) return this.#fail(call, new HistoryChangedError(id));
+    if (call.epoch !== epoch) call.lateAnswer = undefined;
+    call.epoch = epoch;
+    call.historyId = id;
+    this.#links.send(call);
+  }
+
+  receive(call: ClientCall, outcome: Outcome): void {
+    assert(call.epoch !== undefined && call.epoch <= this.#known.epoch, 'a call was sent in a known history');
+    if (!isError(outcome)) {
+      if (!isFailure(outcome)) this.#observe(call.request, outcome, call.epoch);
+    } else if (outcome.error instanceof HistoryChangedError) {
+      return this.#rejected(call, outcome, outcome.error);
+    }
+    this.#links.respond(call, outcome);
+  }
+
+  /** Sends a request that bypasses the other stages. `send` gets the history id that the server must check, if any. */
+  async sendOnce(request: PreparedRequest, send: (historyId: number | undefined) => Promise<Answer>): Promise<Answer> {
+    const { epoch, id } = this.#known;
+    if ((request.epoch ?? epoch) !== epoch) throw new HistoryChangedError(id);
+    const response = await send(request.epoch === undefined || id === 0 ? undefined : id);
+    if (isError(response)) throw response.error;
+    this.#observe(request, response, epoch);
+    return response;
+  }
+
+  #rejected(call: ClientCall, response: ErrorResponse, error: HistoryChangedError): void {
+    const sent = call.historyId;
+    // The history id matched, so the server rejected a log index in the request.
+    if (error.historyId === sent) return this.#fail(call, error);
+    // A session from before the first history id was opened by an older server, perhaps in an earlier history.
+    if (sent === 0 && this.#known.id === 0) this.#links.forgetSession();
+    if (this.#known.learn(sent, error.historyId)) {
+      this.#links.forgetSession();
+      this.#links.forgetMembers();
+    }
+    // A command that may have been applied keeps its session, since its retry must be recognized as a duplicate. Any
+    // other returns to the session stage for a new one.
+    if (call.slot !== undefined && !call.isUncertain) this.#links.respond(call, response);
+    else this.send(call);
+  }
+
+  #fail(call: ClientCall, error: HistoryChangedError): void {
+    this.#links.respond(call, failure(call.finalError(error)));
+  }
+
+  /** Records the log indexes in the response to a request that was sent in `epoch`. */
+  #observe(request: PreparedRequest, answer: Answer, epoch: number): void {
+    const seen = this.#seen;
+    seen.epoch = epoch;
+    if (request instanceof Batch) {
+      for (let position = 0; position < request.size; position++) {
+        const { scope, scopes } = request.commandAt(position);
+        this.#protocol.observe(request.answerAt(answer, position), seen, scope, scopes);
+      }
+      return;
+    }
+    const known = answer as ClusterResponse;
+    if (known.type === 'members' || known.type === 'changeMembers') seen.note(known.membership.index);
+    else if (known.type === 'status') seen.note(known.status.membership.index);
+    else this.#protocol.observe(answer, seen, request.scope, request.scopes);
+  }
+}
+
+/** Attributes log indexes to the history of the response that is being observed. One object serves all responses. */
+class ResponseIndexes implements SeenIndexes {
+  epoch = 0;
+  readonly #known: KnownHistory;
+
+  constructor(known: KnownHistory) {
+    this.#known = known;
+  }
+
+  get needsAll(): boolean {
+    return this.#known.epoch > 0;
+  }
+
+  note(index: LogIndex, scope?: Scope): void {
+    this.#known.note(this.epoch, index, scope);
+  }
+}

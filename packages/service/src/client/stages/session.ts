@@ -1,0 +1,183 @@
+import { RaftError, TimeoutError } from '@raft/core';
+import { OutOfOrderError } from '@raft/core/internal';
+import { HistoryChangedError } from '../../errors.js';
+import type { ClientCall } from '../call.js';
+import type { Lifetime } from '../lifetime.js';
+import { isError } from '../request.js';
+import type { SessionKeeper } from '../session-keeper.js';
+import { maxSlots, type SessionWindow, type Slot } from '../session-window.js';
+import { assert, failure, type Links, type Outcome, type Stage } from './stage.js';
+
+/** Maximum sessions that one command may lose, in case the cluster keeps expiring them immediately. */
+const maxLostSessions = 3;
+
+/**
+ * Maximum bytes of commands in flight. The connection, a follower's queue and the leader's log are all FIFO, so this is
+ * the most that a lease renewal can wait behind. The rest of a burst waits in this stage, which renewals pass.
+ */
+export const maxBytesInFlight: number = 4 * 1024 * 1024;
+
+/**
+ * Gives commands their sequence numbers, so that each is applied at most once and in call order.
+ *
+ * Commands are pipelined, so one can be lost or rejected while later ones are on their way. The server then rejects
+ * those as out of order (see `SessionOrder` in the core). They return to this stage, and are sent again when all earlier
+ * commands have completed. Sequence numbers order only one session, so commands of two sessions are never in flight
+ * together.
+ */
+export class SessionStage implements Stage {
+  /** Undefined if the client does not use sessions. */
+  readonly #keeper: SessionKeeper | undefined;
+  readonly #lifetime: Lifetime;
+  readonly #links: Links;
+  /** The calls that cannot be sent yet, in call order. None is sent before the ones ahead of it. */
+  readonly #waiting: ClientCall[] = [];
+  #nextOrder = 1;
+  /** The commands in later stages: their number, their size, and the session of all of them. */
+  #sent = 0;
+  #sentBytes = 0;
+  #sentIn: SessionWindow | undefined;
+  #isResuming = false;
+
+  constructor(keeper: SessionKeeper | undefined, lifetime: Lifetime, links: Links) {
+    this.#keeper = keeper;
+    this.#lifetime = lifetime;
+    this.#links = links;
+  }
+
+  send(call: ClientCall): void {
+    if (call.request.kind !== 'command') return this.#links.send(call);
+    call.order = this.#nextOrder;
+    this.#nextOrder += call.size;
+    // An unused sequence number would make the server reject the commands after it.
+    const interruption = this.#lifetime.interruption(call.signal);
+    if (interruption !== undefined) return this.#fail(call, interruption);
+    if (this.#waiting.length === 0 && this.#maySend(call, undefined)) return this.#pass(call);
+    this.#wait(call);
+    this.#openIfNeeded();
+  }
+
+  receive(call: ClientCall, outcome: Outcome): void {
+    if (call.request.kind !== 'command') return this.#links.respond(call, outcome);
+    this.#sent -= call.size;
+    this.#sentBytes -= call.request.bytes ?? 0;
+    assert(this.#sent >= 0 && this.#sentBytes >= 0, 'each command that was sent returns once');
+    if (isError(outcome)) this.#recover(call, outcome.error);
+    else this.#end(call, outcome);
+    this.#resume();
+  }
+
+  #recover(call: ClientCall, error: RaftError): void {
+    if (error instanceof OutOfOrderError) return this.#wait(call);
+    if (!(error instanceof HistoryChangedError)) {
+      assert(error.code === 'RAFT_SESSION_EXPIRED', 'later stages handle all other errors');
+      this.#keeper?.drop(call.slot?.session);
+      // A new session cannot deduplicate the command, so retry only if no earlier attempt could have succeeded.
+      if (call.isUncertain || ++call.lostSessions === maxLostSessions) return this.#fail(call, error);
+      call.failures = 0;
+    }
+    assert(!call.isUncertain, 'a command that may have been applied keeps its sequence number');
+    this.#release(call);
+    this.#wait(call);
+  }
+
+  /** `previous` is the slot of the call that was sent just before this one. */
+  #maySend({ slot, size, request }: ClientCall, previous: Slot | undefined): boolean {
+    const session = slot?.session ?? this.#keeper?.current;
+    if (this.#sent > 0 && session !== this.#sentIn) return false;
+    if (slot !== undefined) return slot.isOldest || slot.follows(previous);
+    if (this.#sent > 0 && this.#sentBytes + (request.bytes ?? 0) > maxBytesInFlight) return false;
+    return this.#keeper === undefined || (session !== undefined && size <= session.freeSlots);
+  }
+
+  #pass(call: ClientCall): void {
+    call.slot ??= this.#keeper?.current?.take(call.size);
+    assert(this.#sent === 0 || call.slot?.session === this.#sentIn, 'the commands in flight share one session');
+    this.#sentIn = call.slot?.session;
+    this.#sent += call.size;
+    this.#sentBytes += call.request.bytes ?? 0;
+    this.#links.send(call);
+  }
+
+  #wait(call: ClientCall): void {
+    const interruption = this.#lifetime.interruption(call.signal);
+    if (interruption !== undefined) return this.#fail(call, interruption);
+    const waiting = this.#waiting;
+    let at = waiting.length;
+    while (at > 0 && waiting[at - 1]!.order > call.order) at--;
+    waiting.splice(at, 0, call);
+    call.timer = this.#lifetime.wakeAt(call.deadline, call.signal, () => {
+      this.#giveUp(call, this.#lifetime.interruption(call.signal) ?? this.#timeoutError(call));
+      this.#resume();
+    });
+  }
+
+  /** Sends the waiting calls that have become ready. */
+  #resume(): void {
+    const waiting = this.#waiting;
+    if (waiting.length === 0 || this.#isResuming || this.#lifetime.isClosed) return;
+    // Wait until half of the slots are free, so that waiting commands resume in large groups.
+    if (waiting[0]!.slot === undefined && (this.#keeper?.current?.freeSlots ?? maxSlots) < maxSlots / 2) return;
+    this.#isResuming = true;
+    for (let previous: Slot | undefined; waiting.length > 0 && this.#maySend(waiting[0]!, previous);) {
+      const call = waiting.shift()!;
+      call.stopWaiting();
+      this.#pass(call);
+      previous = call.slot;
+    }
+    this.#isResuming = false;
+    this.#openIfNeeded();
+  }
+
+  #openIfNeeded(): void {
+    const keeper = this.#keeper;
+    if (keeper === undefined || keeper.current !== undefined || !this.#waiting.some(needsSlot)) return;
+    keeper.open((error) => {
+      // After a timeout, each command keeps waiting until its own deadline.
+      const isFinal = error !== undefined && !(error instanceof RaftError && error.code === 'RAFT_TIMEOUT');
+      if (isFinal) for (const call of this.#waiting.filter(needsSlot)) this.#giveUp(call, error);
+      this.#resume();
+    });
+  }
+
+  #timeoutError({ timeoutMs, slot }: ClientCall): TimeoutError {
+    const keeper = this.#keeper;
+    let reason = 'earlier writes of this client have not completed';
+    if (keeper !== undefined && slot === undefined) {
+      if (keeper.current === undefined) {
+        reason = ['could not open a session', keeper.lastError].filter(Boolean).join(': ');
+      } else if (keeper.current.freeSlots < maxSlots / 2) {
+        reason = `the session is at its limit of ${maxSlots} commands, and the oldest has not completed`;
+      }
+    }
+    return new TimeoutError(`timed out after ${timeoutMs} ms: ${reason}`, { reason });
+  }
+
+  #giveUp(call: ClientCall, error: unknown): void {
+    const at = this.#waiting.indexOf(call);
+    assert(at >= 0, 'only a waiting call has a timer in this stage');
+    this.#waiting.splice(at, 1);
+    call.stopWaiting();
+    this.#fail(call, error);
+  }
+
+  #fail(call: ClientCall, error: unknown): void {
+    this.#end(call, failure(error instanceof RaftError ? call.finalError(error) : error));
+  }
+
+  #end(call: ClientCall, outcome: Outcome): void {
+    this.#release(call);
+    this.#links.respond(call, outcome);
+  }
+
+  #release(call: ClientCall): void {
+    if (call.slot === undefined) return;
+    call.slot.session.release(call.slot);
+    call.slot = undefined;
+    this.#keeper?.used();
+  }
+}
+
+function needsSlot({ slot }: ClientCall): boolean {
+  return slot === undefined;
+}

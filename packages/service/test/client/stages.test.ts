@@ -1,0 +1,211 @@
+import { ChannelError, NotLeaderError, OverloadedError, type RaftError, SessionExpiredError } from '@raft/core';
+import { OutOfOrderError } from '@raft/core/internal';
+import { describe, expect, it } from 'vitest';
+import { protoCommand } from '../../src/client/batch.js';
+import { ClientCall } from '../../src/client/call.js';
+import { KnownHistory } from '../../src/client/known-history.js';
+import { Lifetime } from '../../src/client/lifetime.js';
+import type { PreparedRequest } from '../../src/client/request.js';
+import { Servers } from '../../src/client/servers.js';
+import { SessionKeeper } from '../../src/client/session-keeper.js';
+import { SessionWindow } from '../../src/client/session-window.js';
+import { BatchingStage } from '../../src/client/stages/batching.js';
+import { ConnectionStage } from '../../src/client/stages/connection.js';
+import { HistoryStage } from '../../src/client/stages/history.js';
+import { RetryStage } from '../../src/client/stages/retry.js';
+import { maxBytesInFlight, SessionStage } from '../../src/client/stages/session.js';
+import { isFailure, type Outcome } from '../../src/client/stages/stage.js';
+import { HistoryChangedError } from '../../src/errors.js';
+import { LeaderWait } from '../../src/server/leader-wait.js';
+import { protoRequest } from '../../src/wire/request.js';
+import type { ErrorResponse } from '../../src/wire/response.js';
+import { virtualClock } from '../fakes/clock.js';
+import { type Asked, FakeServers, leads } from '../fakes/servers.js';
+
+const ok: Outcome = { type: 'ok' };
+const rejected = (error: RaftError): ErrorResponse => ({ type: 'error', error, maybeDone: false });
+const encode = protoRequest({ status: {} });
+
+function callOf(type: string, request: Partial<PreparedRequest> = {}, timeoutMs = 1000): ClientCall {
+  const limits = { timeoutMs, deadline: timeoutMs, overtimeMs: 0, signal: undefined };
+  return new ClientCall({ type, kind: 'command', encode, ...request }, { resolve() {}, reject() {} }, 1, limits);
+}
+
+/** Stands in for both neighbors of a stage. `sent` and `ended` return what has happened since their last call. */
+function neighbors() {
+  const clock = virtualClock();
+  const sent: string[] = [];
+  const ended: string[] = [];
+  const links = {
+    send: ({ request, slot }: ClientCall) =>
+      void sent.push(slot === undefined ? request.type : `${request.type}@${slot.session.id}/${slot.sequence}`),
+    respond: ({ request }: ClientCall, outcome: Outcome) =>
+      void ended.push(`${request.type} ${isFailure(outcome) ? (outcome.error as RaftError).code : outcome.type}`),
+  };
+  return { clock, lifetime: new Lifetime(clock), links, sent: () => sent.splice(0), ended: () => ended.splice(0) };
+}
+
+describe('the batching stage', () => {
+  it('sends the open batch before a later write, and lets a read pass it', () => {
+    const { clock, links, sent } = neighbors();
+    const stage = new BatchingStage({ clock, maxInFlight: 9, timeoutMs: 1000, movingTimeoutMs: 1000 }, links.send);
+    void stage.submit({ ...protoCommand({ propose: {} }), type: 'a', hasSmallResult: true, result() {} }, {});
+    void stage.call({ type: 'read', kind: 'read', encode }, {}, 'user');
+    void stage.call({ type: 'b', kind: 'command', encode }, {}, 'user');
+    expect(sent()).toEqual(['read', 'a', 'b']);
+  });
+});
+
+describe('the session stage', () => {
+  /** Starts with the commands a, b and c in flight in session 1. */
+  async function start(bytes = 0) {
+    const made = neighbors();
+    let id = 0;
+    const options = { clock: made.clock, keepAliveMs: 60_000, timeoutMs: 1000 };
+    const keeper = new SessionKeeper(options, async () => ({ type: 'openSession', id: ++id }));
+    const stage = new SessionStage(keeper, made.lifetime, made.links);
+    const [a, b, c] = [callOf('a', { bytes }), callOf('b', { bytes }), callOf('c', { bytes })];
+    for (const call of [a, b, c]) stage.send(call);
+    await made.clock.settle();
+    expect(made.sent()).toEqual(['a@1/1', 'b@1/2', 'c@1/3']);
+    return { ...made, stage, a, b, c };
+  }
+
+  it.each([ok, { type: 'failure', error: new Error('a failed') }])(
+    'resends commands that were out of order when the earlier ones have ended: $type',
+    async (outcome) => {
+      const { stage, a, b, c, sent } = await start();
+      stage.receive(c, rejected(new OutOfOrderError()));
+      stage.send(callOf('d'));
+      stage.receive(b, rejected(new OutOfOrderError()));
+      expect(sent()).toEqual([]);
+      stage.receive(a, outcome);
+      expect(sent()).toEqual(['b@1/2', 'c@1/3', 'd@1/4']);
+    },
+  );
+
+  it('moves commands to a new session in call order, whichever is rejected first', async () => {
+    const { stage, a, b, c, sent, clock } = await start();
+    stage.receive(c, rejected(new SessionExpiredError(1)));
+    stage.send(callOf('d'));
+    stage.receive(a, rejected(new SessionExpiredError(1)));
+    await clock.settle();
+    expect(sent()).toEqual([]);
+    stage.receive(b, rejected(new SessionExpiredError(1)));
+    expect(sent()).toEqual(['a@2/1', 'b@2/2', 'c@2/3', 'd@2/4']);
+  });
+
+  it('holds back commands beyond the byte limit, but not reads', async () => {
+    const { stage, a, sent } = await start(maxBytesInFlight / 3 - 1);
+    stage.send(callOf('large', { bytes: 1000 }));
+    stage.send(callOf('small', { bytes: 1 }));
+    stage.send(callOf('renewal', { kind: 'read' }));
+    expect(sent()).toEqual(['renewal']);
+    stage.receive(a, ok);
+    expect(sent()).toEqual(['large@1/4', 'small@1/5']);
+  });
+
+  it('reports an unknown outcome for a waiting command only if an attempt may have applied it', async () => {
+    const { stage, b, c, ended, clock } = await start();
+    c.isUncertain = true;
+    for (const call of [b, c]) stage.receive(call, rejected(new OutOfOrderError()));
+    await clock.advance(1000);
+    expect(ended()).toEqual(['b RAFT_TIMEOUT', 'c RAFT_UNKNOWN_OUTCOME']);
+  });
+
+  it('detects a call that ends twice', async () => {
+    const { stage, a, b, c } = await start();
+    for (const call of [a, b, c]) stage.receive(call, ok);
+    expect(() => stage.receive(a, ok)).toThrow('invariant');
+  });
+});
+
+describe('the history stage', () => {
+  it('moves only the calls that nothing ties to the old history', () => {
+    const { links, sent, ended } = neighbors();
+    const known = new KnownHistory();
+    known.learn(0, 7);
+    const stage = new HistoryStage(known, { observe() {} }, { ...links, forgetSession() {}, forgetMembers() {} });
+    const calls = [callOf('free'), callOf('pinned', { epoch: known.epochOf(5) }), callOf('uncertain')];
+    for (const call of calls) stage.send(call);
+    sent();
+    calls[2]!.isUncertain = true;
+    for (const call of calls) stage.receive(call, rejected(new HistoryChangedError(8)));
+    expect([sent(), calls[0]!.historyId]).toEqual([['free'], 8]);
+    expect(ended()).toEqual(['pinned RAFT_HISTORY_CHANGED', 'uncertain RAFT_UNKNOWN_OUTCOME']);
+  });
+});
+
+describe('the retry stage', () => {
+  function start() {
+    const made = neighbors();
+    const options = { backoffMs: { min: 20, max: 20 }, random: () => 0 };
+    const stage = new RetryStage(options, { count: 3, switchFrom() {} }, made.lifetime, made.links);
+    const call = callOf('a');
+    call.slot = new SessionWindow(1).take(1);
+    stage.send(call);
+    made.sent();
+    return { ...made, stage, call };
+  }
+
+  it.each([
+    [new NotLeaderError('2', 'b'), 1],
+    [new ChannelError('RAFT_CHANNEL_LOST', 'lost', 'maybe'), 1],
+    [new OverloadedError('busy'), 0],
+  ])('retries at once only at another server: %s', async (error, atOnce) => {
+    const { stage, call, sent, clock } = start();
+    stage.receive(call, rejected(error));
+    expect(sent().length).toBe(atOnce);
+    await clock.advance(10);
+    expect(sent().length).toBe(1 - atOnce);
+  });
+
+  it.each([
+    [false, ['a error']],
+    [true, []],
+  ])('returns a command that is out of order, unless it was the oldest: %s', (wasOldest, outcomes) => {
+    const { stage, call, ended } = start();
+    call.wasOldest = wasOldest;
+    stage.receive(call, rejected(new OutOfOrderError()));
+    expect(ended()).toEqual(outcomes);
+  });
+});
+
+describe('the connection stage', () => {
+  it('ignores the response to an abandoned attempt', async () => {
+    const { clock, lifetime, links, ended } = neighbors();
+    const fake = new FakeServers(clock);
+    const held: Asked[] = [];
+    fake.on('a', (asked) => void held.push(asked));
+    const protocol = { decode: () => ({ type: 'status' }), observe() {} };
+    const parts = { servers: new Servers(['a'], fake), discovery: { onAnswer() {} }, protocol, lifetime, timeoutMs: 9 };
+    const stage = new ConnectionStage(parts, links.respond);
+    const call = Object.assign(callOf('status'), { attemptMs: 500, leftMs: 1000 });
+    stage.send(call);
+    call.attempt++;
+    stage.send(call);
+    await clock.settle();
+    for (const asked of held) leads(asked);
+    await clock.settle();
+    expect([held.length, ended()]).toEqual([2, ['status status']]);
+  });
+});
+
+describe("a follower's wait for its leader", () => {
+  it('starts writes in the order of their arrival, except those that have timed out', async () => {
+    const contacts: { resolve(value: unknown): void; reject(error: Error): void }[] = [];
+    const wait = new LeaderWait(
+      () => 0,
+      () => new Promise((resolve, reject) => void contacts.push({ resolve, reject })),
+    );
+    const started: string[] = [];
+    const writes = ['a', 'b', 'c', 'd'].map((name) => wait.run(100, undefined, async () => started.push(name)));
+    contacts[1]!.reject(new Error('no leader'));
+    contacts[2]!.resolve(undefined);
+    await expect(writes[1]).rejects.toThrow('no leader');
+    await writes[2];
+    expect(started).toEqual(['a', 'c']);
+    wait.startAll();
+    expect(started).toEqual(['a', 'c', 'd']);
+  });
+});
