@@ -1,5 +1,5 @@
 import { ChannelError } from '@raft/core';
-import type { Address, CallHandler, Connector } from '@raft/core';
+import type { Address, CallHandler, Clock, Connector } from '@raft/core';
 import { kvV1 } from '@raft/proto';
 import { LocalChannel } from './local-channel.js';
 
@@ -13,10 +13,10 @@ export const localAddress: Address = 'local';
 const forwardField = kvV1.Request.encode({ forward: true }).finish();
 
 /** Connects a client to the service in the same process. A follower forwards the client's writes to the leader. */
-export function localConnector(handler: CallHandler): Connector {
+export function localConnector(handler: CallHandler, clock?: Clock): Connector {
   return {
     connect(address, { token } = {}) {
-      const channel = new LocalChannel(handler, token);
+      const channel = new LocalChannel(handler, token, clock);
       return {
         request(payload, options) {
           if (address === localAddress) return channel.request(Buffer.concat([payload, forwardField]), options);

@@ -1,4 +1,4 @@
-import { type LogIndex, TimeoutError } from '@raft/core';
+import { type LogIndex, RaftError, TimeoutError } from '@raft/core';
 import { MAX_TIMER_MS } from '@raft/core/internal';
 import type { kvV1 } from '@raft/proto';
 import { type Dispatcher, type PreparedRequest, protoRequest } from '@raft/service/internal';
@@ -36,7 +36,12 @@ export function revokeRequest(id: LogIndex, epoch: number | undefined): Prepared
   return { type: 'revokeLease', encode, kind: 'command', epoch, needsUpgrade: true };
 }
 
-/** Runs an idempotent transaction, and retries it for as long as the lease is held. */
+/** Whether a write was refused for lack of space, which can be freed while a lease is still valid. */
+export function isFull(error: unknown): error is RaftError {
+  return error instanceof RaftError && (error.code === 'RAFT_STORAGE_FULL' || error.code === 'RAFT_MEMORY_FULL');
+}
+
+/** Runs an idempotent transaction, and retries it after timeouts for as long as the lease is held. */
 export async function transactWhileHeld(
   dispatcher: Dispatcher<KeyValueResponse>,
   lease: HeldLease,

@@ -3,9 +3,10 @@ import { checkInteger, checkOptions, checkType } from '@raft/core/internal';
 import type { Dispatcher } from '@raft/service/internal';
 import { type Bytes, concat, toBytes } from '../bytes.js';
 import { LeaseLostError } from '../errors.js';
+import type { TransactionResult } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';
 import { checkName } from './arguments.js';
-import { transactWhileHeld } from './lease-requests.js';
+import { attemptMsFor, isFull, transactWhileHeld } from './lease-requests.js';
 import type { HeldLease } from './lease.js';
 import { type Job, type LockOptions, lockOptionNames, type Locks } from './locks.js';
 import { abortedError } from './signals.js';
@@ -68,8 +69,7 @@ export async function once<Result>(
     const result = await job(context);
     // A job that returns after its signal has aborted may have stopped halfway.
     checkHeld();
-    // The job has finished, so the caller's signal no longer cancels anything.
-    const end = await transactWhileHeld(dispatcher, lease, { compare, success: [mark('done')] });
+    const end = await record(dispatcher, lease, { compare, success: [mark('done')] });
     if (!end.succeeded) throw new LeaseLostError('the lock was lost before the run was recorded');
     return { ran: true, result };
   }
@@ -83,5 +83,23 @@ export async function once<Result>(
     // Losing the lock no longer matters once the marker has decided the outcome.
     if (outcome !== undefined && error instanceof LeaseLostError) return outcome;
     throw error;
+  }
+}
+
+/** Giving up would run a finished job again, so neither the caller's signal nor a full cluster ends the attempts. */
+async function record(
+  dispatcher: Dispatcher<KeyValueResponse>,
+  lease: HeldLease,
+  transaction: Parameters<typeof transactWhileHeld>[2],
+): Promise<TransactionResult> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await transactWhileHeld(dispatcher, lease, transaction);
+    } catch (error) {
+      if (!isFull(error) || !lease.isHeld()) throw error;
+      const message = `could not record a finished job; retrying while its lock is held: ${error.message}`;
+      if (attempt === 1) dispatcher.options.logger('warn', message, { event: 'lock_retry', error });
+    }
+    await dispatcher.pause(attemptMsFor(lease.ttlMs), lease.signal);
   }
 }

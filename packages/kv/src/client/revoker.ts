@@ -3,7 +3,7 @@ import { MAX_TIMER_MS } from '@raft/core/internal';
 import type { Dispatcher } from '@raft/service/internal';
 import { LeaseLostError } from '../errors.js';
 import type { KeyValueResponse } from '../wire/response.js';
-import { attemptMsFor, idempotentWrite, revokeRequest } from './lease-requests.js';
+import { attemptMsFor, idempotentWrite, isFull, revokeRequest } from './lease-requests.js';
 import type { HeldLease } from './lease.js';
 import type { Shutdown } from './shutdown.js';
 
@@ -22,7 +22,7 @@ export class Revoker {
     this.#shutdown = shutdown;
   }
 
-  /** Resolves with whether the lease still existed. After a timeout it rejects, and keeps trying in the background. */
+  /** Resolves with whether the lease still existed. After a transient failure it rejects, and keeps trying in the background. */
   revoke(lease: HeldLease): Promise<boolean> {
     if (lease.endReason === undefined) lease.end(new LeaseLostError(`lease ${lease.id} was revoked`));
     let revocation = this.#revocations.get(lease);
@@ -34,7 +34,9 @@ export class Revoker {
           // The id means nothing in the new history, and a restored copy of the lease expires by its TTL.
           if (lease.epoch !== this.#dispatcher.history.epoch) return false;
           this.#revocations.delete(lease);
-          if (error instanceof TimeoutError || error instanceof UnknownOutcomeError) this.#retryUntilExpiry(lease);
+          if (error instanceof TimeoutError || error instanceof UnknownOutcomeError || isFull(error)) {
+            void this.#shutdown.track(this.#retryUntilExpiry(lease));
+          }
           throw error;
         },
       );
@@ -65,12 +67,21 @@ export class Revoker {
   }
 
   /** Without this, a short outage would keep a released lock from its waiters for a whole TTL. */
-  #retryUntilExpiry(lease: HeldLease): void {
-    const timeoutMs = Math.min(lease.sentAt + lease.ttlMs - this.#dispatcher.options.clock.now(), MAX_TIMER_MS);
-    if (timeoutMs <= 0 || this.#retried.has(lease)) return;
+  async #retryUntilExpiry(lease: HeldLease): Promise<void> {
+    if (this.#retried.has(lease)) return;
     this.#retried.add(lease);
     const request = idempotentWrite('revokeLease', { id: lease.id }, lease);
-    // The caller has already been told that the lease may remain, so another failure is not reported.
-    void this.#shutdown.track(this.#dispatcher.call(request, { timeoutMs }, 'own'));
+    for (;;) {
+      const timeoutMs = Math.min(lease.sentAt + lease.ttlMs - this.#dispatcher.options.clock.now(), MAX_TIMER_MS);
+      if (timeoutMs <= 0) return;
+      try {
+        await this.#dispatcher.call(request, { timeoutMs }, 'own');
+        return;
+      } catch (error) {
+        // The caller has already been told that the lease may remain, so another failure is not reported.
+        if (!isFull(error)) return;
+      }
+      await this.#dispatcher.pause(attemptMsFor(lease.ttlMs));
+    }
   }
 }

@@ -1,3 +1,4 @@
+import { RaftError } from '@raft/core';
 import { describe, expect, it } from 'vitest';
 import type { KvClientOptions, OnceOptions } from '../../src/index.js';
 import { watch } from '../support/outcome.js';
@@ -89,6 +90,25 @@ it('passes on a lock that was released during an outage when the outage ends, no
   await cluster.advance(1500);
   expect(waiter.value).toBe('next');
 });
+
+it.each(['RAFT_STORAGE_FULL', 'RAFT_MEMORY_FULL'] as const)(
+  'retries the record and the release after %s',
+  async (code) => {
+    const { clock, servers, client } = world({ logger() {} });
+    const refusals = { record: 3, release: 3 };
+    servers.on('a', ({ request, answer, error }) => {
+      const isRecord = request.transaction?.success?.[0]?.set != null;
+      if ((isRecord && refusals.record-- > 0) || (request.revokeLease && refusals.release-- > 0))
+        error(new RaftError(code, 'full'));
+      else if (request.grantLease) answer({ grantLease: { id: 1, holdsLock: true } });
+      else if (request.transaction) answer({ transaction: { succeeded: true, results: [{ get: {} }] } });
+      else answer({ [request.body!]: {} });
+    });
+    const call = watch(client.once('job', () => 7));
+    await clock.advance(8000);
+    expect([call.value, refusals, clock.timers]).toEqual([{ ran: true, result: 7 }, { record: -1, release: -1 }, 0]);
+  },
+);
 
 it("keeps a lease when a renewal takes longer than the client's timeout", async () => {
   const { clock, servers, client } = world({ timeoutMs: 100 });
