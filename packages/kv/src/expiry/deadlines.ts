@@ -1,10 +1,6 @@
 import type { Clock } from '@raft/core';
-import type { Expiration, ExpirationId, ExpirationListener, Expirations } from '../state-machine/expirations.js';
-import { type Due, DueQueue } from '../due-queue.js';
-
-interface Deadline extends Due {
-  record: Expiration;
-}
+import type { Deadline, Expiration, ExpirationListener, Expirations } from '../state-machine/expirations.js';
+import { DueQueue } from '../due-queue.js';
 
 /**
  * When each lease and TTL may be expired, on this node's monotonic clock. Deadlines are not replicated. Every replica
@@ -19,8 +15,6 @@ export class Deadlines implements ExpirationListener {
   onQueued: ((at: number) => void) | undefined;
   readonly #expirations: Expirations;
   readonly #clock: Clock;
-  /** Has no entry for a restored record until it is renewed or reconciled. */
-  #byId = new Map<ExpirationId, Deadline>();
   #heap = new DueQueue<Deadline>();
   #restoredAt: number;
   #tickedAt: number;
@@ -45,11 +39,8 @@ export class Deadlines implements ExpirationListener {
     this.#set(record, this.#clock.now() + record.ttlMs);
   }
 
-  removed({ id }: Expiration): void {
-    const deadline = this.#byId.get(id);
-    if (deadline === undefined) return;
-    this.#byId.delete(id);
-    this.#heap.remove(deadline);
+  removed({ deadline }: Expiration): void {
+    if (deadline !== undefined) this.#heap.remove(deadline);
   }
 
   ticked(): void {
@@ -57,7 +48,6 @@ export class Deadlines implements ExpirationListener {
   }
 
   restored(): void {
-    this.#byId = new Map();
     this.#heap = new DueQueue<Deadline>();
     this.#restoredAt = this.#tickedAt = this.#clock.now();
   }
@@ -66,7 +56,7 @@ export class Deadlines implements ExpirationListener {
   reconcile(record: Expiration): void {
     const { id, stamp, ttlMs } = record;
     if (this.#expirations.get(id) !== record) return;
-    const local = this.#byId.get(id)?.dueAt ?? this.#restoredAt + ttlMs;
+    const local = record.deadline?.dueAt ?? this.#restoredAt + ttlMs;
     const replicated = stamp === undefined ? local : this.#tickedAt + (ttlMs - (this.#expirations.clock - stamp));
     this.#set(record, Math.min(local, replicated));
   }
@@ -81,15 +71,13 @@ export class Deadlines implements ExpirationListener {
 
   /** Requeues a record from `take`, unless it has been removed or renewed since. Returns whether it did. */
   putBack(record: Expiration): boolean {
-    const deadline = this.#byId.get(record.id);
-    if (deadline?.record !== record) return false;
-    this.#set(record, deadline.dueAt);
+    if (this.#expirations.get(record.id) !== record) return false;
+    this.#set(record, record.deadline!.dueAt);
     return true;
   }
 
   #set(record: Expiration, at: number): void {
-    let deadline = this.#byId.get(record.id);
-    if (deadline === undefined) this.#byId.set(record.id, (deadline = { record, dueAt: at, position: -1 }));
+    const deadline = (record.deadline ??= { record, dueAt: at, position: -1 });
     deadline.record = record;
     this.#heap.schedule(deadline, at);
     this.onQueued?.(at);

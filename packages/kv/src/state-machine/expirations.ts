@@ -1,4 +1,5 @@
 import type { LogIndex } from '@raft/core';
+import type { Due } from '../due-queue.js';
 import { BTree } from './btree.js';
 
 /** The id of a lease, or a key with a TTL as a binary string. */
@@ -10,12 +11,22 @@ export interface TickInterval {
   stamp: number | undefined;
 }
 
+/** When this node may expire a record. It is not replicated. */
+export interface Deadline extends Due {
+  record: Expiration;
+}
+
 /** The lifetime of a lease or of a key with a TTL. A renewal replaces the record, so that snapshots can share it. */
 export class Expiration {
   readonly id: ExpirationId;
   readonly ttlMs: number;
   /** The log index of the grant, the latest renewal, or the write that set the TTL. */
   readonly renewedIndex: LogIndex;
+  /**
+   * Set by `Deadlines`, and inherited by a renewal. A restored record has none until it is renewed or reconciled. A Map
+   * by id would block the event loop whenever it rehashes a million entries.
+   */
+  deadline: Deadline | undefined;
   readonly #interval: TickInterval;
 
   constructor(id: ExpirationId, ttlMs: number, renewedIndex: LogIndex, interval: TickInterval) {
@@ -102,6 +113,7 @@ export class Expirations {
   /** Starts or restarts a lifetime. Only a record from a snapshot has a `stamp`. */
   renew(id: ExpirationId, ttlMs: number, index: LogIndex, stamp?: number): void {
     const record = new Expiration(id, ttlMs, index, stamp === undefined ? this.#interval : { stamp });
+    record.deadline = this.#records.get(id)?.deadline;
     const isNew = this.#records.set(id, record);
     if (isNew && typeof id === 'string') this.#keyBytes += id.length;
     this.listener?.renewed(record);
