@@ -65,7 +65,7 @@ describe('once', () => {
     const cluster = await virtualCluster();
     const connection = cluster.connect({ timeoutMs: 200 });
     connection.losesResponse = ({ transaction }) =>
-      (nth === 1 ? transaction?.success?.[0]?.get : transaction?.success?.[0]?.set) != null;
+      Boolean(nth === 1 ? transaction?.success?.[0]?.get : transaction?.success?.[0]?.set);
     const call = watch(connection.client.once('job', () => 7, { ttlMs: 3000, ifInterrupted: 'skip' }));
     await cluster.advance(600);
     expect(call.code).toBe('pending');
@@ -97,7 +97,7 @@ it.each(['RAFT_STORAGE_FULL', 'RAFT_MEMORY_FULL'] as const)(
     const { clock, servers, client } = world({ logger() {} });
     const refusals = { record: 3, release: 3 };
     servers.on('a', ({ request, answer, error }) => {
-      const isRecord = request.transaction?.success?.[0]?.set != null;
+      const isRecord = Boolean(request.transaction?.success?.[0]?.set);
       if ((isRecord && refusals.record-- > 0) || (request.revokeLease && refusals.release-- > 0))
         error(new RaftError(code, 'full'));
       else if (request.grantLease) answer({ grantLease: { id: 1, holdsLock: true } });

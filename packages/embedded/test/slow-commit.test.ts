@@ -1,0 +1,42 @@
+import { type CallHandler, type Clock, seededRandom, startNode } from '@raft/core';
+import { KvClient, kvService, KvStateMachine } from '@raft/kv';
+import { memoryStorage } from '@raft/storage-memory';
+import { memoryNetwork } from '@raft/transport-memory';
+import { expect, it, onTestFinished } from 'vitest';
+import { virtualClock } from '../../kv/test/support/clock.js';
+import { watch } from '../../kv/test/support/outcome.js';
+import { localAddress, localConnector } from '../src/local-connector.js';
+
+it('gets and keeps a lock on a follower when a commit takes longer than a tenth of the TTL', async () => {
+  const time = virtualClock();
+  const clock: Clock = { ...time, defer: (task) => void time.setTimer(time.now(), task) };
+  const network = memoryNetwork({ clock, faults: { delayMs: { min: 75, max: 75 } } });
+  const bootstrap = { 1: '1', 2: '2', 3: '3' };
+  const handlers = new Map<string, CallHandler>();
+  const starting = Object.keys(bootstrap).map((id) =>
+    startNode({
+      id,
+      clock,
+      bootstrap,
+      random: seededRandom(Number(id)),
+      storage: memoryStorage(),
+      transport: network.transport({ nodeId: id, address: id }),
+      stateMachine: new KvStateMachine(),
+      service: (node) => handlers.set(id, kvService(node)).get(id)!,
+    }),
+  );
+  await time.advance(3000);
+  const nodes = await Promise.all(starting);
+  const { id } = nodes.map((node) => node.status()).find(({ role }) => role === 'follower')!;
+  const connector = localConnector(handlers.get(id)!, clock);
+  const kv = new KvClient({ peers: [localAddress], connector, clock, refreshMs: 0, random: seededRandom(1) });
+  onTestFinished(async () => {
+    kv.close();
+    await Promise.all([time.advance(1000), ...nodes.map((node) => node.stop())]);
+  });
+
+  const job = () => new Promise((resolve) => clock.setTimer(clock.now() + 4000, () => resolve('kept')));
+  const call = watch(kv.withLock('l', job, { ttlMs: 2000 }));
+  await time.advance(8000);
+  expect(call.value).toBe('kept');
+});
