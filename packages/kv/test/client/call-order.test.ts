@@ -152,9 +152,9 @@ describe('a follower', () => {
 
 it.each(['remote', 'follower'] as const)('a job (%s) keeps its lock during a burst of large writes', async (where) => {
   // The burst occupies the link for two TTLs.
-  const { client, run } = await start(where, { bytesPerMs: 5000 });
+  const { client, run } = await start(where, { bytesPerMs: 2000 });
   const value = new Uint8Array(100_000);
   const write = (): Promise<unknown> => client.set('k', value, { timeoutMs: 30_000 });
-  const job = async (): Promise<number> => (await Promise.all(Array.from({ length: 250 }, write))).length;
-  expect(await run(client.withLock('job', job, { ttlMs: 2500 }))).toBe(250);
+  const job = async (): Promise<number> => (await Promise.all(Array.from({ length: 100 }, write))).length;
+  expect(await run(client.withLock('job', job, { ttlMs: 2500 }))).toBe(100);
 });

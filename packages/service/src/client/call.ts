@@ -44,6 +44,9 @@ export class ClientCall implements CallLimits {
   /** Set while the commands hold sequence numbers. */
   slot: Slot | undefined;
   lostSessions = 0;
+  /** When the commands left this stage, and the bytes that were in flight then. */
+  sentAt = 0;
+  bytesAhead = 0;
 
   // History.
   /** The `KnownHistory.epoch` of the attempts so far. */
@@ -126,6 +129,8 @@ export class ClientCall implements CallLimits {
     part.order = this.order + from;
     part.slot = this.slot?.slice(from, to);
     part.lostSessions = this.lostSessions;
+    part.sentAt = this.sentAt;
+    part.bytesAhead = this.bytesAhead;
     part.epoch = this.epoch;
     part.historyId = this.historyId;
     part.failures = this.failures;

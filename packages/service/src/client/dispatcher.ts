@@ -1,5 +1,5 @@
 import type { CallOptions, LogIndex } from '@raft/core';
-import { callOptionNames, checkOptions, checkTimeout } from '@raft/core/internal';
+import { checkTimeout } from '@raft/core/internal';
 import type { ClusterResponse } from '../wire/response.js';
 import type { Command } from './batch.js';
 import { Discovery } from './discovery.js';
@@ -96,11 +96,6 @@ export class Dispatcher<Own extends Answer> {
   /** Resolves after `pauseMs`, or as soon as `signal` is aborted, `unless` resolves or the client is closed. */
   pause(pauseMs: number, signal?: AbortSignal, unless?: Promise<unknown>): Promise<void> {
     return this.#lifetime.pause(pauseMs, signal, unless);
-  }
-
-  /** Warns about properties of `options` that are not `known`. */
-  checkOptions(method: string, options: object, known: readonly string[] = callOptionNames): void {
-    checkOptions(method, options, known, this.options.logger);
   }
 
   get sessionId(): LogIndex | undefined {

@@ -1,4 +1,11 @@
-import { AbortedError, ChannelError, type NotLeaderError, type RaftError, UnknownOutcomeError } from '@raft/core';
+import {
+  AbortedError,
+  ChannelError,
+  InvalidArgumentError,
+  type NotLeaderError,
+  type RaftError,
+  UnknownOutcomeError,
+} from '@raft/core';
 import type { LeaderHint } from './servers.js';
 
 /** The next step after an attempt that failed. */
@@ -13,6 +20,10 @@ export type RetryDecision =
  */
 export function decideRetry(error: RaftError, isUncertain: boolean, isRetrySafe: boolean): RetryDecision {
   if (isUncertain && !isRetrySafe) return { type: 'fail', error: unknownOutcome(error) };
+  // The limit is the client's own, so every server would get the same result.
+  if (error instanceof ChannelError && error.failure === 'tooLarge') {
+    return { type: 'fail', error: new InvalidArgumentError(error.message) };
+  }
   switch (error.code) {
     case 'RAFT_NOT_LEADER':
       return { type: 'retry', where: 'elsewhere', hint: error as NotLeaderError };

@@ -2,6 +2,7 @@ import { ChannelError, NotLeaderError, OverloadedError, type RaftError, SessionE
 import { OutOfOrderError } from '@raft/core/internal';
 import { describe, expect, it } from 'vitest';
 import { protoCommand } from '../../src/client/batch.js';
+import { ByteWindow } from '../../src/client/byte-window.js';
 import { ClientCall } from '../../src/client/call.js';
 import { KnownHistory } from '../../src/client/known-history.js';
 import { Lifetime } from '../../src/client/lifetime.js';
@@ -13,7 +14,7 @@ import { BatchingStage } from '../../src/client/stages/batching.js';
 import { ConnectionStage } from '../../src/client/stages/connection.js';
 import { HistoryStage } from '../../src/client/stages/history.js';
 import { RetryStage } from '../../src/client/stages/retry.js';
-import { maxBytesInFlight, SessionStage } from '../../src/client/stages/session.js';
+import { SessionStage } from '../../src/client/stages/session.js';
 import { isFailure, type Outcome } from '../../src/client/stages/stage.js';
 import { HistoryChangedError } from '../../src/errors.js';
 import { LeaderWait } from '../../src/server/leader-wait.js';
@@ -96,7 +97,7 @@ describe('the session stage', () => {
   });
 
   it('holds back commands beyond the byte limit, but not reads', async () => {
-    const { stage, a, sent } = await start(maxBytesInFlight / 3 - 1);
+    const { stage, a, sent } = await start(Math.floor(2 ** 20 / 3) - 1);
     stage.send(callOf('large', { bytes: 1000 }));
     stage.send(callOf('small', { bytes: 1 }));
     stage.send(callOf('renewal', { kind: 'read' }));
@@ -117,6 +118,43 @@ describe('the session stage', () => {
     const { stage, a, b, c } = await start();
     for (const call of [a, b, c]) stage.receive(call, ok);
     expect(() => stage.receive(a, ok)).toThrow('invariant');
+  });
+});
+
+describe('the byte window', () => {
+  /** Keeps the window full of 100 kB commands on a FIFO path, and returns the latency and throughput at the end. */
+  function saturate(window: ByteWindow, bytesPerMs: number, roundTripMs: number) {
+    const bytes = 100_000;
+    const inFlight: { sentAt: number; ahead: number; doneAt: number }[] = [];
+    const done: { at: number; latencyMs: number }[] = [];
+    for (let now = 0, freeAt = 0; done.length < 1000 || inFlight.length > 0;) {
+      while (done.length < 1000 && window.fits(bytes)) {
+        freeAt = Math.max(freeAt, now) + bytes / bytesPerMs;
+        inFlight.push({ sentAt: now, ahead: window.add(bytes), doneAt: freeAt + roundTripMs });
+      }
+      const { sentAt, ahead, doneAt } = inFlight.shift()!;
+      now = doneAt;
+      window.remove(bytes, ahead, now - sentAt);
+      done.push({ at: now, latencyMs: now - sentAt });
+    }
+    const latencyMs = Math.max(...done.slice(500).map((each) => each.latencyMs));
+    return { latencyMs, utilization: (500 * bytes) / bytesPerMs / (done[999]!.at - done[499]!.at) };
+  }
+
+  it.each([
+    [2000, 5, 500],
+    [20_000, 300, 1500],
+    [200_000, 20, 300],
+  ])('fills a path of %d bytes per ms and %d ms without a long queue', (bytesPerMs, roundTripMs, maxLatencyMs) => {
+    const { latencyMs, utilization } = saturate(new ByteWindow(), bytesPerMs, roundTripMs);
+    expect(latencyMs).toBeLessThan(maxLatencyMs);
+    expect(utilization).toBeGreaterThan(0.95);
+  });
+
+  it('recovers when the round trip has become longer', () => {
+    const window = new ByteWindow();
+    saturate(window, 20_000, 1);
+    expect(saturate(window, 20_000, 300).utilization).toBeGreaterThan(0.95);
   });
 });
 
@@ -158,6 +196,12 @@ describe('the retry stage', () => {
     expect(sent().length).toBe(atOnce);
     await clock.advance(10);
     expect(sent().length).toBe(1 - atOnce);
+  });
+
+  it('does not retry a request that is too large for the channel', () => {
+    const { stage, call, ended } = start();
+    stage.receive(call, rejected(new ChannelError('RAFT_CHANNEL_REFUSED', 'too large', 'no', { failure: 'tooLarge' })));
+    expect(ended()).toEqual(['a RAFT_INVALID_ARGUMENT']);
   });
 
   it.each([

@@ -1,21 +1,16 @@
 import { RaftError, TimeoutError } from '@raft/core';
 import { OutOfOrderError } from '@raft/core/internal';
 import { HistoryChangedError } from '../../errors.js';
+import { ByteWindow } from '../byte-window.js';
 import type { ClientCall } from '../call.js';
 import type { Lifetime } from '../lifetime.js';
 import { isError } from '../request.js';
 import type { SessionKeeper } from '../session-keeper.js';
 import { maxSlots, type SessionWindow, type Slot } from '../session-window.js';
-import { assert, failure, type Links, type Outcome, type Stage } from './stage.js';
+import { assert, failure, isFailure, type Links, type Outcome, type Stage } from './stage.js';
 
 /** Maximum sessions that one command may lose, in case the cluster keeps expiring them immediately. */
 const maxLostSessions = 3;
-
-/**
- * Maximum bytes of commands in flight. The connection, a follower's queue and the leader's log are all FIFO, so this is
- * the most that a lease renewal can wait behind. The rest of a burst waits in this stage, which renewals pass.
- */
-export const maxBytesInFlight: number = 4 * 1024 * 1024;
 
 /**
  * Gives commands their sequence numbers, so that each is applied at most once and in call order.
@@ -32,10 +27,10 @@ export class SessionStage implements Stage {
   readonly #links: Links;
   /** The calls that cannot be sent yet, in call order. None is sent before the ones ahead of it. */
   readonly #waiting: ClientCall[] = [];
+  readonly #bytes = new ByteWindow();
   #nextOrder = 1;
-  /** The commands in later stages: their number, their size, and the session of all of them. */
+  /** The commands in later stages: their number, and the session of all of them. */
   #sent = 0;
-  #sentBytes = 0;
   #sentIn: SessionWindow | undefined;
   #isResuming = false;
 
@@ -60,8 +55,10 @@ export class SessionStage implements Stage {
   receive(call: ClientCall, outcome: Outcome): void {
     if (call.request.kind !== 'command') return this.#links.respond(call, outcome);
     this.#sent -= call.size;
-    this.#sentBytes -= call.request.bytes ?? 0;
-    assert(this.#sent >= 0 && this.#sentBytes >= 0, 'each command that was sent returns once');
+    const hasSucceeded = !isError(outcome) && !isFailure(outcome);
+    const latencyMs = hasSucceeded ? this.#lifetime.clock.now() - call.sentAt : undefined;
+    this.#bytes.remove(call.request.bytes ?? 0, call.bytesAhead, latencyMs);
+    assert(this.#sent >= 0, 'each command that was sent returns once');
     if (isError(outcome)) this.#recover(call, outcome.error);
     else this.#end(call, outcome);
     this.#resume();
@@ -86,7 +83,7 @@ export class SessionStage implements Stage {
     const session = slot?.session ?? this.#keeper?.current;
     if (this.#sent > 0 && session !== this.#sentIn) return false;
     if (slot !== undefined) return slot.isOldest || slot.follows(previous);
-    if (this.#sent > 0 && this.#sentBytes + (request.bytes ?? 0) > maxBytesInFlight) return false;
+    if (!this.#bytes.fits(request.bytes ?? 0)) return false;
     return this.#keeper === undefined || (session !== undefined && size <= session.freeSlots);
   }
 
@@ -95,7 +92,8 @@ export class SessionStage implements Stage {
     assert(this.#sent === 0 || call.slot?.session === this.#sentIn, 'the commands in flight share one session');
     this.#sentIn = call.slot?.session;
     this.#sent += call.size;
-    this.#sentBytes += call.request.bytes ?? 0;
+    call.sentAt = this.#lifetime.clock.now();
+    call.bytesAhead = this.#bytes.add(call.request.bytes ?? 0);
     this.#links.send(call);
   }
 
