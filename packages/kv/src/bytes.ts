@@ -8,7 +8,11 @@ const encoder = new TextEncoder();
 
 /** Throws {@link InvalidArgumentError} unless `value` is a string or holds nothing but bytes. */
 export function checkBytes(name: string, value: unknown): Bytes {
-  if (typeof value === 'string' || value instanceof Uint8Array) return value;
+  // This runs for every key and value, so it is kept small enough to be inlined.
+  return typeof value === 'string' || value instanceof Uint8Array ? value : convertBytes(name, value);
+}
+
+function convertBytes(name: string, value: unknown): Uint8Array {
   // This includes a Uint8Array from another realm, such as Jest's.
   if (ArrayBuffer.isView(value) && 'BYTES_PER_ELEMENT' in value && value.BYTES_PER_ELEMENT === 1) {
     return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);

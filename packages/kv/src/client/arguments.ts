@@ -6,8 +6,6 @@ import type { KvSelection } from '../types.js';
 import { changesRead } from '../unsafe-options.js';
 import { asciiOrBytes } from './key-request.js';
 
-export { checkInteger } from '@raft/core/internal';
-
 /** Converts keys and values to bytes and checks their types and sizes. All methods throw {@link InvalidArgumentError}. */
 export class Arguments {
   readonly #limits: KvLimits;
