@@ -110,7 +110,13 @@ async function serviceRequest(options: object): Promise<void> {
   const network = memoryNetwork();
   const service = (node: TestNode) => nodeService(node, { logger, ...options });
   await start({ transport: network.transport({ nodeId: '1' }), service });
-  const client = connect({ stateMachine: {}, peers: { 1: '1' }, connector: network.connector(), token: 'a-token', timeoutMs: 300 });
+  const client = connect({
+    stateMachine: {},
+    peers: { 1: '1' },
+    connector: network.connector(),
+    token: 'a-token',
+    timeoutMs: 300,
+  });
   onTestFinished(() => client.close());
   await client.status().catch(() => {});
 }

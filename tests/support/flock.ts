@@ -8,6 +8,8 @@ import { syncBuiltinESMExports } from 'node:module';
 // exclusion on this machine. Set RAFT_TEST_FLOCK=real to run the real command.
 
 const { spawn } = childProcess;
+// A test may install fake timers later.
+const { setImmediate } = globalThis;
 const replaced = Symbol.for('raft.test.flock');
 
 function spawnWithoutFlock(...call: Parameters<typeof spawn>): unknown {

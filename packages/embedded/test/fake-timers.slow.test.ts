@@ -1,5 +1,8 @@
 import { mock } from 'node:test';
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { systemClock } from '@raft/core';
+import { realTime } from '@raft/core/internal';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { joinCluster } from '../src/index.js';
 import type { Cluster } from '../src/index.js';
 import { freePeers, temporaryDirectory } from './support.js';
 
@@ -10,6 +13,14 @@ const fakes = {
   vitest: { enable: () => void vi.useFakeTimers(), advance: (ms: number) => void vi.advanceTimersByTime(ms) },
   'node:test': { enable: () => mock.timers.enable(), advance: (ms: number) => mock.timers.tick(ms) },
 };
+
+/** Only this module looks up timers when it is loaded. Reloading all packages would take seconds. */
+async function reloadRealTime(): Promise<void> {
+  const original = { ...realTime };
+  onTestFinished(() => void Object.assign(realTime, original));
+  vi.resetModules();
+  Object.assign(realTime, (await import('../../core/src/real-time.js')).realTime);
+}
 
 afterEach(() => {
   vi.useRealTimers();
@@ -29,10 +40,10 @@ describe.for(['vitest', 'node:test'] as const)('with the fake timers of %s', (na
     const peers = size === 1 ? undefined : await freePeers(size);
     const ids = Object.keys(peers ?? { 1: '' });
     const directories = await Promise.all(ids.map(temporaryDirectory));
-    vi.resetModules();
-    if (when === 'before the import') enable();
-    const { joinCluster } = await import('../src/index.js');
-    const { systemClock } = await import('@raft/core');
+    if (when === 'before the import') {
+      enable();
+      await reloadRealTime();
+    }
     if (when === 'before the start') enable();
     const all = await Promise.all(
       ids.map((id, at) => joinCluster({ id, peers, directory: directories[at]!, logger() {} })),
