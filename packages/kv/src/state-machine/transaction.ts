@@ -2,6 +2,7 @@ import type { LogIndex } from '@raft/core';
 import type { kvV1 } from '@raft/proto';
 import { fromBinary, toBinary } from '../bytes.js';
 import type { StoreResult, OperationResult } from '../types.js';
+import type { Stored } from './arena/record.js';
 import { pairOf, valueOf } from './map.js';
 import { ReadBudget } from './read-budget.js';
 import type { KvStore } from './store.js';
@@ -83,15 +84,13 @@ function dryRun(store: KvStore, operations: readonly Operation[]): Rejection | u
   const written = new Map<string, string | undefined>();
   const deletedPrefixes: string[] = [];
   const budget = new ReadBudget();
-  const read = (key: string): string | undefined => {
-    if (written.has(key)) return written.get(key);
-    return deletedPrefixes.some((prefix) => key.startsWith(prefix)) ? undefined : store.map.get(key)?.value;
-  };
+  const stored = (key: string): Stored | undefined =>
+    written.has(key) || deletedPrefixes.some((prefix) => key.startsWith(prefix)) ? undefined : store.map.get(key);
   for (const [at, operation] of operations.entries()) {
     const { key } = operation;
     switch (operation.type) {
       case 'get':
-        if (!budget.take(read(key)?.length ?? 0)) return invalid(ReadBudget.exceeded);
+        if (!budget.take(written.get(key)?.length ?? stored(key)?.valueBytes ?? 0)) return invalid(ReadBudget.exceeded);
         break;
       case 'set': {
         const { lease, ttlMs } = operation;
@@ -111,7 +110,7 @@ function dryRun(store: KvStore, operations: readonly Operation[]): Rejection | u
         deletedPrefixes.push(key);
         break;
       case 'increment': {
-        const value = read(key) ?? '0';
+        const value = written.get(key) ?? stored(key)?.value ?? '0';
         const problem = incrementProblem(value, operation.by);
         if (problem !== undefined) {
           return invalid(
