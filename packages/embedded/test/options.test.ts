@@ -1,0 +1,64 @@
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { joinCluster } from '../src/index.js';
+import { resolveOptions } from '../src/options.js';
+
+/** Runs the test in an empty directory, and returns its home directory. */
+async function sandbox(): Promise<string> {
+  const root = await mkdtemp(join(tmpdir(), 'raft-options-'));
+  const [previous, home] = [process.cwd(), join(root, 'home')];
+  process.chdir(root);
+  for (const name of ['HOME', 'USERPROFILE']) vi.stubEnv(name, home);
+  onTestFinished(async () => {
+    process.chdir(previous);
+    vi.unstubAllEnvs();
+    await rm(root, { recursive: true });
+  });
+  return home;
+}
+
+async function putData(directory: string): Promise<void> {
+  await mkdir(directory, { recursive: true });
+  await writeFile(join(directory, 'superblock'), '');
+}
+
+it('starts with tls: false, a numeric id, a trailing comma in peers and ~ in the directory', async () => {
+  const home = await sandbox();
+  await using cluster = await joinCluster({ id: 7, peers: '7=127.0.0.1:0, ', tls: false, directory: '~/data' });
+  expect(cluster.node.status().membership.voters).toEqual(['7']);
+  expect([existsSync(join(home, 'data')), existsSync('~')]).toEqual([true, false]);
+});
+
+it('does not count tls: false as protection', () => {
+  const options = { id: 1, peers: '1=a:1', directory: 'data', tls: false, clientTokens: {} } as const;
+  expect(() => resolveOptions(options)).toThrow('clientTokens requires clusterToken or tls');
+});
+
+describe('data in a directory that is literally named ~', () => {
+  it('is still used, with a warning', async () => {
+    await sandbox();
+    await putData('~/data');
+    const logger = vi.fn();
+    expect(resolveOptions({ directory: '~/data', logger }).directory).toBe('~/data');
+    expect(logger).toHaveBeenCalledWith('warn', expect.any(String), { event: 'literal_directory' });
+  });
+
+  it('is an error if the home directory has data too', async () => {
+    const home = await sandbox();
+    await Promise.all([putData('~/data'), putData(join(home, 'data'))]);
+    expect(() => resolveOptions({ directory: '~/data' })).toThrow('found data in both');
+  });
+});
+
+it('the default logger escapes control characters in the message and the error', () => {
+  const print = vi.spyOn(console, 'error').mockReturnValue();
+  onTestFinished(() => print.mockRestore());
+  const error = new Error('b\u001b[2J\nraft error: forged');
+  resolveOptions({ directory: 'data' }).logger('warn', 'a\n\u001b[31m', { error });
+  const [first, second] = String(print.mock.calls[0]).split('\n');
+  expect(first).toBe(String.raw`raft warn: a\n\u001b[31m Error: b\u001b[2J`);
+  expect(second).toBe('  raft error: forged');
+});
