@@ -30,8 +30,8 @@ export class ClientCall implements CallLimits {
   /** The number of commands in a batch, and 1 for any other request. */
   readonly size: number;
   readonly timeoutMs: number;
-  readonly deadline: number;
-  readonly overtimeMs: number;
+  deadline: number;
+  overtimeMs: number;
   readonly signal: AbortSignal | undefined;
 
   // Batching.
@@ -102,6 +102,13 @@ export class ClientCall implements CallLimits {
   /** Converts an error to the one that is reported to the caller. */
   finalError(error: RaftError): RaftError {
     return this.isUncertain ? unknownOutcome(error) : error;
+  }
+
+  /** Moves the deadline toward `at`, as far as the overtime allows. */
+  extendTo(at: number): void {
+    const extraMs = Math.max(0, Math.min(at - this.deadline, this.overtimeMs));
+    this.deadline += extraMs;
+    this.overtimeMs -= extraMs;
   }
 
   stopWaiting(): void {

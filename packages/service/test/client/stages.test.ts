@@ -1,4 +1,11 @@
-import { ChannelError, NotLeaderError, OverloadedError, type RaftError, SessionExpiredError } from '@raft/core';
+import {
+  ChannelError,
+  NotLeaderError,
+  OverloadedError,
+  type RaftError,
+  SessionExpiredError,
+  TimeoutError,
+} from '@raft/core';
 import { OutOfOrderError } from '@raft/core/internal';
 import { describe, expect, it } from 'vitest';
 import { protoCommand } from '../../src/client/batch.js';
@@ -15,7 +22,7 @@ import { ConnectionStage } from '../../src/client/stages/connection.js';
 import { HistoryStage } from '../../src/client/stages/history.js';
 import { RetryStage } from '../../src/client/stages/retry.js';
 import { SessionStage } from '../../src/client/stages/session.js';
-import { isFailure, type Outcome } from '../../src/client/stages/stage.js';
+import { failure, isFailure, type Outcome } from '../../src/client/stages/stage.js';
 import { HistoryChangedError } from '../../src/errors.js';
 import { LeaderWait } from '../../src/server/leader-wait.js';
 import { protoRequest } from '../../src/wire/request.js';
@@ -104,6 +111,20 @@ describe('the session stage', () => {
     expect(sent()).toEqual(['renewal']);
     stage.receive(a, ok);
     expect(sent()).toEqual(['large@1/4', 'small@1/5']);
+  });
+
+  it.each([
+    ['succeeds', ok, ['a ok'], ['d@1/4']],
+    ['times out', failure(new TimeoutError('no response')), ['a RAFT_TIMEOUT'], ['d@1/4']],
+  ])('gives a command overtime until the transfer ahead of it %s', async (_, outcome, outcomes, sends) => {
+    const { stage, a, sent, ended, clock } = await start(2 ** 20 / 4);
+    const d = Object.assign(callOf('d', { bytes: 2 ** 20 / 4 + 1 }), { overtimeMs: 9000 });
+    stage.send(d);
+    await clock.advance(3100);
+    expect([sent(), ended()]).toEqual([[], []]);
+    stage.receive(a, outcome);
+    expect([ended(), sent()]).toEqual([outcomes, sends]);
+    expect(d.deadline).toBe(outcome === ok ? 4100 : 3250);
   });
 
   it('reports an unknown outcome for a waiting command only if an attempt may have applied it', async () => {

@@ -12,6 +12,9 @@ import { assert, failure, isFailure, type Links, type Outcome, type Stage } from
 /** Maximum sessions that one command may lose, in case the cluster keeps expiring them immediately. */
 const maxLostSessions = 3;
 
+/** How often a waiting call in overtime checks whether the transfer ahead of it is still in progress. */
+const overtimeStepMs = 250;
+
 /**
  * Gives commands their sequence numbers, so that each is applied at most once and in call order.
  *
@@ -32,6 +35,11 @@ export class SessionStage implements Stage {
   /** The commands in later stages: their number, and the session of all of them. */
   #sent = 0;
   #sentIn: SessionWindow | undefined;
+  /** The latest deadline among those of them that have an explicit timeout. */
+  #explicitUntil = 0;
+  /** Whether the waiting calls have been held up by the byte window, and whether the last command to return failed. */
+  #isByteLimited = false;
+  #hasFailed = false;
   #isResuming = false;
 
   constructor(keeper: SessionKeeper | undefined, lifetime: Lifetime, links: Links) {
@@ -56,6 +64,8 @@ export class SessionStage implements Stage {
     if (call.request.kind !== 'command') return this.#links.respond(call, outcome);
     this.#sent -= call.size;
     const hasSucceeded = !isError(outcome) && !isFailure(outcome);
+    this.#hasFailed = !hasSucceeded;
+    if (this.#sent === 0) this.#explicitUntil = 0;
     const latencyMs = hasSucceeded ? this.#lifetime.clock.now() - call.sentAt : undefined;
     this.#bytes.remove(call.request.bytes ?? 0, call.bytesAhead, latencyMs);
     assert(this.#sent >= 0, 'each command that was sent returns once');
@@ -83,7 +93,8 @@ export class SessionStage implements Stage {
     const session = slot?.session ?? this.#keeper?.current;
     if (this.#sent > 0 && session !== this.#sentIn) return false;
     if (slot !== undefined) return slot.isOldest || slot.follows(previous);
-    if (!this.#bytes.fits(request.bytes ?? 0)) return false;
+    this.#isByteLimited = !this.#bytes.fits(request.bytes ?? 0);
+    if (this.#isByteLimited) return false;
     return this.#keeper === undefined || (session !== undefined && size <= session.freeSlots);
   }
 
@@ -92,6 +103,7 @@ export class SessionStage implements Stage {
     assert(this.#sent === 0 || call.slot?.session === this.#sentIn, 'the commands in flight share one session');
     this.#sentIn = call.slot?.session;
     this.#sent += call.size;
+    if (call.overtimeMs === 0) this.#explicitUntil = Math.max(this.#explicitUntil, call.deadline);
     call.sentAt = this.#lifetime.clock.now();
     call.bytesAhead = this.#bytes.add(call.request.bytes ?? 0);
     this.#links.send(call);
@@ -104,10 +116,24 @@ export class SessionStage implements Stage {
     let at = waiting.length;
     while (at > 0 && waiting[at - 1]!.order > call.order) at--;
     waiting.splice(at, 0, call);
+    this.#setTimer(call);
+  }
+
+  #setTimer(call: ClientCall): void {
     call.timer = this.#lifetime.wakeAt(call.deadline, call.signal, () => {
-      this.#giveUp(call, this.#lifetime.interruption(call.signal) ?? this.#timeoutError(call));
+      const interruption = this.#lifetime.interruption(call.signal);
+      const now = this.#lifetime.clock.now();
+      // Earlier commands outlive this call's deadline only while their channel sees progress, so let them decide.
+      if (this.#isBehindTransfer && now >= this.#explicitUntil) call.extendTo(now + overtimeStepMs);
+      if (interruption === undefined && call.deadline > now) return this.#setTimer(call);
+      this.#giveUp(call, interruption ?? this.#timeoutError(call));
       this.#resume();
     });
+  }
+
+  /** A call that is queued behind a large transfer gets overtime, as it would if it were queued in the channel. */
+  get #isBehindTransfer(): boolean {
+    return this.#isByteLimited && !this.#hasFailed;
   }
 
   /** Sends the waiting calls that have become ready. */
@@ -117,9 +143,11 @@ export class SessionStage implements Stage {
     // Wait until half of the slots are free, so that waiting commands resume in large groups.
     if (waiting[0]!.slot === undefined && (this.#keeper?.current?.freeSlots ?? maxSlots) < maxSlots / 2) return;
     this.#isResuming = true;
+    const restartsTimeouts = this.#isBehindTransfer;
     for (let previous: Slot | undefined; waiting.length > 0 && this.#maySend(waiting[0]!, previous);) {
       const call = waiting.shift()!;
       call.stopWaiting();
+      if (restartsTimeouts) call.extendTo(this.#lifetime.clock.now() + call.timeoutMs);
       this.#pass(call);
       previous = call.slot;
     }
