@@ -4,7 +4,7 @@ export { protoCommand } from './client/batch.js';
 export type { Command } from './client/batch.js';
 export { ClusterClient } from './client/cluster-client.js';
 export { Dispatcher } from './client/dispatcher.js';
-export type { KnownHistory, Scope } from './client/known-history.js';
+export type { History, KnownHistory, Scope } from './client/known-history.js';
 export { checkCall, clientOptionNames } from './client/options.js';
 export type { Answer, PreparedRequest, Protocol, SeenIndexes } from './client/request.js';
 export { callOptionNames, noOptions, rejectUnknownOptions } from './client/unknown-options.js';

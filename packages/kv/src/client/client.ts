@@ -7,6 +7,7 @@ import {
   clientOptionNames,
   ClusterClient,
   detached,
+  type History,
   type PreparedRequest,
   protoCommand,
   protoRequest,
@@ -115,8 +116,8 @@ export class KvClient extends ClusterClient {
       request = new GetRequest(this.#arguments.wireKey(key));
     } else {
       const scope = this.#arguments.key(key);
-      const epoch = this.#dispatcher.history.epochOfLevel(options.level);
-      request = { type: 'get', encode: protoRequest({ get: { key: scope, level } }), kind: 'read', scope, epoch };
+      const history = this.#dispatcher.history.ofLevel(options.level);
+      request = { type: 'get', encode: protoRequest({ get: { key: scope, level } }), kind: 'read', scope, history };
     }
     const { found } = await this.#dispatcher.call(request, options);
     return detachedValue(found);
@@ -128,8 +129,8 @@ export class KvClient extends ClusterClient {
     checkLevelFields(options.level);
     const scopes = checkItems('keys', keys).map((key) => this.#arguments.key(key));
     const encode = protoRequest({ getMany: { keys: scopes, level: readLevelToProto(options.level) ?? null } });
-    const epoch = this.#dispatcher.history.epochOfLevel(options.level);
-    const request = { type: 'getMany', encode, kind: 'read', scopes, epoch, needsUpgrade: true } as const;
+    const history = this.#dispatcher.history.ofLevel(options.level);
+    const request = { type: 'getMany', encode, kind: 'read', scopes, history, needsUpgrade: true } as const;
     const { items, revision } = await this.#dispatcher.call(request, options);
     return { items: items.map(detachedValue), revision };
   }
@@ -221,10 +222,10 @@ export class KvClient extends ClusterClient {
     const bytes = this.#arguments.key(key);
     const compareAndSet = compareAndSetRequest(bytes, expected, this.#arguments.value(value));
     if (compareAndSet.expectedValue) this.#arguments.value(compareAndSet.expectedValue);
-    const epoch = 'revision' in expected ? this.#dispatcher.history.epochOf(expected.revision, bytes) : undefined;
+    const history = 'revision' in expected ? this.#dispatcher.history.of(expected.revision, bytes) : undefined;
     const { length, write } = protoCommand({ compareAndSet });
     const result = compareAndSetResult;
-    const command = { type: 'compareAndSet', length, hasSmallResult: false, write, result, scope: bytes, epoch };
+    const command = { type: 'compareAndSet', length, hasSmallResult: false, write, result, scope: bytes, history };
     return this.#dispatcher.submit(command, options);
   }
 
@@ -242,14 +243,14 @@ export class KvClient extends ClusterClient {
     let { after, limit = Number.POSITIVE_INFINITY } = options;
     checkLimit(limit);
     // Pages from two histories must not be joined into one listing.
-    let epoch = this.#dispatcher.history.epochOfLevel(options.level);
+    let history = this.#dispatcher.history.ofLevel(options.level);
     while (limit > 0) {
       const paging = { ...options, after, limit: Math.min(limit, maxPageItems) };
       const page = await unlessStopped(options.signal, (signal) =>
-        this.#listPage(prefix, { ...paging, signal }, epoch),
+        this.#listPage(prefix, { ...paging, signal }, history),
       );
       if (page === undefined) return;
-      epoch ??= this.#dispatcher.history.epoch;
+      history ??= this.#dispatcher.history.current;
       yield* page.items;
       const last = page.items.at(-1);
       if (!page.more || last === undefined) return;
@@ -265,10 +266,10 @@ export class KvClient extends ClusterClient {
   async listPage(prefix: Bytes, options: ListOptions = {}): Promise<KvPage> {
     options = checkCall('listPage', options, listOptionNames, this.#logger, changesRead);
     checkLevelFields(options.level);
-    return this.#listPage(prefix, options, this.#dispatcher.history.epochOfLevel(options.level));
+    return this.#listPage(prefix, options, this.#dispatcher.history.ofLevel(options.level));
   }
 
-  async #listPage(prefix: Bytes, options: ListOptions, epoch: number | undefined): Promise<KvPage> {
+  async #listPage(prefix: Bytes, options: ListOptions, history: History | undefined): Promise<KvPage> {
     const { after = '', limit = 0 } = options;
     checkLimit(limit);
     const list = {
@@ -277,7 +278,7 @@ export class KvClient extends ClusterClient {
       limit: Math.min(limit, maxPageItems),
       level: readLevelToProto(options.level) ?? null,
     };
-    const request = { type: 'list', encode: protoRequest({ list }), kind: 'read', epoch } as const;
+    const request = { type: 'list', encode: protoRequest({ list }), kind: 'read', history } as const;
     const { items, more, revision = 0 } = await this.#dispatcher.call(request, options);
     return {
       items: items.map((item) => ({ ...item, key: detached(item.key), value: detached(item.value) })),

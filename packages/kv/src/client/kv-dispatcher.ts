@@ -1,6 +1,6 @@
 import type { CallOptions, LogIndex } from '@raft/core';
 import type { ClientOptions } from '@raft/service';
-import { type Command, Dispatcher } from '@raft/service/internal';
+import { type Command, Dispatcher, type History } from '@raft/service/internal';
 import type { KeyValueResponse } from '../wire/response.js';
 import { kvProtocol } from './protocol.js';
 
@@ -11,7 +11,7 @@ interface WriteNode {
   /** Undefined once the write has completed. It never rejects. */
   pending?: Promise<unknown> | undefined;
   /** Set if the write was acknowledged with a revision. */
-  applied?: { readonly revision: LogIndex; readonly epoch: number };
+  applied?: { readonly revision: LogIndex; readonly history: History };
   next?: WriteNode;
 }
 
@@ -47,12 +47,11 @@ export class KvDispatcher extends Dispatcher<KeyValueResponse> {
     } finally {
       this.#readers--;
     }
-    const { epoch } = this.history;
     let lowest = Number.POSITIVE_INFINITY;
     for (const last = this.#last; write !== last;) {
       write = write.next!;
       if (write.pending !== undefined) await write.pending;
-      if (write.applied?.epoch === epoch) lowest = Math.min(lowest, write.applied.revision);
+      if (write.applied?.history.isCurrent === true) lowest = Math.min(lowest, write.applied.revision);
     }
     return lowest;
   }
@@ -63,7 +62,7 @@ export class KvDispatcher extends Dispatcher<KeyValueResponse> {
     write.pending = result.then(
       (value) => {
         const { revision } = value as { readonly revision?: LogIndex };
-        if (revision !== undefined) write.applied = { revision, epoch: this.history.epoch };
+        if (revision !== undefined) write.applied = { revision, history: this.history.current };
         write.pending = undefined;
       },
       () => (write.pending = undefined),

@@ -1,7 +1,7 @@
 // Lists and revokes leases by id, whichever client holds them.
 import type { CallOptions, LogIndex } from '@raft/core';
 import { callOptionNames, checkInteger, checkOptions } from '@raft/core/internal';
-import { detached, type Dispatcher, protoRequest } from '@raft/service/internal';
+import { detached, type Dispatcher, type History, protoRequest } from '@raft/service/internal';
 import type { LeaseInfo } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';
 import { revokeRequest } from './lease-requests.js';
@@ -20,8 +20,8 @@ export async function revokeLease(
   options: CallOptions,
 ): Promise<RevokeLeaseResult> {
   checkOptions('revokeLease', options, callOptionNames);
-  const epoch = dispatcher.history.epochOf(checkInteger('lease id', id, 1), leaseScope);
-  const { existed, revision } = await dispatcher.call(revokeRequest(id, epoch), options);
+  const history = dispatcher.history.of(checkInteger('lease id', id, 1), leaseScope);
+  const { existed, revision } = await dispatcher.call(revokeRequest(id, history), options);
   return { existed, revision };
 }
 
@@ -32,13 +32,13 @@ export function listLeases(
   return stoppable(async function* (unlessStopped) {
     checkOptions('leases', options, callOptionNames);
     const { timeoutMs } = options;
-    let epoch: number | undefined;
+    let history: History | undefined;
     for (let after = 0; ;) {
       const encode = protoRequest({ listLeases: { after } });
-      const request = { type: 'listLeases', encode, kind: 'read', epoch, needsUpgrade: true } as const;
+      const request = { type: 'listLeases', encode, kind: 'read', history, needsUpgrade: true } as const;
       const page = await unlessStopped(options.signal, (signal) => dispatcher.call(request, { timeoutMs, signal }));
       if (page === undefined) return;
-      epoch ??= dispatcher.history.epoch;
+      history ??= dispatcher.history.current;
       for (const lease of page.leases) yield { ...lease, lock: lease.lock && detached(lease.lock) };
       const last = page.leases.at(-1);
       if (!page.more || last === undefined) return;

@@ -1,7 +1,7 @@
 import { type LogIndex, RaftError, TimeoutError } from '@raft/core';
 import { MAX_TIMER_MS } from '@raft/core/internal';
 import type { kvV1 } from '@raft/proto';
-import { type Dispatcher, type PreparedRequest, protoRequest } from '@raft/service/internal';
+import { type Dispatcher, type History, type PreparedRequest, protoRequest } from '@raft/service/internal';
 import type { TransactionResult } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';
 import type { HeldLease } from './lease.js';
@@ -24,16 +24,16 @@ export function attemptMsFor(ttlMs: number): number {
 export function idempotentWrite<Type extends 'renewLeases' | 'revokeLease' | 'transaction'>(
   type: Type,
   body: NonNullable<kvV1.Request.$Properties[Type]>,
-  { epoch, ttlMs }: Pick<HeldLease, 'epoch' | 'ttlMs'>,
+  { history, ttlMs }: Pick<HeldLease, 'history' | 'ttlMs'>,
 ): PreparedRequest<Type> {
   const encode = protoRequest({ [type]: body });
-  return { type, encode, kind: 'read', epoch, attemptMs: attemptMsFor(ttlMs), needsLeader: true };
+  return { type, encode, kind: 'read', history, attemptMs: attemptMsFor(ttlMs), needsLeader: true };
 }
 
 /** A revocation in the client's session. It follows the client's earlier writes, and reports `existed` exactly. */
-export function revokeRequest(id: LogIndex, epoch: number | undefined): PreparedRequest<'revokeLease'> {
+export function revokeRequest(id: LogIndex, history: History | undefined): PreparedRequest<'revokeLease'> {
   const encode = protoRequest({ revokeLease: { id } });
-  return { type: 'revokeLease', encode, kind: 'command', epoch, needsUpgrade: true };
+  return { type: 'revokeLease', encode, kind: 'command', history, needsUpgrade: true };
 }
 
 /** Whether a write was refused for lack of space, which can be freed while a lease is still valid. */

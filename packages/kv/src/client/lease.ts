@@ -1,5 +1,5 @@
 import type { Clock, LogIndex } from '@raft/core';
-import type { KnownHistory } from '@raft/service/internal';
+import type { History, KnownHistory } from '@raft/service/internal';
 import { LeaseLostError } from '../errors.js';
 import type { Due } from '../due-queue.js';
 
@@ -38,8 +38,8 @@ const trustedShare = 0.9;
 export class HeldLease implements Lease, Due {
   readonly id: LogIndex;
   readonly ttlMs: number;
-  /** The `KnownHistory.epoch` in which the lease was granted. */
-  readonly epoch: number;
+  /** The history in which the lease was granted. */
+  readonly history: History;
   /** Whether the lease holds or waits for a lock. */
   readonly isLock: boolean;
   /** When the last acknowledged grant or renewal was sent. No server can have started counting the TTL earlier. */
@@ -54,11 +54,11 @@ export class HeldLease implements Lease, Due {
   /** Created on demand, because a signal needs more memory than the rest of the lease. */
   #controller: AbortController | undefined;
 
-  constructor(owner: LeaseOwner, grant: Pick<HeldLease, 'id' | 'ttlMs' | 'epoch' | 'isLock' | 'sentAt'>) {
+  constructor(owner: LeaseOwner, grant: Pick<HeldLease, 'id' | 'ttlMs' | 'history' | 'isLock' | 'sentAt'>) {
     this.#owner = owner;
     this.id = grant.id;
     this.ttlMs = grant.ttlMs;
-    this.epoch = grant.epoch;
+    this.history = grant.history;
     this.isLock = grant.isLock;
     this.sentAt = grant.sentAt;
   }
@@ -75,7 +75,7 @@ export class HeldLease implements Lease, Due {
 
   isHeld(): boolean {
     if (this.endReason !== undefined) return false;
-    if (this.epoch !== this.#owner.history.epoch) {
+    if (!this.history.isCurrent) {
       this.end(new LeaseLostError(`lease ${this.id} was lost: the cluster was restored or restarted empty`));
     } else if (this.#owner.clock.now() >= this.deadline) {
       const message = `lease ${this.id} was lost: it could not be renewed within its TTL of ${this.ttlMs} ms`;
@@ -84,7 +84,7 @@ export class HeldLease implements Lease, Due {
     return this.endReason === undefined;
   }
 
-  /** Whether `epoch` refers to this history. Each client counts epochs separately. */
+  /** Whether the lease belongs to the client that tracks these histories. */
   isFrom(history: KnownHistory): boolean {
     return history === this.#owner.history;
   }

@@ -88,7 +88,7 @@ export class Leases {
   }
 
   async #grant(grantLease: GrantRequest, timeoutMs: number | undefined): Promise<Granted | undefined> {
-    const { history, options } = this.#dispatcher;
+    const { history: known, options } = this.#dispatcher;
     const { ttlMs, lock } = grantLease;
     const encode = protoRequest({ grantLease });
     const request = {
@@ -101,8 +101,8 @@ export class Leases {
     const sentAt = options.clock.now();
     const { id, holdsLock } = await this.#dispatcher.call(request, { timeoutMs });
     if (id === 0 && grantLease.ifFree === true) return undefined;
-    const epoch = history.epochOf(id, leaseScope) ?? history.epoch;
-    const lease = new HeldLease(this.#owner, { id, ttlMs, epoch, isLock: lock !== undefined, sentAt });
+    const history = known.of(id, leaseScope) ?? known.current;
+    const lease = new HeldLease(this.#owner, { id, ttlMs, history, isLock: lock !== undefined, sentAt });
     try {
       if (options.clock.now() - sentAt > ttlMs / 2) await this.#confirm(lease);
       this.#shutdown.signal.throwIfAborted();
@@ -117,10 +117,10 @@ export class Leases {
   /** Renews a lease whose grant took most of its TTL, such as during an election, so that it does not start out lost. */
   async #confirm(lease: HeldLease): Promise<void> {
     const { clock } = this.#dispatcher.options;
-    const { id, epoch, ttlMs } = lease;
+    const { id, history, ttlMs } = lease;
     for (let round = 0; round < maxConfirmations; round++) {
       lease.sentAt = clock.now();
-      if ((await this.#renewer.send([id], epoch, ttlMs)).length > 0) break;
+      if ((await this.#renewer.send([id], history, ttlMs)).length > 0) break;
       if (clock.now() - lease.sentAt <= ttlMs / 2) return;
     }
     throw new LeaseLostError(`lease ${id} was lost: the cluster responds too slowly for a TTL of ${ttlMs} ms`);

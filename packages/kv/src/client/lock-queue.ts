@@ -97,7 +97,7 @@ export class LockQueue {
     const waitMs = Math.floor(Math.min(lease.ttlMs / 2, maxPollMs));
     const attemptMs = waitMs + Math.max(100, attemptMsFor(lease.ttlMs));
     const encode = protoRequest({ waitForLock: { lease: lease.id, waitMs } });
-    const request = { type: 'waitForLock', encode, kind: 'read', epoch: lease.epoch, attemptMs } as const;
+    const request = { type: 'waitForLock', encode, kind: 'read', history: lease.history, attemptMs } as const;
     const polling = new LinkedController(signal, lease.signal);
     try {
       for (;;) {

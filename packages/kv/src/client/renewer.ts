@@ -1,6 +1,6 @@
 import type { LogIndex, Timer } from '@raft/core';
 import { MAX_TIMER_MS } from '@raft/core/internal';
-import type { Dispatcher } from '@raft/service/internal';
+import type { Dispatcher, History } from '@raft/service/internal';
 import { LeaseLostError } from '../errors.js';
 import type { KeyValueResponse } from '../wire/response.js';
 import { DueQueue } from '../due-queue.js';
@@ -40,10 +40,10 @@ export class Renewer {
   }
 
   /** Sends one renewal, and resolves with the ids that the cluster no longer has. `ttlMs` is the shortest TTL. */
-  async send(ids: LogIndex[], epoch: number, ttlMs: number): Promise<readonly LogIndex[]> {
+  async send(ids: LogIndex[], history: History, ttlMs: number): Promise<readonly LogIndex[]> {
     // The client's timeout may be shorter than a commit that is still fast enough to keep the lease.
     const timeoutMs = Math.min(Math.max(this.#dispatcher.options.timeoutMs, ttlMs / 2), ttlMs, MAX_TIMER_MS);
-    const request = idempotentWrite('renewLeases', { ids }, { epoch, ttlMs });
+    const request = idempotentWrite('renewLeases', { ids }, { history, ttlMs });
     return (await this.#dispatcher.call(request, { timeoutMs }, 'own')).missing;
   }
 
@@ -81,7 +81,7 @@ export class Renewer {
     const shortestTtlMs = Math.min(...leases.map(({ ttlMs }) => ttlMs));
     try {
       const ids = leases.map(({ id }) => id);
-      const missing = new Set(await this.send(ids, leases[0]!.epoch, shortestTtlMs));
+      const missing = new Set(await this.send(ids, leases[0]!.history, shortestTtlMs));
       for (const lease of leases) {
         if (lease.endReason !== undefined) continue;
         if (missing.has(lease.id)) {

@@ -27,12 +27,12 @@ export class Revoker {
     if (lease.endReason === undefined) lease.end(new LeaseLostError(`lease ${lease.id} was revoked`));
     let revocation = this.#revocations.get(lease);
     if (revocation === undefined) {
-      const request = { ...revokeRequest(lease.id, lease.epoch), attemptMs: attemptMsFor(lease.ttlMs) };
+      const request = { ...revokeRequest(lease.id, lease.history), attemptMs: attemptMsFor(lease.ttlMs) };
       revocation = this.#dispatcher.call(request, {}, 'own').then(
         ({ existed }) => existed,
         (error: unknown) => {
           // The id means nothing in the new history, and a restored copy of the lease expires by its TTL.
-          if (lease.epoch !== this.#dispatcher.history.epoch) return false;
+          if (!lease.history.isCurrent) return false;
           this.#revocations.delete(lease);
           if (error instanceof TimeoutError || error instanceof UnknownOutcomeError || isFull(error)) {
             void this.#shutdown.track(this.#retryUntilExpiry(lease));

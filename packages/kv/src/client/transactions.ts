@@ -1,7 +1,14 @@
 import { type CallOptions, InvalidArgumentError, type LogIndex } from '@raft/core';
 import { checkInteger, checkObject, checkOptions, checkType } from '@raft/core/internal';
 import type { kvV1 } from '@raft/proto';
-import { detached, type Dispatcher, type KnownHistory, type Answer, protoCommand } from '@raft/service/internal';
+import {
+  type Answer,
+  detached,
+  type Dispatcher,
+  type History,
+  type KnownHistory,
+  protoCommand,
+} from '@raft/service/internal';
 import { type Bytes, checkBytes } from '../bytes.js';
 import type { KvValue, TransactionResult } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';
@@ -61,11 +68,11 @@ export class Transactions {
       success: checkItems('success', success).map((operation) => builder.operation(operation)),
       failure: checkItems('failure', failure).map((operation) => builder.operation(operation)),
     };
-    const { epoch, keys: scopes } = builder;
+    const { history, keys: scopes } = builder;
     const { length, write } = protoCommand({ transaction: body });
     const result = (answer: Answer) => answer as KeyValueResponse & { readonly type: 'transaction' };
     const hasSmallResult = !body.success.some(isGet) && !body.failure.some(isGet);
-    const command = { type: 'transaction', length, hasSmallResult, write, result, scopes, epoch, needsUpgrade: true };
+    const command = { type: 'transaction', length, hasSmallResult, write, result, scopes, history, needsUpgrade: true };
     const { succeeded, revision, results } = await this.#dispatcher.submit(command, options);
     return {
       succeeded,
@@ -110,13 +117,13 @@ class RequestBuilder {
   /** The key of each operation so far. */
   readonly keys: Uint8Array[] = [];
   /** The oldest history that any log index so far belongs to. */
-  epoch: number | undefined;
+  history: History | undefined;
   readonly #arguments: Arguments;
-  readonly #history: KnownHistory;
+  readonly #known: KnownHistory;
 
   constructor(args: Arguments, history: KnownHistory) {
     this.#arguments = args;
-    this.#history = history;
+    this.#known = history;
   }
 
   comparison(fields: Fields): kvV1.Comparison.$Properties {
@@ -153,8 +160,8 @@ class RequestBuilder {
   }
 
   #leaseId(lease: unknown): LogIndex {
-    if (lease instanceof HeldLease && lease.isFrom(this.#history)) {
-      this.#requireEpoch(lease.epoch);
+    if (lease instanceof HeldLease && lease.isFrom(this.#known)) {
+      this.#requireHistory(lease.history);
       return lease.id;
     }
     const id = typeof lease === 'object' && lease !== null && 'id' in lease ? lease.id : lease;
@@ -162,12 +169,12 @@ class RequestBuilder {
   }
 
   #index(index: LogIndex, scope: Uint8Array): LogIndex {
-    this.#requireEpoch(this.#history.epochOf(index, scope));
+    this.#requireHistory(this.#known.of(index, scope));
     return index;
   }
 
-  #requireEpoch(epoch: number | undefined): void {
-    if (epoch !== undefined) this.epoch = Math.min(epoch, this.epoch ?? epoch);
+  #requireHistory(history: History | undefined): void {
+    if (this.history?.isCurrent !== false) this.history = history ?? this.history;
   }
 }
 

@@ -3,6 +3,7 @@ import { checkInteger, checkTimeout, fromDecimal } from '@raft/core/internal';
 import {
   detached,
   type Dispatcher,
+  type History,
   HistoryChangedError,
   type PreparedRequest,
   protoRequest,
@@ -27,7 +28,7 @@ export class WatchCursor {
    * Identifies the cluster history that `next` refers to. Restoring a backup starts a new history, in which earlier
    * revisions are meaningless. Undefined until the watch has a revision.
    */
-  #epoch: number | undefined;
+  #history: History | undefined;
 
   constructor(
     dispatcher: Dispatcher<KeyValueResponse>,
@@ -41,7 +42,7 @@ export class WatchCursor {
     this.timeoutMs = timeoutMs;
     // A revision often arrives as a string, such as in a Last-Event-ID header.
     this.next = checkInteger('from', fromDecimal(from ?? 0), 0);
-    this.#epoch = this.next === 0 ? undefined : dispatcher.history.epochOfStart(this.next);
+    this.#history = this.next === 0 ? undefined : dispatcher.history.ofStart(this.next);
   }
 
   /** Fetches the available changes without waiting for new ones. It counts toward `maxInFlight`. */
@@ -71,7 +72,7 @@ export class WatchCursor {
     const asked = this.#dispatcher.servers.target;
     try {
       const found = await this.#dispatcher.call(request, options, origin);
-      this.#epoch ??= this.#dispatcher.history.epoch;
+      this.#history ??= this.#dispatcher.history.current;
       return detachedChanges(found);
     } catch (error) {
       if (error instanceof HistoryChangedError) throw await this.#goneWithHistory(options);
@@ -102,13 +103,13 @@ export class WatchCursor {
     }
     // The error names a revision from which a new watch may start.
     const { history } = this.#dispatcher;
-    if (this.#epoch === history.epoch) history.note(history.epoch, best.oldest - 1);
+    if (this.#history?.isCurrent === true) history.note(this.#history, best.oldest - 1);
     throw best;
   }
 
   #request(waitMs: number): PreparedRequest<'watch'> {
     const watch = { ...this.#select, fromRevision: this.next, waitMs };
-    return { type: 'watch', encode: protoRequest({ watch }), kind: 'read', epoch: this.#epoch };
+    return { type: 'watch', encode: protoRequest({ watch }), kind: 'read', history: this.#history };
   }
 }
 

@@ -2,12 +2,13 @@ import { kvV1 } from '@raft/proto';
 import { allocatePooled, varintBytes, writeVarint } from '@raft/proto/wire';
 import { batchElementBytes, batchTag, startBatchElement } from '../wire/batch.js';
 import { headerBytes, type RequestHeader, writeHeader } from '../wire/request.js';
+import type { History } from './known-history.js';
 import type { Answer, BatchAnswer, BatchRequest, PreparedRequest } from './request.js';
 
 /** A change to the state machine that may share a request with others. */
 export interface Command<Result = unknown> extends Pick<
   PreparedRequest,
-  'type' | 'scope' | 'scopes' | 'epoch' | 'needsUpgrade'
+  'type' | 'scope' | 'scopes' | 'history' | 'needsUpgrade'
 > {
   /** The size of the command, serialized as a Request that has only a body. */
   readonly length: number;
@@ -72,8 +73,8 @@ export class Batch implements BatchRequest {
     return this.#members[0]!.command.type;
   }
 
-  get epoch(): number | undefined {
-    return this.#members[0]!.command.epoch;
+  get history(): History | undefined {
+    return this.#members[0]!.command.history;
   }
 
   get needsUpgrade(): boolean {

@@ -11,7 +11,7 @@ const resolved = Promise.resolve();
 
 /**
  * Collects consecutive commands into batches. Commands share a batch only if they have the same timeout, signal and
- * history epoch, so whatever ends a batch early would have ended each of its commands.
+ * history, so whatever ends a batch early would have ended each of its commands.
  */
 export class Batcher {
   readonly #send: (batch: Batch, options: CallOptions) => void;
@@ -33,7 +33,7 @@ export class Batcher {
       !command.hasSmallResult ||
       timeoutMs !== this.#options.timeoutMs ||
       signal !== this.#options.signal ||
-      command.epoch !== batch.epoch ||
+      command.history !== batch.history ||
       batch.bytes + bytes > maxBytes
     ) {
       this.flush();

@@ -1,5 +1,6 @@
 import type { RaftError, Timer } from '@raft/core';
 import type { Batch } from './batch.js';
+import type { History } from './known-history.js';
 import { sliceAnswer } from './parts.js';
 import { type Answer, type BatchAnswer, isBatchAnswer, isError, type PreparedRequest } from './request.js';
 import { unknownOutcome } from './retry-policy.js';
@@ -49,8 +50,8 @@ export class ClientCall implements CallLimits {
   bytesAhead = 0;
 
   // History.
-  /** The `KnownHistory.epoch` of the attempts so far. */
-  epoch: number | undefined;
+  /** The history of the attempts so far. */
+  history: History | undefined;
   historyId = 0;
 
   // Retry.
@@ -138,7 +139,7 @@ export class ClientCall implements CallLimits {
     part.lostSessions = this.lostSessions;
     part.sentAt = this.sentAt;
     part.bytesAhead = this.bytesAhead;
-    part.epoch = this.epoch;
+    part.history = this.history;
     part.historyId = this.historyId;
     part.failures = this.failures;
     part.historyRejections = this.historyRejections;

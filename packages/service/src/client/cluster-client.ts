@@ -21,6 +21,7 @@ import { normalizeChange, normalizeSettings } from './admin-arguments.js';
 import { runCheck } from './check.js';
 import type { Dispatcher } from './dispatcher.js';
 import { checkCall } from './options.js';
+import type { History } from './known-history.js';
 import { statusRequest } from './request.js';
 
 const endSessionTimeoutMs = 1000;
@@ -103,8 +104,9 @@ export class ClusterClient {
     const { logger } = this.#dispatcher.options;
     options = checkMembershipOptions('previewMembers', options, logger);
     const body = { change: changeToProto(normalizeChange(change, logger)), expectedIndex: options.expected ?? null };
-    const epoch = this.#dispatcher.history.epochOf(options.expected);
-    return (await this.#call('read', 'previewMembers', protoRequest({ previewMembers: body }), options, epoch)).preview;
+    const history = this.#dispatcher.history.of(options.expected);
+    return (await this.#call('read', 'previewMembers', protoRequest({ previewMembers: body }), options, history))
+      .preview;
   }
 
   /**
@@ -121,13 +123,13 @@ export class ClusterClient {
       failIfBehind: options.failIfBehind ?? false,
       allowUnreachable: options.allowUnreachable ?? false,
     };
-    const epoch = this.#dispatcher.history.epochOf(options.expected);
+    const history = this.#dispatcher.history.of(options.expected);
     const { membership } = await this.#call(
       'change',
       'changeMembers',
       protoRequest({ changeMembers: body }),
       options,
-      epoch,
+      history,
     );
     this.#dispatcher.servers.learn(membership);
     return membership;
@@ -191,8 +193,8 @@ export class ClusterClient {
     type: Type,
     encode: EncodeRequest,
     options: CallOptions,
-    epoch?: number,
+    history?: History,
   ) {
-    return this.#dispatcher.call<Type>({ type, encode, kind, epoch }, options);
+    return this.#dispatcher.call<Type>({ type, encode, kind, history }, options);
   }
 }

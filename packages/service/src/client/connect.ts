@@ -21,6 +21,7 @@ import { valueFormats } from '../wire/values.js';
 import type { Command } from './batch.js';
 import { ClusterClient } from './cluster-client.js';
 import { Dispatcher } from './dispatcher.js';
+import type { History } from './known-history.js';
 import { checkCall, clientOptionNames, type ClientOptions } from './options.js';
 import type { Answer as Response, Protocol } from './request.js';
 
@@ -138,7 +139,7 @@ class StateMachineClient extends ClusterClient implements Client<unknown, unknow
   readonly #dispatcher: Dispatcher<StateMachineAnswer>;
   readonly #formats: ReturnType<typeof valueFormats>;
   #lastWriteIndex: LogIndex = 0;
-  #lastWriteEpoch = 0;
+  #lastWriteHistory: History | undefined;
 
   constructor(dispatcher: Dispatcher<StateMachineAnswer>, codecs: StateMachineCodecs) {
     super(dispatcher);
@@ -162,9 +163,8 @@ class StateMachineClient extends ClusterClient implements Client<unknown, unknow
   readonly #resultOf = (answer: Response): unknown => {
     const { result, index } = answer as StateMachineAnswer & { readonly type: 'propose' };
     // In a new history, indexes may be lower than before.
-    const { epoch } = this.#dispatcher.history;
-    if (index > this.#lastWriteIndex || epoch !== this.#lastWriteEpoch) this.#lastWriteIndex = index;
-    this.#lastWriteEpoch = epoch;
+    if (index > this.#lastWriteIndex || this.#lastWriteHistory?.isCurrent === false) this.#lastWriteIndex = index;
+    this.#lastWriteHistory = this.#dispatcher.history.current;
     try {
       return this.#formats.result.decode(result);
     } catch (error) {
@@ -176,8 +176,8 @@ class StateMachineClient extends ClusterClient implements Client<unknown, unknow
     options = checkCall('read', options, readOptionNames, this.#dispatcher.options.logger);
     checkLevelFields(options.level);
     const read = { query: this.#formats.query.encode(query), level: readLevelToProto(options.level) ?? null };
-    const epoch = this.#dispatcher.history.epochOfLevel(options.level);
-    const request = { type: 'read', encode: protoRequest({ read }), kind: 'read', epoch } as const;
+    const history = this.#dispatcher.history.ofLevel(options.level);
+    const request = { type: 'read', encode: protoRequest({ read }), kind: 'read', history } as const;
     return this.#formats.answer.decode((await this.#dispatcher.call(request, options)).answer);
   }
 }

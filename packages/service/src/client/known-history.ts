@@ -6,8 +6,17 @@ const maxConfirmed = 100_000;
 /** The part of the state that a log index refers to. A string stands for its UTF-8 bytes. */
 export type Scope = Uint8Array | string;
 
-/** An epoch that is never the current one. */
-const earlierEpoch = -1;
+/**
+ * Stands for one history of the cluster. Whoever holds a log index keeps this with it, and passes it with requests that
+ * contain the index.
+ */
+export interface History {
+  /** False once the client has learned that the cluster was restored or restarted empty. */
+  readonly isCurrent: boolean;
+}
+
+/** Stands for any of the histories before the current one. */
+const earlier: History = { isCurrent: false };
 
 /**
  * Tracks the cluster's current history (see `server/history-guard.ts`) and which history a log index belongs to.
@@ -19,8 +28,9 @@ const earlierEpoch = -1;
 export class KnownHistory {
   /** The id of the current history; 0 until a server has named it. */
   id = 0;
-  /** Counts the changes of history. */
-  epoch = 0;
+  /** Whether the history has ever changed. */
+  hasChanged = false;
+  #current = { isCurrent: true };
   /** The highest log index seen in any response. */
   #highest: LogIndex = 0;
   /** The highest log index seen in a response from an earlier history. */
@@ -28,44 +38,50 @@ export class KnownHistory {
   /** Ambiguous indexes that the current history has returned, both bare and as `index:scope`, oldest first. */
   readonly #confirmed = new Set<LogIndex | string>();
 
+  get current(): History {
+    return this.#current;
+  }
+
   /** Handles a server rejecting history id `sent` and reporting its own `id`. Returns whether the history changed. */
   learn(sent: number, id: number): boolean {
     // Another call was rejected first, and this response may be outdated by now.
     if (sent !== this.id || id === sent) return false;
     this.id = id;
     if (sent === 0) return false;
-    this.epoch++;
+    this.hasChanged = true;
+    this.#current.isCurrent = false;
+    this.#current = { isCurrent: true };
     this.#ambiguousThrough = this.#highest;
     this.#confirmed.clear();
     return true;
   }
 
   /**
-   * Returns the epoch of a log index passed by the application, or undefined if there is none. With `scope`, the index
+   * Returns the history of a log index passed by the application, or undefined if there is none. With `scope`, the index
    * refers to one part of the state.
    */
-  epochOf(index: LogIndex | undefined, scope?: Uint8Array): number | undefined {
+  of(index: LogIndex | undefined, scope?: Uint8Array): History | undefined {
     if (index === undefined || index === 0) return undefined;
-    if (index > this.#ambiguousThrough) return this.epoch;
-    return this.#confirmed.has(scope === undefined ? index : nameOf(index, scope)) ? this.epoch : earlierEpoch;
+    if (index > this.#ambiguousThrough) return this.#current;
+    return this.#confirmed.has(scope === undefined ? index : nameOf(index, scope)) ? this.#current : earlier;
   }
 
-  epochOfLevel(level: ReadLevel | undefined): number | undefined {
-    return typeof level === 'object' && 'atLeast' in level ? this.epochOf(level.atLeast) : undefined;
+  ofLevel(level: ReadLevel | undefined): History | undefined {
+    return typeof level === 'object' && 'atLeast' in level ? this.of(level.atLeast) : undefined;
   }
 
-  /** The epoch of the first index of a range, which is an index that the application has seen, or the next one. */
-  epochOfStart(from: LogIndex): number {
+  /** The history of the first index of a range, which is an index that the application has seen, or the next one. */
+  ofStart(from: LogIndex): History {
     const isCurrent =
       from === 1 || from > this.#ambiguousThrough + 1 || this.#confirmed.has(from) || this.#confirmed.has(from - 1);
-    return isCurrent || this.epoch === 0 ? this.epoch : earlierEpoch;
+    return isCurrent || !this.hasChanged ? this.#current : earlier;
   }
 
-  /** Records an index in the response to a request that was sent in `epoch`. */
-  note(epoch: number, index: LogIndex, scope?: Scope): void {
+  /** Records an index in the response to a request that was sent in `history`. */
+  note(history: History, index: LogIndex, scope?: Scope): void {
     if (index > this.#highest) this.#highest = index;
-    if (this.epoch === 0) return;
-    if (epoch !== this.epoch) this.#ambiguousThrough = Math.max(this.#ambiguousThrough, index);
+    if (!this.hasChanged) return;
+    if (!history.isCurrent) this.#ambiguousThrough = Math.max(this.#ambiguousThrough, index);
     else if (index <= this.#ambiguousThrough + 1) {
       this.#confirm(index);
       if (scope !== undefined) this.#confirm(nameOf(index, scope));

@@ -1,7 +1,7 @@
 import type { LogIndex, RaftError } from '@raft/core';
 import { type EncodeRequest, protoRequest } from '../wire/request.js';
 import type { ClusterResponse, ErrorResponse } from '../wire/response.js';
-import type { Scope } from './known-history.js';
+import type { History, Scope } from './known-history.js';
 
 /** A request that can be sent any number of times. */
 export interface PreparedRequest<Type extends string = string> {
@@ -27,8 +27,8 @@ export interface PreparedRequest<Type extends string = string> {
   readonly needsLeader?: boolean | undefined;
   /** Set if older servers do not know the request. The call then fails as soon as the servers keep refusing it. */
   readonly needsUpgrade?: boolean | undefined;
-  /** Set if the request contains a number from an earlier response: it is valid only in this `KnownHistory.epoch`. */
-  readonly epoch?: number | undefined;
+  /** Set if the request contains a log index from an earlier response, which is valid only in that history. */
+  readonly history?: History | undefined;
   /** The size of a command that may be large. */
   readonly bytes?: number | undefined;
   /** Receives the error of each attempt that is followed by another. */

@@ -185,7 +185,7 @@ describe('the history stage', () => {
     const known = new KnownHistory();
     known.learn(0, 7);
     const stage = new HistoryStage(known, { observe() {} }, { ...links, forgetSession() {}, forgetMembers() {} });
-    const calls = [callOf('free'), callOf('pinned', { epoch: known.epochOf(5) }), callOf('uncertain')];
+    const calls = [callOf('free'), callOf('pinned', { history: known.of(5) }), callOf('uncertain')];
     for (const call of calls) stage.send(call);
     sent();
     calls[2]!.isUncertain = true;

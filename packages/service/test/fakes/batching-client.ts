@@ -57,7 +57,7 @@ export class BatchingClient extends ClusterClient {
           ...protoCommand({ propose: { command: Buffer.from(command) } }),
           type: 'propose',
           hasSmallResult,
-          epoch: this.#dispatcher.history.epochOf(dependsOn),
+          history: this.#dispatcher.history.of(dependsOn),
           result: (answer) => (answer as TextAnswer).text,
         },
         options,

@@ -3,7 +3,7 @@ import { HistoryChangedError } from '../../errors.js';
 import type { ClusterResponse, ErrorResponse } from '../../wire/response.js';
 import { Batch } from '../batch.js';
 import type { ClientCall } from '../call.js';
-import type { KnownHistory, Scope } from '../known-history.js';
+import type { History, KnownHistory, Scope } from '../known-history.js';
 import { type Answer, isError, type PreparedRequest, type Protocol, type SeenIndexes } from '../request.js';
 import { assert, failure, isFailure, type Links, type Outcome, type Stage } from './stage.js';
 
@@ -32,19 +32,19 @@ export class HistoryStage implements Stage {
   }
 
   send(call: ClientCall): void {
-    const { epoch, id } = this.#known;
-    const requiredEpoch = call.request.epoch ?? (call.isUncertain ? call.epoch : undefined) ?? epoch;
-    if (requiredEpoch !== epoch) return this.#fail(call, new HistoryChangedError(id));
-    if (call.epoch !== epoch) call.lateAnswer = undefined;
-    call.epoch = epoch;
+    const { current, id } = this.#known;
+    const required = call.request.history ?? (call.isUncertain ? call.history : undefined);
+    if (required?.isCurrent === false) return this.#fail(call, new HistoryChangedError(id));
+    if (call.history !== current) call.lateAnswer = undefined;
+    call.history = current;
     call.historyId = id;
     this.#links.send(call);
   }
 
   receive(call: ClientCall, outcome: Outcome): void {
-    assert(call.epoch !== undefined && call.epoch <= this.#known.epoch, 'a call was sent in a known history');
+    assert(call.history !== undefined, 'a call was sent in a known history');
     if (!isError(outcome)) {
-      if (!isFailure(outcome)) this.#observe(call.request, outcome, call.epoch);
+      if (!isFailure(outcome)) this.#observe(call.request, outcome, call.history);
     } else if (outcome.error instanceof HistoryChangedError) {
       return this.#rejected(call, outcome, outcome.error);
     }
@@ -53,11 +53,11 @@ export class HistoryStage implements Stage {
 
   /** Sends a request that bypasses the other stages. `send` gets the history id that the server must check, if any. */
   async sendOnce(request: PreparedRequest, send: (historyId: number | undefined) => Promise<Answer>): Promise<Answer> {
-    const { epoch, id } = this.#known;
-    if ((request.epoch ?? epoch) !== epoch) throw new HistoryChangedError(id);
-    const response = await send(request.epoch === undefined || id === 0 ? undefined : id);
+    const { current, id } = this.#known;
+    if (request.history?.isCurrent === false) throw new HistoryChangedError(id);
+    const response = await send(request.history === undefined || id === 0 ? undefined : id);
     if (isError(response)) throw response.error;
-    this.#observe(request, response, epoch);
+    this.#observe(request, response, current);
     return response;
   }
 
@@ -81,10 +81,10 @@ export class HistoryStage implements Stage {
     this.#links.respond(call, failure(call.finalError(error)));
   }
 
-  /** Records the log indexes in the response to a request that was sent in `epoch`. */
-  #observe(request: PreparedRequest, answer: Answer, epoch: number): void {
+  /** Records the log indexes in the response to a request that was sent in `history`. */
+  #observe(request: PreparedRequest, answer: Answer, history: History): void {
     const seen = this.#seen;
-    seen.epoch = epoch;
+    seen.history = history;
     if (request instanceof Batch) {
       for (let position = 0; position < request.size; position++) {
         const { scope, scopes } = request.commandAt(position);
@@ -101,18 +101,19 @@ export class HistoryStage implements Stage {
 
 /** Attributes log indexes to the history of the response that is being observed. One object serves all responses. */
 class ResponseIndexes implements SeenIndexes {
-  epoch = 0;
+  history: History;
   readonly #known: KnownHistory;
 
   constructor(known: KnownHistory) {
     this.#known = known;
+    this.history = known.current;
   }
 
   get needsAll(): boolean {
-    return this.#known.epoch > 0;
+    return this.#known.hasChanged;
   }
 
   note(index: LogIndex, scope?: Scope): void {
-    this.#known.note(this.epoch, index, scope);
+    this.#known.note(this.history, index, scope);
   }
 }
