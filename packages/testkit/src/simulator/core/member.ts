@@ -5,6 +5,8 @@ import type { EventQueue } from '../shared/event-queue.js';
 import type { Rng } from '../shared/rng.js';
 import type { Links } from '../shared/links.js';
 import { Process } from '../shared/process.js';
+import { drawTimeout } from '../shared/profile.js';
+import type { StartKind } from '../shared/profile.js';
 import { describeBatch, describeMessage } from '../shared/trace.js';
 import type { Checker } from './checker.js';
 import type { CoreCoverage } from './coverage.js';
@@ -72,7 +74,7 @@ export class Member {
     this.#options = { ...raft, id, priority: world.profile.priorities[id] ?? 1, random: rng.fork().random };
     const [slowest, fastest] = [1 - clockDrift, 1 + clockDrift];
     this.#clockRate = rng.pick([slowest, fastest, rng.between(slowest, fastest)]);
-    this.host = this.#start();
+    this.host = this.#start('first');
   }
 
   get isUp(): boolean {
@@ -164,9 +166,9 @@ export class Member {
     this.reading.clear();
   }
 
-  restart(): void {
+  restart(timeout?: 'shortest'): void {
     if (this.isUp) return;
-    this.host = this.#start();
+    this.host = this.#start(timeout ?? 'restart');
     this.#note(() => `restarts in term ${this.host.raft.term}, commit ${this.host.raft.commitIndex}`);
   }
 
@@ -191,13 +193,14 @@ export class Member {
     this.#sync();
   }
 
-  #start(): Host {
+  #start(kind: StartKind): Host {
     const { agenda, profile } = this.#world;
     this.#process = new Process(agenda, this.#rng, { clockRate: this.#clockRate, turnDelayMs: profile.turnDelayMs });
     this.#turnPlanned = false;
     this.#timerAt = Number.POSITIVE_INFINITY;
     this.#syncing = false;
-    const host = new Host(this.#options, this.disk, this.#process.now());
+    const electionTimeoutMs = drawTimeout(this.#rng, profile.shortestTimeoutMs, profile.raft.electionTimeoutMs, kind);
+    const host = new Host({ ...this.#options, electionTimeoutMs }, this.disk, this.#process.now());
     this.#resending = false;
     this.#streams = new Streams(
       host,

@@ -22,6 +22,8 @@ export interface CoreProfile {
   /** All logs begin after this entry, as after a snapshot. With index 0, the configuration is their first entry. */
   readonly base: TermRun;
   readonly raft: Omit<RaftOptions, 'id' | 'random'>;
+  /** Each process draws its election timeout from between this and the one in `raft`. */
+  readonly shortestTimeoutMs: Range;
   readonly network: LinkProfile;
   readonly syncMs: Range;
   readonly loadMs: Range;
@@ -42,8 +44,8 @@ export interface CoreProfile {
 export function drawProfile(rng: Rng, nodes: number | undefined): CoreProfile {
   const ids = nodeIds(nodes ?? rng.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 5, 6, 7]));
   const timing = drawTiming(rng);
-  const { heartbeatIntervalMs, electionTimeoutMs, stormMs } = timing;
-  const { min } = electionTimeoutMs;
+  const { heartbeatIntervalMs, electionTimeoutMs, shortestTimeoutMs, stormMs } = timing;
+  const { min } = shortestTimeoutMs;
   const clockDrift = rng.pick([0, 0.01, 0.1]);
   return {
     ids,
@@ -70,7 +72,8 @@ export function drawProfile(rng: Rng, nodes: number | undefined): CoreProfile {
       storeId: '',
       ...drawLimits(rng, 1),
     },
-    network: drawLinks(rng, electionTimeoutMs),
+    shortestTimeoutMs,
+    network: drawLinks(rng, shortestTimeoutMs),
     syncMs: { min: 0.1, max: rng.pick([0.2, 2, 10, heartbeatIntervalMs * 2]) },
     loadMs: { min: 0.1, max: rng.pick([1, 10, 10, min]) },
     turnDelayMs: { min: 0, max: rng.pick([0, 0.5, 5]) },

@@ -51,6 +51,8 @@ export interface Profile {
   /** Election priority of each node. Default: 1. */
   readonly priorities: Readonly<Record<NodeId, number>>;
   readonly node: NodeProfile;
+  /** Each process draws its election timeout from between this and the one in `node`. */
+  readonly shortestTimeoutMs: Range;
   readonly network: NetworkProfile;
   readonly disk: DiskProfile;
   /** Delay between an event and the event-loop iteration that handles it, in milliseconds. */
@@ -65,7 +67,7 @@ export interface Profile {
 export function drawProfile(rng: Rng, nodes: number | undefined): Profile {
   const count = nodes ?? rng.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 5, 6, 7, 8, 9]);
   const timing = drawTiming(rng);
-  const { heartbeatIntervalMs, electionTimeoutMs, stormMs } = timing;
+  const { heartbeatIntervalMs, electionTimeoutMs, shortestTimeoutMs, stormMs } = timing;
   const features = drawFeatures(rng);
   const clockDrift = rng.pick([0, 0.01, 0.1]);
   const spares = features.membership ? rng.whole(0, Math.min(3, 9 - count)) : 0;
@@ -94,8 +96,9 @@ export function drawProfile(rng: Rng, nodes: number | undefined): Profile {
       maxSessions: rng.pick([1, 3, 100]),
       sessionTimeoutMs: electionTimeoutMs.max * rng.pick([8, 20, 1000]),
     },
+    shortestTimeoutMs,
     network: {
-      ...drawLinks(rng, electionTimeoutMs),
+      ...drawLinks(rng, shortestTimeoutMs),
       alone: rng.chance(0.3),
       bytesPerMs: rng.pick([1e9, 1e6, 10_000]),
       silenceMs: electionTimeoutMs.max * rng.between(0.3, 2),

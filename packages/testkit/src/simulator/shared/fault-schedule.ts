@@ -1,4 +1,5 @@
 import { Rng } from './rng.js';
+import { shortenTimeouts } from './faults.js';
 import type { Fault, FaultScene, FaultTable } from './faults.js';
 import type { Timing } from './profile.js';
 
@@ -10,6 +11,9 @@ export interface PlannedFault {
   readonly seed: number;
 }
 
+/** Not in the tables, because it applies only to runs with different timeouts, and each of those has it once. */
+const SHORTEN_TIMEOUTS = 'shortenTimeouts';
+
 /** Extra time for a kind of fault: `extraMs` extends it, and no other fault begins for `quietMs`. */
 type Allowance = (name: string) => { readonly extraMs: number; readonly quietMs: number };
 
@@ -20,14 +24,20 @@ type Allowance = (name: string) => { readonly extraMs: number; readonly quietMs:
 export function drawFaults(
   rng: Rng,
   possible: readonly string[],
-  { electionTimeoutMs: { min, max }, stormMs }: Timing,
+  { electionTimeoutMs: { min, max }, shortestTimeoutMs, stormMs }: Timing,
   allowance: Allowance = () => ({ extraMs: 0, quietMs: 0 }),
 ): PlannedFault[] {
   const some = rng.some(possible, rng.pick([0.2, 0.5, 0.9]));
   const names = some.length > 0 ? some : [rng.pick(possible)];
   const gapMs = rng.spread(min / 2, max * 4);
   const planned: PlannedFault[] = [];
-  for (let at = rng.between(0, 2 * gapMs); at < stormMs; at += rng.between(0, 2 * gapMs)) {
+  const isMixed = shortestTimeoutMs.min < min;
+  if (isMixed) planned.push({ name: SHORTEN_TIMEOUTS, atMs: 2 * max, lastsMs: 2 * min, seed: rng.seed() });
+  for (
+    let at = (isMixed ? 2 * max + min : 0) + rng.between(0, 2 * gapMs);
+    at < stormMs;
+    at += rng.between(0, 2 * gapMs)
+  ) {
     const name = rng.pick(names);
     const { extraMs, quietMs } = allowance(name);
     planned.push({ name, atMs: at, lastsMs: extraMs + rng.spread(min / 10, max * 5), seed: rng.seed() });
@@ -62,10 +72,11 @@ export class FaultSchedule<Scene extends FaultScene> {
   }
 
   #inject({ name, lastsMs, seed }: PlannedFault, number: number): void {
-    const fault = this.#table[name]?.(this.#scene, new Rng(seed));
+    const inject = name === SHORTEN_TIMEOUTS ? shortenTimeouts : this.#table[name];
+    const fault = inject?.(this.#scene, new Rng(seed));
     if (fault === undefined) return;
     this.#scene.note(() => `** fault ${number}: ${fault.description}`);
-    this.#onInjected?.(name);
+    if (name !== SHORTEN_TIMEOUTS) this.#onInjected?.(name);
     this.#active.set(number, fault);
     this.#scene.after(lastsMs, () => this.#end(number));
   }

@@ -7,7 +7,8 @@ import type { Links } from './links.js';
 export interface Victim {
   readonly id: NodeId;
   crash(): void;
-  restart(): void;
+  /** Without `timeout`, the node draws its election timeout again if the run has different ones. */
+  restart(timeout?: 'shortest'): void;
   pause(): void;
   resume(): void;
   /** Stalls the disk until the returned function is called. */
@@ -114,6 +115,31 @@ export const networkFaults: FaultTable = {
   },
   flap,
 };
+
+/**
+ * Restarts the followers with the shortest election timeout, and isolates the leader. It is isolated either immediately,
+ * while it relies on their earlier promises, or once it has only their new ones.
+ */
+export function shortenTimeouts(scene: FaultScene, rng: Rng): Fault | undefined {
+  const { leader } = scene;
+  if (leader === undefined) return undefined;
+  for (const member of scene.members.filter((each) => each !== leader)) {
+    member.crash();
+    member.restart('shortest');
+  }
+  let cut: Fault | undefined;
+  let isOver = false;
+  scene.after(rng.pick([0, scene.electionTimeoutMs.min]), () => {
+    if (!isOver) cut = isolate(scene, leader.id);
+  });
+  return {
+    description: `shorten the timeouts of the followers, then isolate leader ${leader.id}`,
+    undo() {
+      isOver = true;
+      cut?.undo();
+    },
+  };
+}
 
 /** Picks the leader with the given probability, and any member otherwise. */
 export function oftenLeader<Member extends Victim>(scene: FaultScene<Member>, rng: Rng, probability: number): Member {

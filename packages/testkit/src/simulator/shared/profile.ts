@@ -1,11 +1,15 @@
 import type { NodeId } from '@raft/core';
 import type { RaftOptions } from '@raft/core/consensus';
-import type { Rng, Range } from './rng.js';
+import { Rng } from './rng.js';
+import type { Range } from './rng.js';
 import type { LinkProfile } from './links.js';
 
 export interface Timing {
   readonly heartbeatIntervalMs: number;
+  /** The longest election timeout of any member. The lengths of faults and the bounds of checks derive from it. */
   readonly electionTimeoutMs: Range;
+  /** The shortest one. The same object if all members have the same timeout. */
+  readonly shortestTimeoutMs: Range;
   /** Length of the first phase of a run, in which faults are injected. */
   readonly stormMs: number;
 }
@@ -22,7 +26,26 @@ export function drawTiming(rng: Rng): Timing {
   const heartbeatIntervalMs = rng.between(10, 20);
   const min = heartbeatIntervalMs * rng.between(3, 8);
   const max = min * rng.between(1.5, 2.5);
-  return { heartbeatIntervalMs, electionTimeoutMs: { min, max }, stormMs: max * rng.between(10, 25) };
+  const stormMs = max * rng.between(10, 25);
+  const shortestTimeoutMs = { min, max };
+  // A separate generator leaves the rest of a seed's profile unchanged.
+  const isMixed = new Rng(Math.floor(stormMs * 1000)).chance(0.25);
+  const electionTimeoutMs = isMixed ? { min: 3 * min, max: 3 * max } : shortestTimeoutMs;
+  return { heartbeatIntervalMs, electionTimeoutMs, shortestTimeoutMs, stormMs: isMixed ? 2 * stormMs : stormMs };
+}
+
+/** Whether a process is a member's first one, a later one, or one that a fault gives the shortest timeout. */
+export type StartKind = 'first' | 'restart' | 'shortest';
+
+/**
+ * Draws the election timeout of one process. Most members start with the longest timeout and restart with a shorter
+ * one, because the member with the longest timeout would otherwise rarely lead.
+ */
+export function drawTimeout(rng: Rng, shortest: Range, longest: Range, kind: StartKind): Range {
+  if (shortest.min === longest.min || kind === 'shortest') return shortest;
+  if (rng.chance(kind === 'first' ? 0.9 : 0.4)) return longest;
+  const factor = rng.pick([1, rng.between(1, longest.min / shortest.min)]);
+  return { min: shortest.min * factor, max: shortest.max * factor };
 }
 
 /** Some limits are tiny, so that the simulation reaches rare code paths. */

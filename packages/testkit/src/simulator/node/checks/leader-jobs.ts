@@ -58,7 +58,7 @@ export class LeaderJobChecks {
       coverage.counts.leaderJobsStarted++;
       await new Promise((resolve) => context.signal.addEventListener('abort', resolve));
       // Take a while to return, but less than the node is willing to wait.
-      const cleanupMs = this.#rng.between(0, profile.node.electionTimeoutMs.min / 2);
+      const cleanupMs = this.#rng.between(0, profile.shortestTimeoutMs.min / 2);
       await new Promise<void>((resolve) => void process.setTimer(process.now() + cleanupMs, resolve));
       this.#runs.delete(run);
     });

@@ -13,6 +13,8 @@ import type { Machine } from './machine.js';
 import { MachineHangs } from './machine-hangs.js';
 import type { Network } from './network.js';
 import { Process } from '../../shared/process.js';
+import { drawTimeout } from '../../shared/profile.js';
+import type { StartKind } from '../../shared/profile.js';
 import type { Profile } from '../profile.js';
 import { StateDisk } from './state-disk.js';
 import { SimulatedStorage } from './storage.js';
@@ -134,7 +136,7 @@ export class NodeMember implements NodeVictim {
     return this.#calls.size;
   }
 
-  start(): void {
+  start(kind: StartKind = 'first'): void {
     const { agenda, profile, network, invariants } = this.#world;
     this.#process = this.#newProcess();
     this.#state = 'up';
@@ -162,13 +164,15 @@ export class NodeMember implements NodeVictim {
       },
       restored: () => invariants.restored(this.id),
     });
+    const electionTimeoutMs = drawTimeout(this.#rng, profile.shortestTimeoutMs, profile.node.electionTimeoutMs, kind);
+    const options = { ...profile.node, electionTimeoutMs };
     const node: SimulatedNode = createNode<Uint8Array, unknown, unknown, unknown>({
       id: this.id,
       storage: new SimulatedStorage(this.disk, process, agenda, this.#watchStorage()),
       transport,
       stateMachine: this.#hangs.attach(watched, process),
       ...(profile.voters.includes(this.id) ? { bootstrap: peers } : {}),
-      ...profile.node,
+      ...options,
       priority: profile.priorities[this.id] ?? 1,
       clock: process,
       random: this.#rng.fork().random,
@@ -176,7 +180,7 @@ export class NodeMember implements NodeVictim {
     } satisfies RaftNodeOptions<Uint8Array, unknown, unknown, unknown>);
     this.#node = node;
     this.#world.leaderJobs.attach(this.id, node, process);
-    const health = (this.#health = new HealthChecks(process, profile.node));
+    const health = (this.#health = new HealthChecks(process, options));
     node.on('role', (event) => health.roleEmitted(event));
     node.on('snapshot', ({ source, index }) => {
       this.#world.coverage.counts[source === 'taken' ? 'snapshotsTaken' : 'snapshotsInstalled']++;
@@ -274,14 +278,14 @@ export class NodeMember implements NodeVictim {
     this.#kill();
   }
 
-  restart(): void {
+  restart(timeout?: 'shortest'): void {
     if (this.isReplaced) return;
     if (this.#state === 'up') {
       this.#mustRestart = this.#mayFail;
       return;
     }
     if (this.#state === 'stopping') this.crash();
-    this.start();
+    this.start(timeout ?? 'restart');
     this.#note(() => `restarts in term ${this.disk.durable.hardState.term}`);
   }
 
