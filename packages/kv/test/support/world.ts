@@ -1,4 +1,5 @@
 import { KvClient, type KvClientOptions } from '../../src/index.js';
+import { encodeError } from '../../src/wire/response.js';
 import { virtualClock, type VirtualClock } from './clock.js';
 import { FakeServers } from './servers.js';
 
@@ -11,7 +12,7 @@ export interface World {
 /** Creates a client for the fake servers a, b and c, with minimal backoff and no background requests. */
 export function world(options: Partial<KvClientOptions> = {}): World {
   const clock = virtualClock();
-  const servers = new FakeServers(clock);
+  const servers = new FakeServers(clock, encodeError);
   const client = new KvClient({
     peers: ['a', 'b', 'c'],
     connector: servers,

@@ -127,9 +127,7 @@ export class FakeNode<Result, Query, Answer> implements ClusterNode {
 export class BytesNode extends FakeNode<Uint8Array, Uint8Array, Uint8Array> implements ServedNode {
   readonly codecs = {};
 
-  async barrier(): Promise<LogIndex> {
-    return this.currentStatus.appliedIndex;
-  }
+  async barrier(): Promise<void> {}
 }
 
 /** Serializes a propose request that has no header. */

@@ -37,9 +37,12 @@ export class FakeServers implements Connector {
   /** The addresses that accept batches. The others refuse them as older servers do, without running their script. */
   readonly batching = new Set<Address>();
   readonly #clock: VirtualClock;
+  readonly #encodeError: typeof encodeError;
   readonly #scripts = new Map<Address, Script>();
 
-  constructor(clock: VirtualClock) {
+  /** A service with its own errors has its own `encode`. */
+  constructor(clock: VirtualClock, encode: typeof encodeError = encodeError) {
+    this.#encodeError = encode;
     this.#clock = clock;
   }
 
@@ -49,7 +52,7 @@ export class FakeServers implements Connector {
   }
 
   connect(address: Address): FakeChannel {
-    const channel = new FakeChannel(address, this.#clock, (asked) => {
+    const channel = new FakeChannel(address, this.#clock, this.#encodeError, (asked) => {
       const { batch } = asked.request;
       if (batch && !this.batching.has(address)) return asked.fail('RAFT_CHANNEL_REFUSED', 'maybe');
       if (batch?.requests?.length === 0) return asked.error(new InvalidArgumentError('the batch has no commands'));
@@ -71,10 +74,12 @@ class FakeChannel implements Channel {
   readonly address: Address;
   closed = false;
   readonly #clock: VirtualClock;
+  readonly #encodeError: typeof encodeError;
   readonly #arrive: Script;
   readonly #inFlight = new Set<() => void>();
 
-  constructor(address: Address, clock: VirtualClock, arrive: Script) {
+  constructor(address: Address, clock: VirtualClock, encode: typeof encodeError, arrive: Script) {
+    this.#encodeError = encode;
     this.address = address;
     this.#clock = clock;
     this.#arrive = arrive;
@@ -118,7 +123,7 @@ class FakeChannel implements Channel {
           key: Buffer.from(request.propose?.command ?? request.read?.query ?? body?.key ?? []).toString(),
           raw,
           answer: (response) => raw(kvV1.Response.encode(response).finish()),
-          error: (error) => raw(encodeError(error)),
+          error: (error) => raw(this.#encodeError(error)),
           fail,
         });
       });
