@@ -1,5 +1,6 @@
 // Vitest fails the run on any unhandled rejection or uncaught exception, so each case only has to check that the error
 // was reported and that the library kept working.
+import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
@@ -9,7 +10,7 @@ import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { runInNewContext } from 'node:vm';
 import { Observer, proposeTraced, startNode } from '@raft/core';
-import type { RaftNode, StartNodeOptions, StateMachine } from '@raft/core';
+import type { RaftError, RaftNode, StartNodeOptions, StateMachine } from '@raft/core';
 import { joinCluster } from '@raft/embedded';
 import { monitor } from '@raft/monitor';
 import { connect, nodeService } from '@raft/service';
@@ -168,11 +169,11 @@ const cases: Record<string, (fail: Failing) => Promise<unknown>> = {
 };
 for (const name of ['tcp', 'grpc'] as const) {
   cases[`onCall of ${name}`] = async (fail) =>
-    expect(await request(name, { onCall: fail })).toMatchObject({ code: 'RAFT_TIMEOUT' });
+    assert.equal(((await request(name, { onCall: fail })) as RaftError).code, 'RAFT_TIMEOUT');
   cases[`isValidToken of ${name}`] = async (fail) =>
-    expect(await request(name, { isValidToken: fail })).toHaveLength(1);
+    assert.equal(((await request(name, { isValidToken: fail })) as Uint8Array).length, 1);
   cases[`the logger of ${name}`] = async (fail) =>
-    expect(await request(name, { isValidToken: fail, logger: fail })).toHaveLength(1);
+    assert.equal(((await request(name, { isValidToken: fail, logger: fail })) as Uint8Array).length, 1);
 }
 for (const make of [fileStorage, levelStorage]) {
   cases[`the logger of ${make.name}`] = (fail) => loseDirectory(make, { logger: fail });

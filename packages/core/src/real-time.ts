@@ -46,9 +46,15 @@ interface Scheduler {
 
 const host = globalThis as unknown as Host;
 
+interface Builtins {
+  readonly 'node:perf_hooks': Pick<Host, 'performance'>;
+  readonly 'node:timers/promises': { readonly scheduler?: Scheduler };
+  readonly 'node:vm': { runInNewContext(code: string): () => number };
+}
+
 /** Returns undefined in a browser. */
-function builtin<Module>(name: string): Module | undefined {
-  return host.process?.getBuiltinModule?.(name) as Module | undefined;
+function builtin<Name extends keyof Builtins>(name: Name): Builtins[Name] | undefined {
+  return host.process?.getBuiltinModule?.(name) as Builtins[Name] | undefined;
 }
 
 /** The fakes of Vitest, Jest and Sinon have a `clock`, and those of `node:test` have other names. */
@@ -58,7 +64,7 @@ function isFake(timer: (...args: never[]) => unknown, name: string): boolean {
 
 /** Fake timers replace the functions of `node:timers` too, but not the methods of the scheduler's class. */
 function realScheduler(): Scheduler | undefined {
-  const scheduler = builtin<{ scheduler?: Scheduler }>('node:timers/promises')?.scheduler;
+  const scheduler = builtin('node:timers/promises')?.scheduler;
   const methods = scheduler && (Object.getPrototypeOf(scheduler) as Partial<Scheduler>);
   if (methods?.wait === undefined || methods.yield === undefined) return undefined;
   return { wait: methods.wait.bind(scheduler), yield: methods.yield.bind(scheduler) };
@@ -112,10 +118,10 @@ function findNextTick(): Schedule {
 function findWallNow(): () => number {
   if (Function.prototype.toString.call(Date.now).includes('[native code]')) return Date.now;
   // A new context has its own, untouched `Date`.
-  return builtin<{ runInNewContext(code: string): () => number }>('node:vm')?.runInNewContext('Date.now') ?? Date.now;
+  return builtin('node:vm')?.runInNewContext('Date.now') ?? Date.now;
 }
 
-const { performance } = builtin<Pick<Host, 'performance'>>('node:perf_hooks') ?? host;
+const { performance } = builtin('node:perf_hooks') ?? host;
 
 export const realTime: RealTime = {
   now: performance.now.bind(performance),
