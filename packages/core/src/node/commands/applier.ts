@@ -199,7 +199,7 @@ export class Applier<Command, Result> {
       if (part instanceof Promise) {
         limit.allowLargeParts();
         this.#batch = part;
-        return this.#await(part as Promise<readonly Result[]>, (resolved) => {
+        return this.#await(part, (resolved) => {
           collect(commands, resolved);
           finish();
         });
