@@ -35,15 +35,14 @@ function createChannel(hub: Hub, client: string, maxPendingBytes: number, addres
           'no',
         );
       }
-      const own = exchange(hub, client, address, payload, { ...options, caller });
-      pendingBytes += payload.length;
-      exchanges.add(own);
-      try {
-        return await own.response;
-      } finally {
+      if (options.signal?.aborted === true) throw new ChannelError('RAFT_ABORTED', 'the request was aborted', 'no');
+      const own = exchange(hub, client, address, payload, { ...options, caller }, () => {
         pendingBytes -= payload.length;
         exchanges.delete(own);
-      }
+      });
+      pendingBytes += payload.length;
+      exchanges.add(own);
+      return own.response;
     },
     get closed() {
       return closed;

@@ -14,7 +14,8 @@ const defaultTimeoutMs = 5000;
 
 /**
  * Sends a request after the current event-loop iteration. The client and server sides finish independently, so the
- * server may respond after the request has already failed on the client.
+ * server may respond after the request has already failed on the client. Calls `onEnd` once the client expects no
+ * response, not even a late one.
  */
 export function exchange(
   hub: Hub,
@@ -22,30 +23,39 @@ export function exchange(
   address: Address,
   payload: Uint8Array,
   options: RequestOptions & { readonly caller: Caller },
+  onEnd: () => void,
 ): Exchange {
   const { clock } = hub;
-  const { timeoutMs = defaultTimeoutMs, signal, caller } = options;
+  const { timeoutMs = defaultTimeoutMs, receivingTimeoutMs = timeoutMs, onLateAnswer, signal, caller } = options;
   let arrived = false;
   let server: { readonly endpoint: Endpoint; readonly call: Call } | undefined;
-  let resolve!: (response: Uint8Array) => void;
+  let deliver!: (response: Uint8Array) => void;
   let reject!: (error: ChannelError) => void;
   let settled = false;
   const response = new Promise<Uint8Array>((onResponse, onError) => {
-    resolve = onResponse;
+    deliver = onResponse;
     reject = onError;
   });
 
-  const timer = clock.setTimer(clock.now() + timeoutMs, () =>
-    cancel('RAFT_TIMEOUT', `${address} did not respond within ${Math.round(timeoutMs)} ms`),
-  );
+  const sentAt = clock.now();
+  let timer = clock.setTimer(sentAt + timeoutMs, timeOut);
   const aborted = (): void => cancel('RAFT_ABORTED', 'the request was aborted');
   let unwatch: (() => void) | undefined;
+
+  function timeOut(): void {
+    const message = `${address} did not respond within ${Math.round(timeoutMs)} ms`;
+    if (onLateAnswer === undefined || !arrived) return cancel('RAFT_TIMEOUT', message);
+    reject(new ChannelError('RAFT_TIMEOUT', message, 'maybe'));
+    deliver = onLateAnswer;
+    timer = clock.setTimer(sentAt + receivingTimeoutMs, () => cancel('RAFT_TIMEOUT', message));
+  }
 
   function settle(): boolean {
     if (settled) return false;
     settled = true;
     timer.cancel();
     unwatch?.();
+    onEnd();
     return true;
   }
 
@@ -93,7 +103,7 @@ export function exchange(
     const call: Call = {
       payload,
       caller,
-      respond: (bytes) => end(() => settle() && resolve(bytes)),
+      respond: (bytes) => end(() => settle() && deliver(bytes)),
       fail: (message) => end(() => fail('RAFT_CHANNEL_REFUSED', message)),
       oncancel: undefined,
     };
@@ -101,10 +111,7 @@ export function exchange(
     endpoint.call(call, onServerClosed);
   }
 
-  if (signal?.aborted === true) aborted();
-  else {
-    if (signal !== undefined) unwatch = onAbort(signal, aborted);
-    clock.defer(arrive);
-  }
+  if (signal !== undefined) unwatch = onAbort(signal, aborted);
+  clock.defer(arrive);
   return { response, cancel };
 }

@@ -1,4 +1,4 @@
-import { transportSuite } from '@raft/testkit';
+import { channelSuite, transportSuite } from '@raft/testkit';
 import type { TransportWorld } from '@raft/testkit';
 import { testSuite } from '@raft/testkit/vitest';
 import { memoryNetwork } from '@raft/transport-memory';
@@ -30,3 +30,13 @@ function open(): TransportWorld {
 }
 
 testSuite(transportSuite({ name: 'transport-memory', open, supports: { addresses: false, clusters: false } }));
+testSuite(
+  channelSuite({
+    name: 'transport-memory',
+    async open(onCall) {
+      const world = open();
+      const { address } = await world.start({ nodeId: '1', onCall });
+      return { channel: world.connector!().connect(address), dispose: () => world.dispose() };
+    },
+  }),
+);
