@@ -59,6 +59,7 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
   const members = network && createMemberConnector(resolved);
 
   let handler!: CallHandler;
+  let failure: RaftError | undefined;
   const node: EmbeddedNode = await startNode({
     id,
     clusterId,
@@ -66,6 +67,7 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
     storage: fileStorage({ directory, logger }),
     stateMachine: new KvStateMachine({ memory }),
     service(served) {
+      served.on('fatal', ({ error }) => (failure = error));
       // A cluster of one member forms before `startNode` resolves.
       if (network !== undefined) served.on('bootstrap', () => warnOfNewCluster(logger));
       return (handler = kvService(served, { tokens, logger, memory }));
@@ -76,15 +78,21 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
   }).catch((error: unknown) => {
     throw explainIdentity(error);
   });
+  if (failure !== undefined) {
+    // Wait until the directory and the port are released. The node has logged any error in doing so.
+    await node.stop().catch(() => 'the failure is the cause');
+    throw failure;
+  }
   if (join === true && node.status().lastIndex === 0) warnOfWaitingToJoin(resolved);
 
   const stopLearningMemory = members && learnMemory(node, members, memory);
   const connector = localConnector(handler);
   const kv = new KvClient({ peers: { [id]: localAddress }, connector, token: localToken, refreshMs: 0, logger });
   node.on('fatal', ({ error }) => {
+    // Call the handler after this listener, but before the application sees the client's calls fail.
+    queueMicrotask(() => reportFatal(error, onFatal, logger));
     kv.close();
     stopLearningMemory?.();
-    realTime.setImmediate(() => reportFatal(error, onFatal, logger));
   });
 
   const jobs = new Set<() => Promise<void>>();
