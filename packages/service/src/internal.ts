@@ -1,5 +1,4 @@
 /** @internal Building blocks for the @raft/kv service and client. Not covered by compatibility guarantees. */
-export { checkTimeout } from './check-timeout.js';
 export { protoCommand } from './client/batch.js';
 export type { Command } from './client/batch.js';
 export { ClusterClient } from './client/cluster-client.js';
@@ -7,7 +6,6 @@ export { Dispatcher } from './client/dispatcher.js';
 export type { History, KnownHistory, Scope } from './client/known-history.js';
 export { checkCall, clientOptionNames } from './client/options.js';
 export type { Answer, PreparedRequest, Protocol, SeenIndexes } from './client/request.js';
-export { callOptionNames, noOptions, rejectUnknownOptions } from './client/unknown-options.js';
 export { detached } from './detached.js';
 export { HistoryChangedError } from './errors.js';
 export { callHandler } from './server/call-handler.js';

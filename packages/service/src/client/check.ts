@@ -1,5 +1,5 @@
 import { type CallOptions, ChannelError, type CheckResult, RaftError, TimeoutError } from '@raft/core';
-import { checkTimeout } from '../check-timeout.js';
+import { checkTimeout } from '@raft/core/internal';
 import { protoRequest } from '../wire/request.js';
 import type { Dispatcher } from './dispatcher.js';
 import { statusRequest } from './request.js';

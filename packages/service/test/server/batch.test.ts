@@ -133,7 +133,8 @@ describe('a batch', () => {
     expect(node.calls.length).toBe(3);
     await settled();
     expect(node.calls.length).toBe(5);
-    await vi.waitFor(() => expect(node.calls.length).toBe(34));
+    for (let iteration = 0; iteration < 15; iteration++) await settled();
+    expect(node.calls.length).toBe(34);
   });
 });
 

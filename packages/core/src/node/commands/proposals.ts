@@ -13,7 +13,7 @@ import type { ProposeOptions } from '../api.js';
 import { diskFullError } from '../calls/errors.js';
 import type { Expiry, PendingCalls } from '../calls/pending-calls.js';
 import { OutOfOrderError, SessionOrder } from '../sessions/order.js';
-import { unsupportedVersionError } from './command-versions.js';
+import { versionNotEnabledError } from './command-versions.js';
 import { Forwarding } from './forwarding.js';
 import type { ForwardingOptions } from './forwarding.js';
 import { LoadShedder } from './load-shedder.js';
@@ -117,7 +117,7 @@ export class Proposals {
           const version = versions[position] as number;
           if (version <= inUse) continue;
           if (!isKnown) return false;
-          proposal.fail(position, position + 1, unsupportedVersionError(version, inUse));
+          proposal.fail(position, position + 1, versionNotEnabledError(version, raft));
         }
         if (!proposal.hasPending(proposal.next, proposal.data.length)) this.#queue.delete(proposal);
       }

@@ -1,1 +1,0 @@
-export { checkTimeout } from '@raft/core/internal';
