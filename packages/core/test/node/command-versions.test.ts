@@ -37,7 +37,9 @@ test('a new command can be proposed only once every member supports it', async (
     await cluster.clock.settle();
     expect(early.end).toBe('RAFT_COMMAND_VERSION');
     expect((early.error as Error).message).toBe(
-      'the command has version 2, but not all members have reported support for a version above 0; upgrade the other members, or try again shortly',
+      `the command has version 2, but the cluster is still at version 0: ${(id === '3' ? ['1', '2'] : ['1'])
+        .map((old) => `node ${old} supports only version 0 (upgrade it, or remove its command version limit)`)
+        .join('; ')}`,
     );
     expect(versions()).toEqual([0, 0, 0]);
   }

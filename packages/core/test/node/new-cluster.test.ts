@@ -13,6 +13,8 @@ const upTo = (latest: number): { readonly commandVersions: CommandVersions<strin
   commandVersions: { latest, of: (command) => Number(command === 'new') },
 });
 
+const storage = (): Member['storage'] => tappedStorage(memoryStorage(), { hasIdentity: true });
+
 async function start(...ids: NodeId[]): Promise<void> {
   for (const id of ids) await cluster.transport(id).start();
   for (const id of ids) await cluster.member(id).node.start();
@@ -20,7 +22,7 @@ async function start(...ids: NodeId[]): Promise<void> {
 
 /** Starts three members, and stops the third once node 1 has bootstrapped the cluster but before any election. */
 async function loseThird(thirdVersion: number): Promise<void> {
-  cluster = testCluster({ options: (id) => upTo(id === '3' ? thirdVersion : 1) });
+  cluster = testCluster({ options: (id) => upTo(id === '3' ? thirdVersion : 1), storage });
   await start('1', '2', '3');
   await cluster.clock.until(() => cluster.member('1').node.status().lastIndex > 0, 'node 1 bootstraps');
   await cluster.member('3').node.stop();
@@ -59,7 +61,7 @@ describe('a new cluster that loses a member before its first election', () => {
 
   test('stays at version 0 if the lost member supports no more', async () => {
     await loseThird(0);
-    expect(await proposeNew('1')).toMatch(/^the command has version 1, but /);
+    expect(await proposeNew('1')).toMatch(/: node 3 supports only version 0 \(/);
     expect(cluster.member('1').node.status().commandVersion).toBe(0);
   });
 
@@ -76,6 +78,17 @@ describe('a new cluster that loses a member before its first election', () => {
       ['running', 0],
     ]);
   });
+});
+
+test('the leader and its followers name the member whose version is unknown', async () => {
+  cluster = testCluster({ options: upTo(1), storage });
+  await start('1', '2');
+  await cluster.clock.advance(125_000);
+  for (const id of ['1', '2']) {
+    expect(await proposeNew(id)).toBe(
+      'the command has version 1, but the cluster is still at version 0: the leader has not heard from node 3, so its version is unknown (start it, or remove it)',
+    );
+  }
 });
 
 test('the bootstrap event is emitted for a new cluster, but not on a restart, a join or a return with empty storage', async () => {
@@ -97,7 +110,6 @@ test('the bootstrap event is emitted for a new cluster, but not on a restart, a 
 });
 
 test('a wiped voter awaits readmission from when it has caught up until it is a full voter again', async () => {
-  const storage = (): Member['storage'] => tappedStorage(memoryStorage(), { hasIdentity: true });
   cluster = testCluster({ storage });
   const { node: leader } = await cluster.elect();
   const { node } = await cluster.recreate('3', {}, storage());

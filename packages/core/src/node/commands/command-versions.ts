@@ -29,13 +29,6 @@ export function commandVersionOf<Command>(command: Command, versions: CommandVer
   );
 }
 
-/** The error for a command that some member may not support. All members support the versions up to `inUse`. */
-export function unsupportedVersionError(version: number, inUse: number): CommandVersionError {
-  return new CommandVersionError(
-    `the command has version ${version}, but not all members have reported support for a version above ${inUse}; upgrade the other members, or try again shortly`,
-  );
-}
-
 /** The error for a command that some member may not support. It names the members that hold the version back. */
 export function versionNotEnabledError(version: number, raft: VersionStatus): CommandVersionError {
   return new CommandVersionError(
