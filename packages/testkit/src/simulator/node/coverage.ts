@@ -3,7 +3,7 @@ import type { SharedSituation } from '../shared/coverage.js';
 import { featureNames, areCompatible } from './features.js';
 import type { Features } from './features.js';
 
-/** Situations in runs that use leases, TTLs, locks and transactions. */
+/** Situations in runs that use leases, TTLs, locks, `once`, transactions, watches and mirrors. */
 const coordinationSituations = [
   'transactionsSucceeded',
   'transactionsFailed',
@@ -30,6 +30,22 @@ const coordinationSituations = [
   'waitersExpired',
   'staleTokensRefused',
   'staleWritesFenced',
+  'onceRecorded',
+  'onceRecordedLate',
+  'onceSkipped',
+  'onceRetried',
+  'changesWatched',
+  'writesAfterWatch',
+  'watchesResumed',
+  'watchesCanceled',
+  'watchesGone',
+  'watchesCaughtUp',
+  'mirrorUpdates',
+  'mirrorsReloaded',
+  'mirrorsConverged',
+  'overlappingWrites',
+  'embeddedClients',
+  'requestsForwarded',
   'clientsPaused',
   'clientsDisconnected',
   'clientsKilled',

@@ -18,7 +18,8 @@ import { must } from '../../shared/violation.js';
 /** Replicates the key-value store. The checkers verify its clients' histories. */
 export function kvApplication(): Application {
   return {
-    createMachine: () => new KvStateMachine(),
+    // The history is short, so that a watch that falls behind loses its position.
+    createMachine: () => new KvStateMachine({ maxHistoryChanges: 32 }),
     keepsResults: true,
     createClient: (name, rng, scene) => new KvClient(name, rng, scene),
     describe: (value) => JSON.stringify(value) ?? '',

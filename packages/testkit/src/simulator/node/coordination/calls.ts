@@ -2,6 +2,7 @@ import type { GetManyResult, TransactionResult } from '@raft/kv';
 import { must } from '../../shared/violation.js';
 import { canonical, textOf } from './model.js';
 import type { ModelKeys } from './model.js';
+import { ONCE_PREFIX } from './scene.js';
 import type { TimedCommand } from './timeline.js';
 
 /** A transaction as its client saw it, in true time. Both branches start by reading the key `name`, which is unique. */
@@ -22,12 +23,38 @@ export interface GetManyCall {
 // The log is a sequential history that matches the model. It is a linearization if each call takes effect between its
 // start and its end. The moment at which the first node applies a command is such a point, and it follows log order.
 
+/** The unique name of a set or transaction, from `ClientProcess.unique`. The commands of `once` have none. */
+function nameOf({ command: { set, transaction } }: TimedCommand): string | undefined {
+  const name = textOf(set?.value ?? transaction?.success?.[0]?.get);
+  return name === '' || name.startsWith(ONCE_PREFIX) ? undefined : name;
+}
+
+/**
+ * Checks that the sets and transactions of each client were applied in call order, whatever the client was told about
+ * them. Only sessions guarantee this.
+ */
+export function checkCallOrder(commands: readonly TimedCommand[]): void {
+  const latest = new Map<string, { readonly number: number; readonly index: number }>();
+  for (const timed of commands) {
+    const [client, digits] = nameOf(timed)?.split('.') ?? [];
+    if (client === undefined) continue;
+    const number = Number(digits);
+    const last = latest.get(client);
+    must(
+      last === undefined || last.number < number,
+      () =>
+        `call order: write ${number} of ${client} is applied at ${timed.index}, after write ${last?.number} at ${last?.index}`,
+    );
+    latest.set(client, { number, index: timed.index });
+  }
+}
+
 /** Checks that each transaction was applied at most once, during its call, with the result that its client got. */
 export function checkTransactions(calls: readonly TransactionCall[], commands: readonly TimedCommand[]): void {
   const applied = new Map<string, TimedCommand>();
   for (const timed of commands) {
-    if (timed.result.type !== 'transaction') continue;
-    const name = textOf(timed.command.transaction?.success?.[0]?.get);
+    const name = nameOf(timed);
+    if (timed.result.type !== 'transaction' || name === undefined) continue;
     must(!applied.has(name), () => `transaction ${name} is applied at ${applied.get(name)?.index} and ${timed.index}`);
     applied.set(name, timed);
   }

@@ -1,14 +1,17 @@
 import { RaftError } from '@raft/core';
 import type { JobContext } from '@raft/core';
-import { KvClient, LeaseLostError } from '@raft/kv';
-import { Process } from '../../shared/process.js';
+import { LeaseLostError } from '@raft/kv';
+import type { KvClient } from '@raft/kv';
 import type { Rng } from '../../shared/rng.js';
-import { messageOf, must } from '../../shared/violation.js';
+import { must } from '../../shared/violation.js';
 import type { GetManyCall, TransactionCall } from './calls.js';
-import { SimulatedConnector } from './connector.js';
+import { isExpected } from './client-process.js';
+import type { ClientProcess } from './client-process.js';
 import type { Holders, Holding } from './holders.js';
-import { ENDLESS_TTL_MS, PREFIX } from './scene.js';
+import type { OnceJobs } from './once.js';
+import { allKeys, counterKeys, ENDLESS_TTL_MS, PREFIX, valueKeys } from './scene.js';
 import type { CoordinationScene } from './scene.js';
+import type { Timeline } from './timeline.js';
 
 type Transaction = Parameters<KvClient['transaction']>[0];
 type Operation = NonNullable<Transaction['success']>[number];
@@ -16,7 +19,9 @@ type Comparison = NonNullable<Transaction['compare']>[number];
 
 /** Where clients record what they observe. */
 export interface Observations {
+  readonly timeline: Timeline;
   readonly holders: Holders;
+  readonly onceJobs: OnceJobs;
   readonly transactions: TransactionCall[];
   readonly reads: GetManyCall[];
   /** Each lease without a lock is requested with a different TTL, which identifies its grant in the log. */
@@ -29,45 +34,14 @@ export const MAX_TTL_TIMEOUTS = 6;
 /** The shortest TTL that the client accepts for a lease. */
 const MIN_TTL_MS = 100;
 
-/** How much slower than the fastest node a client's clock may run. The client's safety margin must cover it. */
-const CLIENT_DRIFT = 0.099;
-
-const valueKeys = ['a', 'b', 'dir/a', 'dir/b'].map((name) => PREFIX + name);
-const counterKeys = ['n', 'dir/n'].map((name) => PREFIX + name);
-const allKeys = [...valueKeys, ...counterKeys];
-
-/** The errors that faults may cause. Any other one fails the run. */
-const expectedCodes: ReadonlySet<string> = new Set([
-  'RAFT_TIMEOUT',
-  'RAFT_UNKNOWN_OUTCOME',
-  'RAFT_ABORTED',
-  'RAFT_SESSION_EXPIRED',
-  'RAFT_HISTORY_CHANGED',
-  'RAFT_STORAGE_FULL',
-  'RAFT_COMMAND_VERSION',
-  'RAFT_LEASE_LOST',
-  'RAFT_LEASE_NOT_FOUND',
-]);
-
-const isExpected = (error: unknown): boolean => error instanceof RaftError && expectedCodes.has(error.code);
-
-/**
- * One process that uses the real {@link KvClient} for leases, locks and transactions. While it holds a lease, it may be
- * paused, disconnected or killed.
- */
+/** Uses leases, locks, `once` and transactions. While it holds a lease, its process may suffer a fault. */
 export class CoordinationClient {
-  readonly #name: string;
+  readonly #client: ClientProcess;
   readonly #rng: Rng;
   readonly #scene: CoordinationScene;
   readonly #observations: Observations;
-  readonly #process: Process;
-  readonly #connector: SimulatedConnector;
   readonly #kv: KvClient;
   readonly #releases = new Set<() => void>();
-  #onKilled: (() => void) | undefined;
-  #calls = 0;
-  /** Whether a transaction has succeeded, which proves that the cluster tracks key metadata. */
-  #isUpgraded = false;
   /** The id of the latest lease, which may have ended. */
   #lease: number | undefined;
   /** The latest lock and its token, which may be stale. */
@@ -76,54 +50,53 @@ export class CoordinationClient {
   /** Conditions that were true at the latest read. */
   #conditions: Comparison[] = [];
 
-  constructor(name: string, rng: Rng, scene: CoordinationScene, observations: Observations) {
-    const { clockDrift, turnDelayMs, features, load, node } = scene.profile;
-    this.#name = name;
-    this.#rng = rng;
-    this.#scene = scene;
+  constructor(client: ClientProcess, observations: Observations) {
+    this.#client = client;
+    this.#rng = client.rng;
+    this.#scene = client.scene;
+    this.#kv = client.kv;
     this.#observations = observations;
-    const clockRate = (1 + clockDrift) * rng.pick([1 - CLIENT_DRIFT, 1, 1.1]);
-    this.#process = new Process(scene.agenda, rng.fork(), { clockRate, turnDelayMs });
-    this.#connector = new SimulatedConnector(scene, this.#process, rng.fork());
-    this.#kv = new KvClient({
-      peers: rng.shuffled(scene.members).map(({ address }) => address),
-      connector: this.#connector,
-      clock: this.#process,
-      random: rng.fork().random,
-      logger: (level, message) => this.#note(() => `${level}: ${message}`),
-      sessions: features.sessions,
-      timeoutMs: Math.ceil(load.timeoutMs.max * rng.between(0.2, 0.6)),
-      backoffMs: { min: node.heartbeatIntervalMs, max: node.electionTimeoutMs.max },
-    });
   }
 
   /** Resolves when the process has been killed, or has finished its last call after `isOver`. */
-  run(isOver: () => boolean): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.#onKilled = resolve;
-      Promise.all([
-        this.#repeat(isOver, (kind) => (kind < 0.75 ? this.#useLock() : this.#useLease())),
-        this.#repeat(isOver, (kind) => this.#useKeys(kind)),
-      ]).then(() => this.#kill(), reject);
-    });
+  async run(isOver: () => boolean): Promise<void> {
+    const client = this.#client;
+    const working = Promise.all([
+      client.repeat(isOver, (kind) => this.#coordinate(kind)),
+      client.repeat(isOver, (kind) => this.#useKeys(kind)),
+    ]);
+    await Promise.race([working, client.killed]);
+    client.kill();
+    for (const release of this.#releases) release();
   }
 
-  async #repeat(isOver: () => boolean, act: (kind: number) => Promise<unknown>): Promise<void> {
-    const { gapMs, workMs, restMs } = this.#scene.profile.load;
-    for (;;) {
-      await this.#sleep(this.#rng.between(0, 4 * gapMs));
-      const phaseMs = this.#scene.agenda.now % (workMs + restMs);
-      if (phaseMs >= workMs) await this.#sleep(workMs + restMs - phaseMs);
-      if (isOver()) return;
-      await this.#tolerate(act(this.#rng.random()));
-    }
+  #coordinate(kind: number): Promise<void> {
+    if (kind < 0.5) return this.#useLock();
+    return kind < 0.8 ? this.#useOnce() : this.#useLease();
   }
 
   #useKeys(kind: number): Promise<unknown> {
-    if (kind < 0.3) return this.#read();
-    if (kind < 0.4 && this.#isUpgraded) return this.#kv.set(this.#rng.pick(valueKeys), this.#unique());
-    if (kind < 0.5 && this.#guard !== undefined) return this.#transact([this.#guard], this.#operations());
+    if (kind < 0.25) return this.#read();
+    if (kind < 0.5 && this.#observations.timeline.isUpgraded) return this.#writeOverlapping();
+    if (kind < 0.6 && this.#guard !== undefined) return this.#transact([this.#guard], this.#operations());
     return this.#transact(this.#rng.some(this.#conditions, 0.2), this.#operations());
+  }
+
+  /** Starts several writes without waiting for any. Those of one tick with the same timeout can share a request. */
+  async #writeOverlapping(): Promise<void> {
+    const rng = this.#rng;
+    const { load, node } = this.#scene.profile;
+    const writes: Promise<void>[] = [];
+    for (let left = rng.whole(1, 6); left > 0; left--) {
+      const options = rng.chance(0.2) ? { timeoutMs: Math.ceil(rng.within(load.timeoutMs)) } : {};
+      const write = rng.chance(0.8)
+        ? this.#kv.set(rng.pick(valueKeys), this.#client.unique(), options)
+        : this.#transact([], this.#operations());
+      writes.push(this.#client.tolerate(write).catch((error: unknown) => this.#scene.violated(error)));
+      if (rng.chance(0.3)) await this.#client.sleep(rng.between(0, node.heartbeatIntervalMs));
+    }
+    if (writes.length > 1) this.#scene.coverage.counts.overlappingWrites++;
+    await Promise.all(writes);
   }
 
   // Leases and locks
@@ -139,8 +112,8 @@ export class CoordinationClient {
     const release = this.#hold({ id, lock: undefined, askedAt, isHeld: () => lease.isHeld() }, ttlMs);
     this.#lease = id;
     const sets = this.#rng.some(allKeys, 0.5).map((key) => ({ set: key, value: '7', lease: id }));
-    await this.#tolerate(this.#transact([], sets));
-    await this.#sleep(this.#rng.spread(ttlMs / 20, ttlMs));
+    await this.#client.tolerate(this.#transact([], sets));
+    await this.#client.sleep(this.#rng.spread(ttlMs / 20, ttlMs));
     release();
     await lease.revoke();
   }
@@ -152,16 +125,24 @@ export class CoordinationClient {
     const kind = this.#rng.random();
     if (kind < 0.2) return void (await this.#kv.tryWithLock(lock, job, { ttlMs }));
     // Faults also strike while the client waits in the queue.
-    if (this.#rng.chance(0.15)) this.#planFault(ttlMs);
+    if (this.#rng.chance(0.15)) this.#client.planFault(ttlMs);
     const timeoutMs = Math.ceil(this.#rng.within(this.#scene.profile.load.timeoutMs));
     if (kind < 0.8) return this.#kv.withLock(lock, job, { ttlMs, timeoutMs });
     const onError = (error: unknown): void => {
       if (!isExpected(error)) this.#scene.violated(error);
     };
     const stop = this.#kv.whileLeader(lock, job, { ttlMs, onError });
-    await this.#sleep(timeoutMs);
+    await this.#client.sleep(timeoutMs);
     await stop();
-    must(!this.#isInJob, () => `the job of ${this.#name} is still running after it was stopped`);
+    must(!this.#isInJob, () => `the job of ${this.#client.name} is still running after it was stopped`);
+  }
+
+  #useOnce(): Promise<void> {
+    const askedAt = this.#scene.agenda.now;
+    const ttlMs = this.#ttlMs();
+    return this.#observations.onceJobs.call(this.#client, ttlMs, (lock, context) =>
+      this.#hold({ id: context.token, lock, askedAt, isHeld: () => context.isHeld() }, ttlMs),
+    );
   }
 
   /** The job ignores its signal, like one that is paused just after checking it. */
@@ -169,7 +150,7 @@ export class CoordinationClient {
     const askedAt = this.#scene.agenda.now;
     const { holders } = this.#observations;
     const job = async (context: JobContext): Promise<void> => {
-      must(!this.#isInJob, () => `${this.#name} starts a job before its previous one has ended`);
+      must(!this.#isInJob, () => `${this.#client.name} starts a job before its previous one has ended`);
       this.#isInJob = true;
       const holding = { id: context.token, lock, askedAt, isHeld: () => context.isHeld() };
       const release = this.#hold(holding, ttlMs);
@@ -177,12 +158,12 @@ export class CoordinationClient {
       holders.writeFenced(lock, holding);
       // This write is held up in the network, perhaps until the next holder has started.
       this.#scene.agenda.after(this.#rng.between(0, ttlMs), () => holders.writeFenced(lock, holding));
-      await this.#sleep(this.#rng.spread(ttlMs / 50, ttlMs / 2));
+      await this.#client.sleep(this.#rng.spread(ttlMs / 50, ttlMs / 2));
       holders.writeFenced(lock, holding);
-      await this.#tolerate(this.#transact([guard], this.#operations()));
+      await this.#client.tolerate(this.#transact([guard], this.#operations()));
       holders.writeFenced(lock, holding);
       if (context.signal.aborted) {
-        must(!context.isHeld(), () => `${this.#name} holds ${lock} after its signal has aborted`);
+        must(!context.isHeld(), () => `${this.#client.name} holds ${lock} after its signal has aborted`);
         if (context.signal.reason instanceof LeaseLostError) this.#scene.coverage.counts.locksLost++;
       }
       release();
@@ -193,14 +174,14 @@ export class CoordinationClient {
   }
 
   #hold(holding: Holding, ttlMs: number): () => void {
-    this.#note(() => `holds ${holding.lock ?? 'a lease'} with id ${holding.id}`);
+    this.#client.note(() => `holds ${holding.lock ?? 'a lease'} with id ${holding.id}`);
     const remove = this.#observations.holders.add(holding);
     const release = (): void => {
       remove();
       this.#releases.delete(release);
     };
     this.#releases.add(release);
-    if (this.#rng.chance(0.3)) this.#planFault(ttlMs);
+    if (this.#rng.chance(0.3)) this.#client.planFault(ttlMs);
     return release;
   }
 
@@ -213,14 +194,13 @@ export class CoordinationClient {
 
   async #transact(compare: readonly Comparison[], operations: readonly Operation[]): Promise<void> {
     const { agenda } = this.#scene;
-    const call: TransactionCall = { name: this.#unique(), calledAt: agenda.now };
+    const call: TransactionCall = { name: this.#client.unique(), calledAt: agenda.now };
     this.#observations.transactions.push(call);
     const marker = { get: call.name };
     const failure = [marker, ...(this.#rng.chance(0.3) ? this.#operations() : [])];
     try {
       const result = await this.#kv.transaction({ compare, success: [marker, ...operations], failure });
       call.end = { at: agenda.now, result };
-      this.#isUpgraded = true;
     } catch (error) {
       if (!(error instanceof RaftError)) throw error;
       if (!error.maybeDone) call.end = { at: agenda.now, result: undefined };
@@ -236,7 +216,7 @@ export class CoordinationClient {
   #operation(): Operation {
     const rng = this.#rng;
     const kind = rng.random();
-    const set = { set: rng.pick(valueKeys), value: this.#unique() };
+    const set = { set: rng.pick(valueKeys), value: this.#client.unique() };
     if (kind < 0.15) return set;
     if (kind < 0.4) return { ...set, ttlMs: rng.chance(0.1) ? ENDLESS_TTL_MS : this.#ttlMs() };
     if (kind < 0.45) return { set: rng.pick(counterKeys), value: '0', ttlMs: this.#ttlMs() };
@@ -259,53 +239,5 @@ export class CoordinationClient {
       const content = value === undefined ? { key, absent: true } : { key, value };
       return this.#rng.pick<Comparison>([content, { key, revision }, { key, version }, { key, createRevision }]);
     });
-  }
-
-  // Faults
-
-  #planFault(ttlMs: number): void {
-    const { agenda, coverage } = this.#scene;
-    const kind = this.#rng.pick(['clientsPaused', 'clientsDisconnected', 'clientsKilled'] as const);
-    const lastsMs = this.#rng.between(ttlMs / 10, 2 * ttlMs);
-    agenda.after(this.#rng.spread(ttlMs / 100, ttlMs / 4), () => {
-      if (!this.#process.isRunning || this.#connector.isCut) return;
-      coverage.counts[kind]++;
-      this.#note(() => `suffers a fault: ${kind}`);
-      if (kind === 'clientsKilled') return this.#kill();
-      if (kind === 'clientsPaused') this.#process.pause();
-      else this.#connector.isCut = true;
-      agenda.after(lastsMs, () => {
-        this.#process.resume();
-        this.#connector.isCut = false;
-      });
-    });
-  }
-
-  /** Ends the process without any cleanup, which abandons its leases. */
-  #kill(): void {
-    this.#process.kill();
-    for (const release of this.#releases) release();
-    this.#onKilled?.();
-  }
-
-  async #tolerate(call: Promise<unknown>): Promise<void> {
-    try {
-      await call;
-    } catch (error) {
-      if (!isExpected(error)) throw error;
-      this.#note(() => `gets an error: ${messageOf(error)}`);
-    }
-  }
-
-  #sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => void this.#process.setTimer(this.#process.now() + ms, resolve));
-  }
-
-  #unique(): string {
-    return `${this.#name}.${++this.#calls}`;
-  }
-
-  #note(text: () => string): void {
-    this.#scene.note(() => `   ${this.#name} ${text()}`);
   }
 }

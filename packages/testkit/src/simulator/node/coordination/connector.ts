@@ -1,28 +1,48 @@
 import { ChannelError, onAbort } from '@raft/core';
-import type { Address, CallHandler, Channel, Connector, RequestOptions } from '@raft/core';
-import { kvService } from '@raft/kv';
-import type { KvNode } from '@raft/kv';
+import type { Address, Channel, Connector, RequestOptions } from '@raft/core';
 import { decodeMessage, kvV1 } from '@raft/proto';
 import type { Process } from '../../shared/process.js';
 import type { Rng } from '../../shared/rng.js';
 import { LostCallError } from '../cluster/member.js';
-import type { SimulatedNode } from '../cluster/member.js';
+import type { NodeMember, SimulatedNode } from '../cluster/member.js';
 import type { CoordinationScene } from './scene.js';
+import { SimulatedServer } from './server.js';
 
-const services = new WeakMap<SimulatedNode, CallHandler>();
+/** The only address of an embedded client. */
+export const LOCAL_ADDRESS: Address = 'local';
 
-/** Connects one client process to the real key-value service of each node, over links that delay and lose messages. */
+type Outcome = Uint8Array | ChannelError;
+
+/** One request, from the client's call until the server is done with it. */
+interface Exchange {
+  readonly address: Address;
+  readonly request: kvV1.Request;
+  /** Passes the outcome to the client. */
+  readonly receive: (outcome: Outcome) => void;
+  /** Set while a server works on the request. */
+  cancel?: (() => void) | undefined;
+}
+
+/**
+ * Connects one client process to the real key-value service. A remote client reaches every node, over links that delay,
+ * reorder and lose messages. An embedded client reaches only its `home` node, which forwards its requests.
+ */
 export class SimulatedConnector implements Connector {
   /** While set, all of the client's requests and responses are lost. */
   isCut = false;
+  /** The number of watch requests whose response the client still waits for. */
+  pendingWatches = 0;
   readonly #scene: CoordinationScene;
   readonly #process: Process;
   readonly #rng: Rng;
+  readonly #home: NodeMember | undefined;
+  readonly #served = new Set<Exchange>();
 
-  constructor(scene: CoordinationScene, process: Process, rng: Rng) {
+  constructor(scene: CoordinationScene, process: Process, rng: Rng, home: NodeMember | undefined) {
     this.#scene = scene;
     this.#process = process;
     this.#rng = rng;
+    this.#home = home;
   }
 
   connect(address: Address): Channel {
@@ -38,67 +58,134 @@ export class SimulatedConnector implements Connector {
     return channel;
   }
 
+  /** Lets the servers notice that the client's process has ended. */
+  disconnect(): void {
+    for (const exchange of this.#served) this.#transmit(() => exchange.cancel?.());
+  }
+
   #request(
     address: Address,
     payload: Uint8Array,
-    { timeoutMs = 5000, signal }: RequestOptions,
+    { timeoutMs = 5000, signal, onLateAnswer }: RequestOptions,
     open: Set<(error: ChannelError) => void>,
   ): Promise<Uint8Array> {
     const process = this.#process;
     return new Promise((resolve, reject) => {
       if (signal?.aborted) return reject(new ChannelError('RAFT_ABORTED', 'the request was aborted', 'no'));
-      const settle = (outcome: Uint8Array | ChannelError): void => {
+      if (this.#home !== undefined && address !== LOCAL_ADDRESS)
+        return reject(new ChannelError('RAFT_CHANNEL_REFUSED', 'an embedded client reaches only its own node', 'no'));
+      const request = decodeMessage(kvV1.Request, payload, 'request');
+      if (this.#home !== undefined) request.forward = true;
+      let acceptsLate = false;
+      const settle = (outcome: Outcome): void => {
+        if (!open.delete(giveUp)) {
+          if (acceptsLate && outcome instanceof Uint8Array) onLateAnswer?.(outcome);
+          return;
+        }
         timer.cancel();
         stopListening?.();
-        open.delete(settle);
+        if (request.watch) this.pendingWatches--;
         if (outcome instanceof ChannelError) reject(outcome);
         else resolve(outcome);
       };
-      const fail = (code: 'RAFT_TIMEOUT' | 'RAFT_ABORTED') => () => settle(new ChannelError(code, code, 'maybe'));
+      const giveUp = (error: ChannelError): void => {
+        settle(error);
+        acceptsLate = error.code === 'RAFT_TIMEOUT' && onLateAnswer !== undefined;
+        if (!acceptsLate) this.#transmit(() => exchange.cancel?.());
+      };
+      const fail = (code: 'RAFT_TIMEOUT' | 'RAFT_ABORTED') => () => giveUp(new ChannelError(code, code, 'maybe'));
       const timer = process.setTimer(process.now() + timeoutMs, fail('RAFT_TIMEOUT'));
       const stopListening = signal && onAbort(signal, fail('RAFT_ABORTED'));
-      open.add(settle);
-      const respond = (outcome: Uint8Array | ChannelError): void =>
-        this.#transmit(() => process.run('arrival', () => settle(outcome)));
-      process.run('deferred', () =>
-        this.#transmit(() => this.#deliver(address, payload).then(respond, this.#violated)),
-      );
+      open.add(giveUp);
+      if (request.watch) this.pendingWatches++;
+      const exchange: Exchange = {
+        address,
+        request,
+        receive: (outcome) => process.run('arrival', () => settle(outcome)),
+      };
+      process.run('deferred', () => this.#transmit(() => this.#deliver(exchange)));
     });
   }
 
-  readonly #violated = (error: unknown): void => this.#scene.violated(error);
-
-  #transmit(arrive: () => unknown): void {
-    const { delayMs, lossRate, lateRate, lateMs } = this.#scene.network.profile;
-    if (this.isCut || this.#rng.chance(lossRate / 2)) return;
+  #transmit(arrive: () => void): void {
+    const { agenda, network } = this.#scene;
+    if (this.isCut) return;
+    if (this.#home !== undefined) return void agenda.after(0, arrive);
+    const { delayMs, lossRate, lateRate, lateMs } = network.profile;
+    if (this.#rng.chance(lossRate / 2)) return;
     const extraMs = this.#rng.chance(lateRate) ? this.#rng.between(0, lateMs) : 0;
-    this.#scene.agenda.after(this.#rng.within(delayMs) + extraMs, arrive);
+    agenda.after(this.#rng.within(delayMs) + extraMs, arrive);
   }
 
-  async #deliver(address: Address, payload: Uint8Array): Promise<Uint8Array | ChannelError> {
-    const member = this.#scene.members.find((one) => one.address === address);
-    if (member === undefined) return new ChannelError('RAFT_CHANNEL_LOST', 'connection refused', 'no');
-    try {
-      return await member.call((node) => this.#serve(node, payload));
-    } catch (error) {
-      if (!(error instanceof LostCallError)) throw error;
-      return new ChannelError('RAFT_CHANNEL_LOST', error.message, error.maybeDone ? 'maybe' : 'no');
-    }
-  }
-
-  #serve(node: SimulatedNode, payload: Uint8Array): Promise<Uint8Array> {
-    const service = services.get(node) ?? kvService(node as KvNode);
-    services.set(node, service);
-    const request = decodeMessage(kvV1.Request, payload, 'request');
-    // The service measures real time when it forwards a request, which would make runs irreproducible.
-    request.forward = false;
-    return new Promise((resolve, reject) =>
-      service({
-        payload: kvV1.Request.encode(request).finish(),
-        respond: resolve,
-        fail: (message) => reject(new Error(`the service refuses a ${request.body} request: ${message}`)),
-        oncancel: undefined,
-      }),
+  #deliver(exchange: Exchange): void {
+    const member = this.#home ?? this.#scene.members.find(({ address }) => address === exchange.address);
+    if (member === undefined) return this.#respond(exchange, lost(false));
+    const { request } = exchange;
+    const isWatch = Boolean(request.watch);
+    this.#served.add(exchange);
+    const serving = member.call(
+      (node) =>
+        new Promise<void>((ended) => {
+          if (request.forward && node.status().role !== 'leader') this.#scene.coverage.counts.requestsForwarded++;
+          const cancel = SimulatedServer.of(node, this.#scene).serve(
+            kvV1.Request.encode(request).finish(),
+            isWatch,
+            (response) => {
+              ended();
+              this.#respond(exchange, response);
+            },
+          );
+          if (!this.#served.has(exchange)) return;
+          exchange.cancel = () => {
+            this.#forget(exchange);
+            this.#onServer(member, node, () => {
+              cancel();
+              ended();
+              if (isWatch) this.#probe(member, node);
+            });
+          };
+          // A node that stops fails all its calls. A waiting watch is not one of them, and ends with its connection.
+          if (isWatch) ended();
+        }),
+    );
+    serving.then(
+      () => this.#monitorConnection(exchange, member, member.generation),
+      (error: unknown) =>
+        error instanceof LostCallError ? this.#respond(exchange, lost(error.maybeDone)) : this.#scene.violated(error),
     );
   }
+
+  #respond(exchange: Exchange, outcome: Outcome): void {
+    this.#forget(exchange);
+    this.#transmit(() => exchange.receive(outcome));
+  }
+
+  #forget(exchange: Exchange): void {
+    this.#served.delete(exchange);
+    exchange.cancel = undefined;
+  }
+
+  /** Fails a request that is still waiting when the process of its server has ended. */
+  #monitorConnection(exchange: Exchange, member: NodeMember, generation: number): void {
+    if (!this.#served.has(exchange)) return;
+    if (!member.isUp || member.generation !== generation) return this.#respond(exchange, lost(true));
+    const { agenda, profile } = this.#scene;
+    agenda.after(profile.node.electionTimeoutMs.max, () => this.#monitorConnection(exchange, member, generation));
+  }
+
+  #probe(member: NodeMember, node: SimulatedNode): void {
+    const { agenda, coverage } = this.#scene;
+    coverage.counts.watchesCanceled++;
+    agenda.after(1, () => this.#onServer(member, node, () => SimulatedServer.of(node, this.#scene).probe()));
+  }
+
+  /** Runs `task` in the process of `node`, unless that has ended. */
+  #onServer(member: NodeMember, node: SimulatedNode, task: () => void): void {
+    member
+      .call(async (current) => void (current === node && task()))
+      .catch((error: unknown) => void (error instanceof LostCallError || this.#scene.violated(error)));
+  }
 }
+
+const lost = (maybeDone: boolean): ChannelError =>
+  new ChannelError('RAFT_CHANNEL_LOST', 'the connection was lost', maybeDone ? 'maybe' : 'no');

@@ -5,18 +5,30 @@ import type { Rng } from '../../shared/rng.js';
 import { must } from '../../shared/violation.js';
 import { mayBeDone } from '../clients/caller.js';
 import type { NodeMember, SimulatedNode } from '../cluster/member.js';
-import { checkGrants, checkReads, checkTransactions } from './calls.js';
+import { checkCallOrder, checkGrants, checkReads, checkTransactions } from './calls.js';
 import type { GetManyCall, TransactionCall } from './calls.js';
+import { checkWatch } from './changes.js';
+import type { WatchCall } from './changes.js';
+import { ClientProcess } from './client-process.js';
 import { CoordinationClient, MAX_TTL_TIMEOUTS } from './client.js';
 import type { Observations } from './client.js';
 import { Holders } from './holders.js';
 import { bytesOf, canonical } from './model.js';
+import { OnceJobs } from './once.js';
 import { ENDLESS_TTL_MS } from './scene.js';
 import type { CoordinationScene } from './scene.js';
 import { Timeline } from './timeline.js';
+import { Watcher } from './watcher.js';
+import type { WatchScene } from './watcher.js';
 
 /** Three clients are enough for a holder, a waiter, and a waiter behind that one. */
 const CLIENTS = 3;
+
+/** Two watchers are enough to share a server's scans of its history. */
+const WATCHERS = 2;
+
+/** A watch must catch up within this many election timeouts. It may first have to give up on a few lost requests. */
+const CATCH_UP_TIMEOUTS = 200;
 
 /** Covers the grace periods of the leader, and its longest delay before it retries a failed expiry. */
 const RETRY_MS = 2500;
@@ -29,29 +41,39 @@ interface Restore {
   readonly restoredAt: number;
 }
 
-/** Runs leases, TTLs, locks and transactions on the key-value store, and checks their guarantees. */
-export class Coordination implements Observations {
+/** Runs leases, TTLs, locks, `once`, transactions, watches and mirrors on the key-value store, and checks their guarantees. */
+export class Coordination implements Observations, WatchScene {
   readonly timeline: Timeline;
   readonly holders: Holders;
+  readonly onceJobs: OnceJobs;
+  readonly watches: WatchCall[] = [];
   readonly transactions: TransactionCall[] = [];
   readonly reads: GetManyCall[] = [];
   readonly leaseTtls: Set<number> = new Set();
+  isSettled = false;
   readonly #scene: CoordinationScene;
   #processes = 0;
+  #isWatching = true;
 
   constructor(scene: CoordinationScene) {
     this.#scene = scene;
     this.timeline = new Timeline(scene);
     this.holders = new Holders(scene, this.timeline);
+    this.onceJobs = new OnceJobs(scene, this.timeline);
   }
 
-  /** Runs the clients until `isOver`, and replaces those that are killed. */
+  /** Runs the clients until `isOver`, and replaces those that are killed. The watchers continue until {@link finish}. */
   async run(rng: Rng, isOver: () => boolean): Promise<void> {
-    const supervise = async (own: Rng): Promise<void> => {
-      while (!isOver())
-        await new CoordinationClient(`h${++this.#processes}`, own.fork(), this.#scene, this).run(isOver);
-    };
-    const clients = Array.from({ length: CLIENTS }, () => supervise(rng.fork()));
+    const supervise = (count: number, work: (client: ClientProcess) => Promise<void>): Promise<void>[] =>
+      Array.from({ length: count }, async () => {
+        const own = rng.fork();
+        while (!isOver()) await work(new ClientProcess(`h${++this.#processes}`, own.fork(), this.#scene));
+      });
+    const clients = supervise(CLIENTS, (client) => new CoordinationClient(client, this).run(isOver));
+    Promise.all(supervise(WATCHERS, (client) => new Watcher(client, this, isOver).run())).then(
+      () => (this.#isWatching = false),
+      (error: unknown) => this.#scene.violated(error),
+    );
     await Promise.all([...clients, this.#proposeOutdated(rng.fork(), isOver)]);
   }
 
@@ -95,6 +117,12 @@ export class Coordination implements Observations {
     const latest = agenda.now + this.#maxExpiryMs;
     while (remaining().length > 0 && agenda.now < latest) await runUntil(agenda.now + min);
     must(remaining().length === 0, () => `abandoned leases or TTLs never expire: ${canonical(remaining())}`);
+    this.isSettled = true;
+    const caughtUpBy = agenda.now + CATCH_UP_TIMEOUTS * profile.node.electionTimeoutMs.max;
+    while (this.#isWatching && agenda.now < caughtUpBy) await runUntil(agenda.now + min);
+    must(!this.#isWatching, () => 'a watch or mirror never catches up after the faults have ended');
+    for (const watch of this.watches) checkWatch(watch, this.timeline.commands);
+    if (profile.features.sessions) checkCallOrder(this.timeline.commands);
     checkTransactions(this.transactions, this.timeline.commands);
     checkGrants(this.timeline.commands);
     checkReads(this.reads, this.timeline.commands);

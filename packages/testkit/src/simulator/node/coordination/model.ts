@@ -25,6 +25,14 @@ interface ModelKey extends KvValue {
 
 export type ModelKeys = ReadonlyMap<string, ModelKey>;
 
+/** A change as a watch reports it. */
+export interface ModelChange {
+  readonly revision: LogIndex;
+  readonly key: string;
+  /** Undefined for a deletion. */
+  readonly value: string | undefined;
+}
+
 type Command = kvV1.Command.$Properties;
 type Rejection = Extract<StoreResult, { type: 'rejected' }>['code'];
 
@@ -39,6 +47,8 @@ export class Model {
   readonly leases: Map<LogIndex, ModelLease> = new Map();
   /** The leases and TTLs that the last command expired. */
   expired: Lifetime[] = [];
+  /** The changes that the last command made. */
+  changes: ModelChange[] = [];
   /** The log index of the last tick that counted. */
   tickIndex: LogIndex = 0;
 
@@ -62,8 +72,16 @@ export class Model {
 
   /** Returns the result that the state machine must give, except for the message of a rejection. */
   apply(index: LogIndex, command: Command): StoreResult {
-    const { set, transaction, grantLease, renewLeases, revokeLease, expire, tick } = command;
+    const before = this.keys;
     this.expired = [];
+    this.changes = [];
+    const result = this.#execute(index, command);
+    if (command.expire || command.revokeLease) this.changes = changesBetween(before, this.keys, index);
+    return result;
+  }
+
+  #execute(index: LogIndex, command: Command): StoreResult {
+    const { set, transaction, grantLease, renewLeases, revokeLease, expire, tick } = command;
     if (transaction) return this.#transact(index, transaction);
     if (grantLease) return this.#grant(index, grantLease);
     if (renewLeases) return this.#renew(index, renewLeases.ids ?? []);
@@ -114,12 +132,16 @@ export class Model {
     const succeeded = (compare ?? []).every((comparison) => this.#holds(comparison as kvV1.Comparison));
     const draft = new Map(this.keys);
     const results: OperationResult[] = [];
+    const changes: ModelChange[] = [];
     for (const operation of (succeeded ? success : failure) ?? []) {
+      const before = new Map(draft);
       const result = this.#perform(index, operation, draft);
       if (typeof result === 'string') return { type: 'rejected', code: result, message: '' };
       results.push(result);
+      changes.push(...changesBetween(before, draft, index));
     }
     this.keys = draft;
+    this.changes = changes;
     return { type: 'transaction', succeeded, revision: index, results };
   }
 
@@ -165,6 +187,13 @@ export class Model {
     for (const name of matches) draft.delete(name);
     return { type: 'deletePrefix', deleted: matches.length };
   }
+}
+
+/** Every write replaces the object of its key, even if the value stays the same. */
+function changesBetween(before: ModelKeys, after: ModelKeys, revision: LogIndex): ModelChange[] {
+  return [...new Set([...before.keys(), ...after.keys()])]
+    .filter((key) => before.get(key) !== after.get(key))
+    .map((key) => ({ revision, key, value: after.has(key) ? textOf(after.get(key)?.value) : undefined }));
 }
 
 /** Returns equal strings for equal results, regardless of property order, messages and the model's own fields. */

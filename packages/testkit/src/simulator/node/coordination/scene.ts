@@ -22,3 +22,10 @@ export const PREFIX = 'c/';
 
 /** A TTL that overflows a 32-bit timer, and never ends within a run. */
 export const ENDLESS_TTL_MS: number = 2 ** 32 + 1;
+
+/** The prefix of the locks and records of `once`. */
+export const ONCE_PREFIX = '__once/';
+
+export const valueKeys: readonly string[] = ['a', 'b', 'dir/a', 'dir/b'].map((name) => PREFIX + name);
+export const counterKeys: readonly string[] = ['n', 'dir/n'].map((name) => PREFIX + name);
+export const allKeys: readonly string[] = [...valueKeys, ...counterKeys];

@@ -4,8 +4,8 @@ import { decodeMessage, kvV1 } from '@raft/proto';
 import { must } from '../../shared/violation.js';
 import type { NodeMember } from '../cluster/member.js';
 import { bytesOf, canonical, Model, textOf } from './model.js';
-import type { Lifetime, ModelKeys } from './model.js';
-import { PREFIX } from './scene.js';
+import type { Lifetime, ModelChange, ModelKeys } from './model.js';
+import { ONCE_PREFIX, PREFIX } from './scene.js';
 import type { CoordinationScene } from './scene.js';
 
 /** A command, with the true time at which the first node applied it, and the keys that it left. */
@@ -16,6 +16,7 @@ export interface TimedCommand {
   readonly command: kvV1.Command;
   readonly result: StoreResult;
   readonly keys: ModelKeys;
+  readonly changes: readonly ModelChange[];
 }
 
 /** Tolerance for rounding errors in clock arithmetic, in milliseconds. */
@@ -35,6 +36,11 @@ export class Timeline {
 
   constructor(scene: CoordinationScene) {
     this.#scene = scene;
+  }
+
+  /** Whether a command with version 1 has been applied. Only then do keys have the metadata that the model expects. */
+  get isUpgraded(): boolean {
+    return this.commands.length > 0;
   }
 
   /** Records that the monotonic clock of a node jumped forward, which no lease can be expected to withstand. */
@@ -64,7 +70,15 @@ export class Timeline {
     const { keys, tickIndex } = model;
     const leases = model.listLeases();
     const result = model.apply(index, command);
-    const timed = { index, term, at: this.#scene.agenda.now, command, result, keys: model.keys };
+    const timed = {
+      index,
+      term,
+      at: this.#scene.agenda.now,
+      command,
+      result,
+      keys: model.keys,
+      changes: model.changes,
+    };
     this.commands.push(timed);
     this.#byIndex.set(index, timed);
     this.#scene.note(() => `   ${index} is ${canonical(command)}: ${canonical(found)}`);
@@ -122,7 +136,9 @@ export class Timeline {
   }
 
   #checkState(member: NodeMember): void {
-    const { items } = query(member, { type: 'list', prefix: bytesOf(PREFIX) }) as StoreAnswer & { type: 'list' };
+    const items = [ONCE_PREFIX, PREFIX].flatMap(
+      (prefix) => (query(member, { type: 'list', prefix: bytesOf(prefix) }) as StoreAnswer & { type: 'list' }).items,
+    );
     const { leases } = query(member, { type: 'listLeases', after: 0 }) as StoreAnswer & { type: 'listLeases' };
     const keys = [...this.model.keys].sort(([a], [b]) => (a < b ? -1 : 1)).map(([key, value]) => ({ ...value, key }));
     const values = items.map((item) => ({ ...item, ttlMs: undefined }));
