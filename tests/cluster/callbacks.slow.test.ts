@@ -119,7 +119,7 @@ async function serviceRequest(options: object): Promise<void> {
     timeoutMs: 300,
   });
   onTestFinished(() => client.close());
-  await client.status().catch(() => {});
+  await client.status('1').catch(() => 'the server reports the cause');
 }
 
 const span = { setAttribute() {}, addEvent() {}, recordException() {}, setStatus() {}, end() {} };
