@@ -1,4 +1,3 @@
-import { InvalidArgumentError } from './errors.js';
 import type { Logger } from './logger.js';
 
 /**
@@ -14,13 +13,13 @@ export function isThenable(value: unknown): value is PromiseLike<unknown> {
 }
 
 /**
- * Returns the result of the callback `name`, which has to be synchronous. Throws {@link InvalidArgumentError} if it is a
- * promise. That error stands in for any rejection of the promise.
+ * Returns the result of the callback `name`, which has to be synchronous. Throws a `TypeError` if it is a
+ * promise, in place of any rejection. A server would pass a `RaftError` on to its client instead of logging it.
  */
 export function requireSync<Result>(result: Result, name: string): Result {
   if (!isThenable(result)) return result;
   onRejection(result, () => 'reported below');
-  throw new InvalidArgumentError(`${name} returned a promise, but must be synchronous`);
+  throw new TypeError(`${name} returned a promise, but must be synchronous`);
 }
 
 /** Wraps an application's callback so that whatever it throws or rejects with goes to `onError`, which must not throw. */
