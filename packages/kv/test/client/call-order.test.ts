@@ -3,14 +3,14 @@ import { kvV1 } from '@raft/proto';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { KvClient, type KvClientOptions, kvService, KvStateMachine } from '../../src/index.js';
+import { KvClient, kvService, KvStateMachine } from '../../src/index.js';
 import { virtualClock } from '../support/clock.js';
 import { watch } from '../support/outcome.js';
 
 const members = { 1: '1', 2: '2', 3: '3' };
 const forwardField = kvV1.Request.encode({ forward: true }).finish();
 
-interface Setup extends Pick<KvClientOptions, 'sessions'> {
+interface Setup {
   readonly maxUncommittedBytes?: number;
   /** The bandwidth from the client to its server. */
   readonly bytesPerMs?: number;
@@ -19,7 +19,7 @@ interface Setup extends Pick<KvClientOptions, 'sessions'> {
 /** Three nodes in virtual time, and a client. An embedded client has one server, which forwards its writes. */
 async function start(
   where: 'remote' | 'leader' | 'follower',
-  { maxUncommittedBytes = 2 ** 26, bytesPerMs, sessions }: Setup = {},
+  { maxUncommittedBytes = 2 ** 26, bytesPerMs }: Setup = {},
 ) {
   const time = virtualClock();
   const clock: Clock = { ...time, defer: (task) => void time.setTimer(time.now(), task) };
@@ -66,7 +66,7 @@ async function start(
     },
   };
   const peers = { remote: [follower.id, ...Object.keys(members)], leader: [leader.id], follower: [follower.id] }[where];
-  const client = new KvClient({ peers, connector, clock, random: seededRandom(1), refreshMs: 0, sessions });
+  const client = new KvClient({ peers, connector, clock, random: seededRandom(1), refreshMs: 0 });
   onTestFinished(async () => {
     client.close();
     await run(Promise.all(nodes.map((node) => node.stop())));
@@ -137,16 +137,6 @@ describe('a follower', () => {
     const revisions = await overlap(30, (step) => anyWrite(client, step));
     expect(seen).toBeGreaterThan(2);
     expect(revisions).toEqual(sorted(revisions));
-  });
-
-  it('forwards writes without a session in the order of their arrival', async () => {
-    const { client, time, overlap } = await start('follower', { sessions: false });
-    // Each round starts when the last contact with the leader is too old, so that the first writes have to wait.
-    for (let round = 0; round < 3; round++) {
-      await time.advance(110);
-      const revisions = await overlap(10, () => client.set('k', 'v'));
-      expect(revisions).toEqual(sorted(revisions));
-    }
   });
 });
 

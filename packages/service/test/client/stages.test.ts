@@ -149,7 +149,7 @@ describe('the byte window', () => {
     const inFlight: { sentAt: number; ahead: number; doneAt: number }[] = [];
     const done: { at: number; latencyMs: number }[] = [];
     for (let now = 0, freeAt = 0; done.length < 1000 || inFlight.length > 0;) {
-      while (done.length < 1000 && window.fits(bytes)) {
+      while (done.length < 1000 && inFlight.length < 1000 && window.fits(bytes)) {
         freeAt = Math.max(freeAt, now) + bytes / bytesPerMs;
         inFlight.push({ sentAt: now, ahead: window.add(bytes), doneAt: freeAt + roundTripMs });
       }
