@@ -19,7 +19,7 @@ import { must } from '../../shared/violation.js';
 export function kvApplication(): Application {
   return {
     // The history is short, so that a watch that falls behind loses its position.
-    createMachine: () => new KvStateMachine({ maxHistoryChanges: 32 }),
+    createMachine: () => new KvStateMachine({ maxHistoryChanges: 12 }),
     keepsResults: true,
     createClient: (name, rng, scene) => new KvClient(name, rng, scene),
     describe: (value) => JSON.stringify(value) ?? '',

@@ -19,6 +19,8 @@ export class OnceJobs {
   readonly #timeline: Timeline;
   /** The jobs that have started at least once. */
   readonly #started = new Set<string>();
+  /** The job that started last. Callers often pick it, whether it is running, finished or was interrupted. */
+  #latest: string | undefined;
 
   constructor(scene: CoordinationScene, timeline: Timeline) {
     this.#scene = scene;
@@ -30,9 +32,9 @@ export class OnceJobs {
     const { rng } = client;
     const askedAt = agenda.now;
     const period = Math.floor(askedAt / (PERIOD_TIMEOUTS * profile.node.electionTimeoutMs.max));
-    const ifInterrupted = rng.chance(0.3) ? 'skip' : 'retry';
-    const name = `${ifInterrupted}-${period}`;
-    const fails = rng.chance(0.2);
+    const name = (rng.chance(0.6) ? this.#latest : undefined) ?? `${rng.chance(0.3) ? 'skip' : 'retry'}-${period}`;
+    const ifInterrupted = name.startsWith('skip') ? 'skip' : 'retry';
+    const fails = rng.chance(0.3);
     /** When the job returned, if it still held its lock then. */
     let finishedAt: number | undefined;
 
@@ -81,6 +83,7 @@ export class OnceJobs {
       if (this.#started.has(name)) this.#scene.coverage.counts.onceRetried++;
     }
     this.#started.add(name);
+    this.#latest = name;
   }
 
   #isRecorded(name: string): boolean {
