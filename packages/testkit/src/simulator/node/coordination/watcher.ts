@@ -133,11 +133,10 @@ export class Watcher {
     const prefix = rng.pick(prefixes);
     const calledAt = scene.agenda.now;
     client.note(() => `mirrors ${prefix}`);
-    let opened: { readonly mirror: KvMirror; readonly check: MirrorCheck } | undefined;
     const onChange = (changes: readonly KvChange[]): void => {
       counts.mirrorUpdates++;
       try {
-        if (opened?.check.changed(opened.mirror, changes) === true) counts.mirrorsReloaded++;
+        if (check.changed(mirror, changes)) counts.mirrorsReloaded++;
       } catch (error) {
         scene.violated(error);
       }
@@ -150,7 +149,7 @@ export class Watcher {
       if (error instanceof HistoryGoneError) return;
       throw error;
     }
-    opened = { mirror, check: new MirrorCheck(client.name, prefix, mirror, calledAt, this.#world.timeline.commands) };
+    const check = new MirrorCheck(client.name, prefix, mirror, calledAt, this.#world.timeline.commands);
     const { signal } = mirror;
     if (
       await this.#follow(
@@ -161,7 +160,7 @@ export class Watcher {
     )
       counts.mirrorsConverged++;
     must(!signal.aborted, () => `the mirror of ${client.name} stops: ${messageOf(signal.reason)}`);
-    opened.check.check(mirror);
+    check.check(mirror);
     mirror.close();
   }
 
