@@ -26,6 +26,11 @@ export function checkCallOptions<Options extends CallOptions>(options: Options):
   return { ...options, timeoutMs: timeoutMs ?? undefined, signal: signal ?? undefined };
 }
 
+/** Whether a method with these `args` was passed to `map` or `forEach`, which put an index where its options go. */
+export function isArrayCallback(args: ArrayLike<unknown>): boolean {
+  return typeof args[1] === 'number' && Array.isArray(args[2]);
+}
+
 function checkShape(name: string, options: unknown): void {
   checkObject(name, options);
   if (isSignal(options)) throw wrongType(name, 'an object such as { signal }', options);

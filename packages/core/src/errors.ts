@@ -274,9 +274,8 @@ export class TransportError extends RaftError {
  * - `otherTransport`: the server appears to use a different transport, or TLS.
  * - `closed`: the server closed the connection without giving a reason.
  * - `stillMoving`: the request timed out while a large request or response was still being transferred.
- * - `tooLarge`: the request exceeds the message limit of the client's connector.
  */
-export type ChannelFailure = 'noListener' | 'otherCluster' | 'otherTransport' | 'closed' | 'stillMoving' | 'tooLarge';
+export type ChannelFailure = 'noListener' | 'otherCluster' | 'otherTransport' | 'closed' | 'stillMoving';
 
 export interface ChannelErrorOptions {
   readonly cause?: unknown;

@@ -17,7 +17,7 @@ export {
   wrongNumber,
   wrongType,
 } from './check-arguments.js';
-export { callOptionNames, checkCallOptions, checkOptions, noOptions } from './check-options.js';
+export { callOptionNames, checkCallOptions, checkOptions, isArrayCallback, noOptions } from './check-options.js';
 export type { IsUnsafe } from './check-options.js';
 export { checkChange, checkMembershipOptions } from './node/membership/validate-change.js';
 export { checkLevelFields } from './node/options/read-level.js';

@@ -11,7 +11,7 @@ import { tokenLookup } from './client-tokens.js';
 import { localAddress, localConnector } from './local-connector.js';
 import { resolveOptions, singleNodeClusterId } from './options.js';
 import type { JoinOptions } from './options.js';
-import { warnOfNewCluster, warnOfWaitingToJoin } from './startup-warnings.js';
+import { warningOfNewCluster, warnOfWaitingToJoin } from './startup-warnings.js';
 import { createMemberConnector, createTransport } from './transport.js';
 
 export type EmbeddedNode = RaftNode<Uint8Array, KvResult, KvQuery, KvAnswer>;
@@ -68,11 +68,9 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
     stateMachine: new KvStateMachine({ memory }),
     service(served) {
       served.on('fatal', ({ error }) => (failure = error));
-      // A cluster of one member forms before `startNode` resolves.
-      if (network !== undefined) served.on('bootstrap', () => warnOfNewCluster(logger));
       return (handler = kvService(served, { tokens, logger, memory }));
     },
-    logger,
+    logger: network === undefined ? logger : warningOfNewCluster(logger),
     ...(join !== true && { bootstrap: network?.peers ?? { [id]: localAddress } }),
     ...(electionTimeoutMs !== undefined && { electionTimeoutMs }),
   }).catch((error: unknown) => {

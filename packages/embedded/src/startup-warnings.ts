@@ -4,11 +4,14 @@ import { clientFlags } from './client-commands.js';
 import type { ResolvedOptions } from './options.js';
 
 /** The first deployment looks the same as a redeploy that has lost every directory, so only the operator can tell. */
-export function warnOfNewCluster(logger: Logger): void {
-  const message =
-    'formed a new cluster with no data; unless this is the first deployment, the directories were lost, ' +
+export function warningOfNewCluster(logger: Logger): Logger {
+  const advice =
+    'unless this is the first deployment, the directories were lost, ' +
     'so fencing tokens start over and finished once jobs can run again';
-  logger('warn', message, { event: 'new_cluster' });
+  return (level, message, fields) =>
+    fields?.['event'] === 'new_cluster'
+      ? logger('warn', `${message}; ${advice}`, fields)
+      : logger(level, message, fields);
 }
 
 /** The command ends the message, so that it can be copied. Credentials come from the operator's environment. */

@@ -67,6 +67,7 @@ function limitedMemory(limitBytes: number): KvMemory & { pendingBytes: number; a
   const memory = {
     pendingBytes: 0,
     asked: [] as number[],
+    hold() {},
     admit(bytes: number): () => void {
       memory.asked.push(bytes);
       if (memory.pendingBytes + bytes > limitBytes) throw new OverloadedError('memory is full', 'RAFT_MEMORY_FULL');
@@ -74,7 +75,7 @@ function limitedMemory(limitBytes: number): KvMemory & { pendingBytes: number; a
       return () => void (memory.pendingBytes -= bytes);
     },
   };
-  return memory as KvMemory & typeof memory;
+  return memory as unknown as KvMemory & typeof memory;
 }
 
 describe('a batch', () => {

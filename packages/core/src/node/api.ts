@@ -423,11 +423,6 @@ export interface PeerStatus {
 }
 
 export interface NodeEvents {
-  /**
-   * This node has formed a new cluster with `voters`, because none of them had any data. It is not emitted on a restart
-   * or by a node that receives its log from a leader.
-   */
-  readonly bootstrap: { readonly voters: readonly NodeId[] };
   /** This node has taken a snapshot, or installed one from the leader. */
   readonly snapshot: SnapshotInfo & { readonly source: 'taken' | 'installed' };
   /** A snapshot failed because the state machine threw or the disk is full. The log grows until a retry succeeds. */

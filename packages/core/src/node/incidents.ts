@@ -50,7 +50,7 @@ export class Incidents {
     if (raft.leaderId !== undefined) this.#noLeaderReason = undefined;
     this.#reportDiskSpeed(raft);
     if (founding !== undefined) this.#logger('warn', (this.#noLeaderReason = founding));
-    if (founded === true) this.#events.emit('bootstrap', { voters: raft.configuration.voters });
+    if (founded === true) this.#logger('info', 'formed a new cluster with no data', { event: 'new_cluster' });
     if (missingVotes !== undefined) this.#reportMissingVotes(missingVotes);
     for (const node of strangers) this.#reportForeignNode(node, raft.clusterUuid);
     for (const laggard of laggards) this.#reportLaggard(laggard);

@@ -1,6 +1,6 @@
 import { guard, isThenable, onRejection } from '../callbacks.js';
 import { checkList, checkOptional, checkType } from '../check-arguments.js';
-import { checkCallOptions, noOptions } from '../check-options.js';
+import { checkCallOptions, isArrayCallback, noOptions } from '../check-options.js';
 import { AbortedError, InvalidArgumentError, NodeStoppedError, OverloadedError } from '../errors.js';
 import type { RaftError } from '../errors.js';
 import { silent } from '../logger.js';
@@ -306,6 +306,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   // Calls
 
   propose(command: Command, options: ProposeOptions = noOptions): Promise<Result> {
+    if (options !== noOptions && isArrayCallback(arguments)) options = noOptions;
     return this.#propose([command], options, false) as Promise<Result>;
   }
 
@@ -353,6 +354,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   }
 
   read(query: Query, given: ReadOptions = noOptions): Promise<Answer> {
+    if (given !== noOptions && isArrayCallback(arguments)) given = noOptions;
     return new Promise((resolve, reject) => {
       const options = checkCallOptions(given);
       const { level = 'linearizable' } = options;

@@ -91,22 +91,19 @@ test('the leader and its followers name the member whose version is unknown', as
   }
 });
 
-test('the bootstrap event is emitted for a new cluster, but not on a restart, a join or a return with empty storage', async () => {
-  const events: unknown[] = [];
-  const listen = (member: Member): Member => {
-    member.node.on('bootstrap', ({ voters }) => void events.push([member.id, voters.join()]));
-    return member;
-  };
+test('logs a new cluster, but not a restart, a join or a return with empty storage', async () => {
+  const hasFormed = ({ log }: Member): boolean => log.some(({ message }) => message.startsWith('formed a new cluster'));
   cluster = testCluster();
-  for (const member of cluster.members) listen(member);
   await cluster.elect();
-  expect(events.splice(0)).toContainEqual(['1', '1,2,3']);
-  await listen(await cluster.recreate('2')).node.start();
-  await listen(await cluster.recreate('3', {}, tappedStorage())).node.start();
-  listen(await cluster.join('4'));
+  expect(hasFormed(cluster.member('1'))).toBe(true);
+  const restarted = await cluster.recreate('2');
+  await restarted.node.start();
+  const wiped = await cluster.recreate('3', {}, tappedStorage());
+  await wiped.node.start();
+  const joined = await cluster.join('4');
   watch(cluster.member('1').node.changeMembership({ learners: ['4'] }));
   await cluster.clock.advance(3000);
-  expect(events).toEqual([]);
+  expect([restarted, wiped, joined].map(hasFormed)).toEqual([false, false, false]);
 });
 
 test('a wiped voter awaits readmission from when it has caught up until it is a full voter again', async () => {

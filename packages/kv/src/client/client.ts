@@ -1,5 +1,12 @@
 import { type CallOptions, type Logger, type LogIndex, type ReadOptions } from '@raft/core';
-import { callOptionNames, checkLevelFields, checkOptions, noOptions, wrongNumber } from '@raft/core/internal';
+import {
+  callOptionNames,
+  checkLevelFields,
+  checkOptions,
+  isArrayCallback,
+  noOptions,
+  wrongNumber,
+} from '@raft/core/internal';
 import type { ClientOptions } from '@raft/service';
 import {
   type Answer,
@@ -108,6 +115,7 @@ export class KvClient extends ClusterClient {
    * acknowledged before the call.
    */
   async get(key: Bytes, options: ReadOptions = noOptions): Promise<KvValue | undefined> {
+    if (options !== noOptions && isArrayCallback(arguments)) options = noOptions;
     options = checkCall('get', options, readOptionNames, this.#logger, changesRead);
     checkLevelFields(options.level);
     const level = readLevelToProto(options.level);
@@ -171,6 +179,7 @@ export class KvClient extends ClusterClient {
   delete(key: Bytes, options?: CallOptions): Promise<DeleteResult>;
   delete(key: Bytes, options: CallOptions & Partial<DeleteCondition> = noOptions): Promise<DeleteResult> {
     try {
+      if (options !== noOptions && isArrayCallback(arguments)) options = noOptions;
       if (options !== noOptions) {
         options = checkCall('delete', options, deleteOptionNames, this.#logger, changesDelete);
         rejectUndefined(options, 'ifRevision');

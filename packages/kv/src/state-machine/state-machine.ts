@@ -42,7 +42,6 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
 
   constructor(options: KvStateMachineOptions = {}) {
     checkObject('options', options);
-    // oxlint-disable-next-line typescript/unbound-method -- Only its type is checked.
     if (options.memory) checkType('memory.hold', options.memory.hold, 'function');
     for (const name of ['maxHistoryChanges', 'maxHistoryBytes'] as const) {
       const limit = fromDecimal(options[name] ?? 0);

@@ -1,4 +1,4 @@
-import { ChannelError } from '@raft/core';
+import { ChannelError, InvalidArgumentError } from '@raft/core';
 import type { Address, Channel, ChannelErrorCode, Logger, Random, RequestOptions } from '@raft/core';
 import { encodeCalls } from '@raft/proto';
 import type { EncodedReply, Hello } from '@raft/proto';
@@ -85,7 +85,7 @@ export class NetworkChannel implements Channel {
     const maxBytes = limits.maxEnvelopeBytes - callOverheadBytes;
     if (payload.length > maxBytes) {
       const message = `a request of ${payload.length} bytes is too large: ${limits.maxEnvelopeName} allows ${maxBytes}`;
-      return new ChannelError('RAFT_CHANNEL_REFUSED', message, 'no', { failure: 'tooLarge' });
+      return new ChannelError('RAFT_CHANNEL_REFUSED', message, 'no', { cause: new InvalidArgumentError(message) });
     }
     const { queuedBytes, size } = this.#requests;
     const unsentBytes = queuedBytes + (this.#open?.writer.unsentBytes ?? 0);

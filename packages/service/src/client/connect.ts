@@ -10,7 +10,14 @@ import {
   type StateMachine,
   type StateMachineCodecs,
 } from '@raft/core';
-import { callOptionNames, checkLevelFields, checkObject, checkOptions, noOptions } from '@raft/core/internal';
+import {
+  callOptionNames,
+  checkLevelFields,
+  checkObject,
+  checkOptions,
+  isArrayCallback,
+  noOptions,
+} from '@raft/core/internal';
 import { decodeMessage, kvV1 } from '@raft/proto';
 import { bytesFieldBytes, varintBytes, writeVarint } from '@raft/proto/wire';
 import { resultLost } from '../errors.js';
@@ -152,6 +159,7 @@ class StateMachineClient extends ClusterClient implements Client<unknown, unknow
   }
 
   propose(command: unknown, options: CallOptions = noOptions): Promise<unknown> {
+    if (options !== noOptions && isArrayCallback(arguments)) options = noOptions;
     try {
       options = checkCall('propose', options, callOptionNames, this.#dispatcher.options.logger);
       return this.#dispatcher.submit(new Proposal(this.#formats.command.encode(command), this.#resultOf), options);
@@ -173,6 +181,7 @@ class StateMachineClient extends ClusterClient implements Client<unknown, unknow
   };
 
   async read(query: unknown, options: ReadOptions = noOptions): Promise<unknown> {
+    if (options !== noOptions && isArrayCallback(arguments)) options = noOptions;
     options = checkCall('read', options, readOptionNames, this.#dispatcher.options.logger);
     checkLevelFields(options.level);
     const read = { query: this.#formats.query.encode(query), level: readLevelToProto(options.level) ?? null };

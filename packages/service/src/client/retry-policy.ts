@@ -20,10 +20,9 @@ export type RetryDecision =
  */
 export function decideRetry(error: RaftError, isUncertain: boolean, isRetrySafe: boolean): RetryDecision {
   if (isUncertain && !isRetrySafe) return { type: 'fail', error: unknownOutcome(error) };
-  // The limit is the client's own, so every server would get the same result.
-  if (error instanceof ChannelError && error.failure === 'tooLarge') {
-    return { type: 'fail', error: new InvalidArgumentError(error.message) };
-  }
+  // The request exceeds the connector's own limit, so every server would get the same result.
+  if (error instanceof ChannelError && error.cause instanceof InvalidArgumentError)
+    return { type: 'fail', error: error.cause };
   switch (error.code) {
     case 'RAFT_NOT_LEADER':
       return { type: 'retry', where: 'elsewhere', hint: error as NotLeaderError };

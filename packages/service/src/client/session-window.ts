@@ -1,6 +1,6 @@
 import type { LogIndex } from '@raft/core';
 import type { OrderedPosition } from '@raft/core/internal';
-import { assert } from './stages/stage.js';
+import { assert } from './assert.js';
 
 /**
  * The cluster keeps results for this many commands, counted from the oldest in flight. The client enforces the limit

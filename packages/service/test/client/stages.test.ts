@@ -1,5 +1,6 @@
 import {
   ChannelError,
+  InvalidArgumentError,
   NotLeaderError,
   OverloadedError,
   type RaftError,
@@ -221,7 +222,12 @@ describe('the retry stage', () => {
 
   it('does not retry a request that is too large for the channel', () => {
     const { stage, call, ended } = start();
-    stage.receive(call, rejected(new ChannelError('RAFT_CHANNEL_REFUSED', 'too large', 'no', { failure: 'tooLarge' })));
+    stage.receive(
+      call,
+      rejected(
+        new ChannelError('RAFT_CHANNEL_REFUSED', 'too large', 'no', { cause: new InvalidArgumentError('too large') }),
+      ),
+    );
     expect(ended()).toEqual(['a RAFT_INVALID_ARGUMENT']);
   });
 

@@ -69,7 +69,8 @@ export class Proposal implements PendingCall<void> {
     this.data = payload.data;
     this.versions = payload.versions;
     this.onAppended = onAppended;
-    this.ordered = (session as OrderedPosition | undefined)?.ordered === true ? session : undefined;
+    const position: OrderedPosition | undefined = session;
+    this.ordered = position?.ordered === true ? position : undefined;
     this.serial = serial;
     this.#proposer = proposer;
     this.#outcomes = payload.data.map(pending);

@@ -1,11 +1,12 @@
 import { type CallOptions, OverloadedError } from '@raft/core';
 import { checkTimeout } from '@raft/core/internal';
+import { assert } from '../assert.js';
 import type { Command } from '../batch.js';
 import { Batcher } from '../batcher.js';
 import { type Caller, ClientCall } from '../call.js';
 import type { ResolvedClientOptions } from '../options.js';
 import { type Answer, isError, type PreparedRequest } from '../request.js';
-import { assert, isFailure, type Outcome, type Stage } from './stage.js';
+import { isFailure, type Outcome, type Stage } from './stage.js';
 
 /** Internal calls (`own`) are exempt from `maxInFlight`, because other calls wait for them. */
 export type Origin = 'user' | 'own';

@@ -1,5 +1,6 @@
 import { type CallOptions, ChannelError, RaftError } from '@raft/core';
 import type { ErrorResponse } from '../../wire/response.js';
+import { assert } from '../assert.js';
 import { BatchSupport } from '../batch-support.js';
 import type { ClientCall } from '../call.js';
 import { type Discovery, reachTimeoutMs } from '../discovery.js';
@@ -8,7 +9,7 @@ import { type Answer, isError, type PreparedRequest, type Protocol, statusReques
 import { decodeServerResponse } from '../responses.js';
 import { isRefusedCall } from '../retry-policy.js';
 import type { Servers } from '../servers.js';
-import { assert, failure, type Outcome, type Stage } from './stage.js';
+import { failure, type Outcome, type Stage } from './stage.js';
 
 /** The outcome of a batch that was not sent, because the server may not know batches. */
 export const batchUnsupported: Outcome = { type: 'batchUnsupported' };

@@ -1,11 +1,12 @@
 import type { LogIndex } from '@raft/core';
 import { HistoryChangedError } from '../../errors.js';
 import type { ClusterResponse, ErrorResponse } from '../../wire/response.js';
+import { assert } from '../assert.js';
 import { Batch } from '../batch.js';
 import type { ClientCall } from '../call.js';
 import type { History, KnownHistory, Scope } from '../known-history.js';
 import { type Answer, isError, type PreparedRequest, type Protocol, type SeenIndexes } from '../request.js';
-import { assert, failure, isFailure, type Links, type Outcome, type Stage } from './stage.js';
+import { failure, isFailure, type Links, type Outcome, type Stage } from './stage.js';
 
 export interface HistoryLinks extends Links {
   /** Discards the session, which does not exist in the history that the client has just learned of. */

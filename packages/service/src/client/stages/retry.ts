@@ -2,6 +2,7 @@ import { type ChannelError, RaftError, TimeoutError } from '@raft/core';
 import { OutOfOrderError } from '@raft/core/internal';
 import { HistoryChangedError } from '../../errors.js';
 import type { ErrorResponse } from '../../wire/response.js';
+import { assert } from '../assert.js';
 import type { ClientCall } from '../call.js';
 import type { Lifetime } from '../lifetime.js';
 import type { ResolvedClientOptions } from '../options.js';
@@ -10,7 +11,7 @@ import { isBatchAnswer, isError } from '../request.js';
 import { decideRetry, isMaybeDone, isRefusedCall, isRefusedRequest } from '../retry-policy.js';
 import type { Servers } from '../servers.js';
 import { batchUnsupported } from './connection.js';
-import { assert, failure, type Links, type Outcome, type Stage } from './stage.js';
+import { failure, type Links, type Outcome, type Stage } from './stage.js';
 
 /**
  * Minimum attempt timeout in milliseconds. An idempotent request fails over after half of its remaining time without a

@@ -1,13 +1,14 @@
 import { RaftError, TimeoutError } from '@raft/core';
 import { OutOfOrderError } from '@raft/core/internal';
 import { HistoryChangedError } from '../../errors.js';
+import { assert } from '../assert.js';
 import { ByteWindow } from '../byte-window.js';
 import type { ClientCall } from '../call.js';
 import type { Lifetime } from '../lifetime.js';
 import { isError } from '../request.js';
 import type { SessionKeeper } from '../session-keeper.js';
 import { maxSlots, type SessionWindow, type Slot } from '../session-window.js';
-import { assert, failure, isFailure, type Links, type Outcome, type Stage } from './stage.js';
+import { failure, isFailure, type Links, type Outcome, type Stage } from './stage.js';
 
 /** Maximum sessions that one command may lose, in case the cluster keeps expiring them immediately. */
 const maxLostSessions = 3;

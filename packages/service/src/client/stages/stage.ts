@@ -40,7 +40,3 @@ export function failure(error: unknown): Failure {
 export function isFailure(outcome: Outcome): outcome is Failure {
   return outcome.type === 'failure';
 }
-
-export function assert(condition: boolean, invariant: string): asserts condition {
-  if (!condition) throw new Error(`client invariant violated: ${invariant}`);
-}
