@@ -22,7 +22,6 @@ export function checkProposeOptions(given: ProposeOptions, logger: Logger): Prop
 }
 
 const eventNames: Readonly<Record<keyof NodeEvents, true>> = {
-  bootstrap: true,
   role: true,
   commit: true,
   applied: true,
