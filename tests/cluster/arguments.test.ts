@@ -90,7 +90,8 @@ const unknownRows = (args: unknown[], options: object): Row[] =>
 
 const conditions = { revision: 1, rev: 1, ifRevison: 1, if_match: 1, expectedRevision: 1, prevValue: 'a', token: 1 };
 const lifetimes = { ttl: 1, TTL: 1, ttlSeconds: 1, tllMs: 1, EX: 1, px: 1, expiresAt: 1, maxAge: 1, leaseId: 1 };
-const writeOptions = { ...conditions, ...lifetimes, absent: true, nx: true, XX: true, overwrite: false };
+const guesses = { timeToLive: 1, TTLSeconds: 1, seconds: 1, mode: 'NX', create: true, upsert: false, token: '5' };
+const writeOptions = { ...conditions, ...lifetimes, ...guesses, absent: true, nx: true, XX: true, overwrite: false };
 
 const expectedRows: Row[] = [
   ...bytesRows('key', (key) => [key, { absent: true }, 'v']),
@@ -110,7 +111,9 @@ const selectionRows = (...rest: unknown[]): Row[] => [
   ['invalid selection: must be an object, got a string', 'k', ...rest],
   ['exactly one of', {}, ...rest],
   ['exactly one of', { key: 'a', prefix: true }, ...rest],
-  ['unknown field "from"', { prefix: 'a', from: 1 }, ...rest],
+  ['unknown field "from"', { prefix: 'a', from: 2 }, ...rest],
+  ['unknown field "revision"', { key: 'a', revision: 2 }, ...rest],
+  ['invalid prefix', { prefix: [] }, ...rest],
   ['invalid key', { key: 1 }, ...rest],
   ['invalid prefix', { prefix: {} }, ...rest],
 ];
@@ -496,6 +499,18 @@ describe('unusual arguments that give the right result', () => {
     const entry = (await kv.get('k'))!;
     expect(await kv.compareAndSet('k', entry, 'b')).toMatchObject({ swapped: true });
     expect(await kv.compareAndSet('k', entry, 'c')).toMatchObject({ swapped: false });
+  });
+
+  test("compareAndSet takes an entry's metadata, and a query can serve as its own options", async () => {
+    const { revision } = await kv.set('shared/k', 'a');
+    const { value: _, ...metadata } = (await kv.get('shared/k'))!;
+    expect(await kv.compareAndSet('shared/k', metadata, 'b')).toMatchObject({ swapped: true });
+    const page = { prefix: 'shared/', limit: 1 };
+    expect((await kv.listPage(page.prefix, page)).items).toHaveLength(1);
+    const query = { prefix: 'shared/', from: revision };
+    const changes = kv.watch(query, query)[Symbol.asyncIterator]();
+    expect((await changes.next()).value).toMatchObject({ revision });
+    await changes.return?.();
   });
 
   test('decimal strings work as a setting, a staleness bound and a start revision', async () => {

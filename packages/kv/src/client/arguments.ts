@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from '@raft/core';
-import { checkList, checkObject } from '@raft/core/internal';
+import { checkList, checkObject, wrongType } from '@raft/core/internal';
 import { type Bytes, checkBytes, toBytes } from '../bytes.js';
 import { checkKeyBytes, checkValueBytes, type KvLimits, maxListItems } from '../limits.js';
 import type { KvSelection } from '../types.js';
@@ -36,15 +36,20 @@ export class Arguments {
 
   /** The key at which a listing starts, or an empty one for the beginning. */
   start(key: Bytes, name: string = 'prefix'): Uint8Array {
+    // An empty list of prefixes must not select every key.
+    if (Array.isArray(key) && key.length === 0) throw wrongType(name, 'a string or a Uint8Array', key);
     const bytes = toBytes(checkBytes(name, key));
     return bytes.length === 0 ? bytes : this.key(bytes);
   }
 
-  /** The keys that a watch selects. */
-  selection(select: object): KvSelection {
+  /** The keys that a watch selects. `select` may repeat the watch's `from`. */
+  selection(select: object, from: unknown): KvSelection {
     checkObject('selection', select);
     const { key, prefix, ...others } = select as Record<string, unknown>;
-    const ignored = Object.keys(others).find((name) => name !== 'revision' && changesRead(name, others[name]));
+    // An item or a change that was read selects its key, and its revision is not meant as a start.
+    if ('value' in others || 'type' in others) delete others['revision'];
+    if (others['from'] === from) delete others['from'];
+    const ignored = Object.keys(others).find((name) => changesRead(name, others[name]));
     if (ignored !== undefined) throw new InvalidArgumentError(`invalid selection: unknown field "${ignored}"`);
     if (key === undefined && prefix !== undefined) return { prefix: this.start(prefix as Bytes) };
     if (key !== undefined && (prefix ?? false) === false) return { key: this.key(key as Bytes) };

@@ -34,7 +34,7 @@ import type {
   SetResult,
   TransactionResult,
 } from '../types.js';
-import { changesDelete, changesRead, changesSet } from '../unsafe-options.js';
+import { changesDelete, changesRead, changesReadOf, changesSet } from '../unsafe-options.js';
 import { compareAndSetRequest, type Expected } from '../wire/command.js';
 import { Arguments, checkItems, rejectUndefined } from './arguments.js';
 import { type ElectionOptions, whileLeader } from './election.js';
@@ -247,7 +247,7 @@ export class KvClient extends ClusterClient {
   }
 
   async *#list(prefix: Bytes, options: ListOptions, unlessStopped: UnlessStopped): AsyncGenerator<KvItem, void, void> {
-    options = checkCall('list', options, listOptionNames, this.#logger, changesRead);
+    options = checkCall('list', options, listOptionNames, this.#logger, changesReadOf(prefix));
     checkLevelFields(options.level);
     let { after, limit = Number.POSITIVE_INFINITY } = options;
     checkLimit(limit);
@@ -273,7 +273,7 @@ export class KvClient extends ClusterClient {
    * limit.
    */
   async listPage(prefix: Bytes, options: ListOptions = {}): Promise<KvPage> {
-    options = checkCall('listPage', options, listOptionNames, this.#logger, changesRead);
+    options = checkCall('listPage', options, listOptionNames, this.#logger, changesReadOf(prefix));
     checkLevelFields(options.level);
     return this.#listPage(prefix, options, this.#dispatcher.history.ofLevel(options.level));
   }
@@ -305,8 +305,14 @@ export class KvClient extends ClusterClient {
    * resume from `next`.
    */
   watch(select: WatchSelection, options: WatchOptions = {}): KvWatch {
-    options = checkCall('watch', options, watchOptionNames, this.#logger, changesRead);
-    return new Watch(this.#dispatcher, this.#arguments.selection(select), options);
+    options = checkCall(
+      'watch',
+      options,
+      watchOptionNames,
+      this.#logger,
+      changesReadOf((select as { prefix?: Bytes } | undefined)?.prefix),
+    );
+    return new Watch(this.#dispatcher, this.#arguments.selection(select, options.from), options);
   }
 
   /**
@@ -317,7 +323,7 @@ export class KvClient extends ClusterClient {
   async changes(select: WatchSelection, from: LogIndex, options: CallOptions = {}): Promise<KvChanges> {
     options = checkCall('changes', options, callOptionNames, this.#logger, changesRead);
     const { timeoutMs = this.#dispatcher.options.timeoutMs } = options;
-    return new WatchCursor(this.#dispatcher, this.#arguments.selection(select), from, timeoutMs).fetch(options);
+    return new WatchCursor(this.#dispatcher, this.#arguments.selection(select, from), from, timeoutMs).fetch(options);
   }
 
   /**

@@ -51,6 +51,10 @@ export async function once<Result>(
   const key = request.lock;
   const mark = (value: string) => ({ set: { key, value: toBytes(value), ttlMs: rememberMs } });
   let outcome: OnceResult<Result> | undefined;
+  // A full cluster can stay full, so the caller may stop waiting for the record. The attempts continue without it.
+  let stopWaiting!: (error: unknown) => void;
+  const abandoned = new Promise<never>((_, reject) => (stopWaiting = reject));
+  const onFull = (error: unknown): void => void (request.signal?.aborted === true && stopWaiting(error));
 
   async function runUnlessMarked(context: JobContext, lease: HeldLease): Promise<OnceResult<Result>> {
     const checkHeld = (): void => {
@@ -69,16 +73,17 @@ export async function once<Result>(
     const result = await job(context);
     // A job that returns after its signal has aborted may have stopped halfway.
     checkHeld();
-    const end = await record(dispatcher, lease, { compare, success: [mark('done')] });
+    const end = await record(dispatcher, lease, { compare, success: [mark('done')] }, onFull);
     if (!end.succeeded) throw new LeaseLostError('the lock was lost before the run was recorded');
     return { ran: true, result };
   }
 
   try {
-    return await locks.runWithLease(
+    const running = locks.runWithLease(
       request,
       async (context, lease) => (outcome = await runUnlessMarked(context, lease)),
     );
+    return await Promise.race([running, abandoned]);
   } catch (error) {
     // Losing the lock no longer matters once the marker has decided the outcome.
     if (outcome !== undefined && error instanceof LeaseLostError) return outcome;
@@ -91,6 +96,7 @@ async function record(
   dispatcher: Dispatcher<KeyValueResponse>,
   lease: HeldLease,
   transaction: Parameters<typeof transactWhileHeld>[2],
+  onFull: (error: unknown) => void,
 ): Promise<TransactionResult> {
   for (let attempt = 1; ; attempt++) {
     try {
@@ -99,6 +105,7 @@ async function record(
       if (!isFull(error) || !lease.isHeld()) throw error;
       const message = `could not record a finished job; retrying while its lock is held: ${error.message}`;
       if (attempt === 1) dispatcher.options.logger('warn', message, { event: 'lock_retry', error });
+      onFull(error);
     }
     await dispatcher.pause(attemptMsFor(lease.ttlMs), lease.signal);
   }

@@ -80,6 +80,8 @@ function conditionOf(expected: object): (typeof conditions)[number] {
   if (condition === undefined || other !== undefined) {
     throw new InvalidArgumentError(`invalid expected: must have exactly one of ${conditions.join(', ')}`);
   }
+  // The metadata of an entry that was read may accompany its revision.
+  if (condition === 'revision' && 'createRevision' in fields) return condition;
   for (const name in fields) {
     if (name !== condition && fields[name] !== undefined && changesSet(name, fields[name], fields)) {
       throw new InvalidArgumentError(`invalid expected: unknown field "${name}"`);

@@ -110,6 +110,29 @@ it.each(['RAFT_STORAGE_FULL', 'RAFT_MEMORY_FULL'] as const)(
   },
 );
 
+it('lets the caller of once abort while the cluster is full, and still records the job', async () => {
+  const { clock, servers, client } = world({ logger() {} });
+  let isFull = true;
+  let isRecorded = false;
+  servers.on('a', ({ request, answer, error }) => {
+    const isRecord = Boolean(request.transaction?.success?.[0]?.set);
+    if (isRecord && isFull) return error(new RaftError('RAFT_MEMORY_FULL', 'full'));
+    isRecorded ||= isRecord;
+    if (request.grantLease) answer({ grantLease: { id: 1, holdsLock: true } });
+    else if (request.transaction) answer({ transaction: { succeeded: true, results: [{ get: {} }] } });
+    else answer({ [request.body!]: {} });
+  });
+  const controller = new AbortController();
+  const call = watch(client.once('job', () => 7, { signal: controller.signal }));
+  await clock.advance(3000);
+  controller.abort();
+  await clock.advance(1100);
+  expect(call.error).toMatchObject({ code: 'RAFT_MEMORY_FULL' });
+  isFull = false;
+  await clock.advance(1100);
+  expect([isRecorded, clock.timers]).toEqual([true, 0]);
+});
+
 it("keeps a lease when a renewal takes longer than the client's timeout", async () => {
   const { clock, servers, client } = world({ timeoutMs: 100 });
   servers.on('a', ({ request, answer }) => {
