@@ -90,7 +90,7 @@ test('export and import round-trip every key and value exactly', async () => {
     await from.set(Buffer.concat([Buffer.from('empty/'), Buffer.from(one).subarray(0, 4000)]), '');
   }
   const text = await exported(from);
-  const lines = text.split('\n').map((line) => line.replace(/,"revision":\d+}$/, '}'));
+  const lines = text.split('\n').map((line) => line.replace(/,"revision":\d+(,"entries":\d+)?}$/, '}'));
   expect([lines[0], lines.at(-2), lines.at(-1)]).toEqual(['{"export":1}', '{"end":true}', '']);
   expect(lines.includes('{"key":"plain","value":"plain"}')).toBe(true);
   expect(lines.includes('{"keyBase64":"//4KAA==","valueBase64":"//4KAA=="}')).toBe(true);

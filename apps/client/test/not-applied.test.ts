@@ -6,7 +6,7 @@ import { configure } from '../src/commands/configure.js';
 import type { CommonOptions } from '../src/flags/options.js';
 import { exitCodeOf } from '../src/output/exit-codes.js';
 
-const options = { output: 'text' } as CommonOptions;
+const options = { output: 'text', addresses: ['h:1'] } as unknown as CommonOptions;
 
 function losing(delivered: 'no' | 'maybe'): AdministeredCluster {
   const lose = (): Promise<never> => Promise.reject(new ChannelError('RAFT_CHANNEL_LOST', 'lost', delivered));

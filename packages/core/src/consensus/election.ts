@@ -31,12 +31,17 @@ export function followLaterTerm(state: RaftState, message: Message): boolean {
       // Only the leader of a term sends these.
       becomeFollower(state, term, from, `${from} is the leader`);
       return false;
-    case 'requestVote':
+    case 'requestVote': {
       // Exception 1: a pre-vote names the term that the candidate would enter (thesis, section 9.6).
       // Exception 2: a server with a live leader ignores other candidates (section 6, at the end).
       if (message.preVote || ignoresCandidate(state, message)) return false;
+      // Only a granted vote restarts a follower's timer (figure 2). Otherwise a candidate with a stale log and a
+      // shorter timeout could keep the only server that can win from ever campaigning.
+      const deadline = state.isFollower() ? state.electionDeadline : Number.POSITIVE_INFINITY;
       becomeFollower(state, term, undefined, `${from} started an election in a higher term`);
+      state.electionDeadline = Math.min(state.electionDeadline, deadline);
       return false;
+    }
     case 'requestVoteResponse':
     case 'appendEntriesResponse':
     case 'installSnapshotResponse':

@@ -96,6 +96,17 @@ describe('leader election (paper, section 5.2)', () => {
     expect(cluster.raft('2').deadline).toBeGreaterThan(deadline + 20);
   });
 
+  it('a follower keeps its election timeout when it rejects a candidate with a higher term', () => {
+    const cluster = new Cluster({ preVote: false, checkQuorum: false });
+    cluster.elect('1');
+    cluster.settle();
+    const { deadline } = cluster.raft('2');
+    cluster.pass(ELECTION_MS - 1);
+    cluster.inject(requestVote({ term: 5, lastLogIndex: 0, lastLogTerm: 0 }));
+    expect(cluster.view('2')).toMatchObject({ term: 5, votedFor: undefined });
+    expect(cluster.raft('2').deadline).toBe(deadline);
+  });
+
   it('a duplicate vote request in the same term restarts the election timeout again', () => {
     const cluster = new Cluster({ preVote: false });
     cluster.timeout('1');
