@@ -184,6 +184,11 @@ export type StoreQuery =
        * returns false, the query stops after the current revision and sets `more` in the result.
        */
       readonly visit?: ((change: StoredChange) => boolean) | undefined;
+      /**
+       * The number of changes of revision `from` that `visit` has already seen. If set, even to 0, the query stops as
+       * soon as `visit` returns false, so `next` may be a revision that it has seen in part.
+       */
+      readonly skip?: number | undefined;
       /** If this returns false for a key, `visit` gets an empty value instead of a copy of the real one. */
       readonly needsValue?: ((key: string) => boolean) | undefined;
     };

@@ -1,4 +1,5 @@
 import { type Call, NodeStoppedError } from '@raft/core';
+import { kvV1 } from '@raft/proto';
 import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { followFakeTimers } from '../../../tests/support/timers.js';
@@ -63,6 +64,40 @@ async function mostEndsInTurn(outcomes: readonly { settled: boolean }[], cause?:
   }
   return most;
 }
+
+describe('a revision with many changes', () => {
+  const keys = Array.from({ length: 12_000 }, (_, n) => `k${String(n).padStart(5, '0')}`);
+  const deletion = kvV1.Command.encode({ transaction: { success: [{ deletePrefix: Buffer.from('k') }] } }).finish();
+  const request = { select: prefix('k'), from: keys.length + 1, waitMs: 1000 };
+
+  function afterDeletion(): LiveNode {
+    const node = new LiveNode({ maxHistoryChanges: keys.length });
+    node.machine.upgraded(1);
+    node.apply(...keys.map((name) => encodeSet(name, 'v')), deletion);
+    return node;
+  }
+
+  it('is read and encoded over several event-loop iterations, and sent in one response', async () => {
+    const node = afterDeletion();
+    const encode = vi.spyOn(kvV1.WatchResponse, 'encode');
+    onTestFinished(() => encode.mockRestore());
+    const { encoded } = await new Watches(node, 10).next(request, {});
+    expect(node.reads.length).toBeGreaterThan(2);
+    expect(Math.max(...encode.mock.calls.map(([{ changes }]) => changes?.length ?? 0))).toBe(2000);
+    const changes = keys.map((name) => ({ key: Buffer.from(name), revision: node.index, deleted: true }));
+    const whole = kvV1.Response.encode({ watch: { changes, nextRevision: node.index + 1 } }).finish();
+    expect(Buffer.from(encoded!).equals(whole)).toBe(true);
+  });
+
+  it('is not sent in part if the history evicts it during the scan', async () => {
+    const node = afterDeletion();
+    node.onRead = async () => {
+      if (node.reads.length === 2) node.apply(encodeSet('other', 'v'));
+      return node.machine.query(node.reads.at(-1)!.query);
+    };
+    await expect(new Watches(node, 10).next(request, {})).rejects.toThrow(HistoryGoneError);
+  });
+});
 
 describe('the change history', () => {
   it('returns the changes since any retained revision and reports the oldest one', () => {

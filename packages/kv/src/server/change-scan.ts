@@ -40,6 +40,9 @@ export class ChangeScan {
   /** The watches that have at least one matching change. */
   readonly #matched = new Set<PendingWatch>();
   #steps = 0;
+  /** The revision of the last visited change, and how many of its changes were visited. */
+  #revision: LogIndex = 0;
+  #visited = 0;
 
   /** `maxChanges` returns the limit on changes per response, given the number of watches with matches. */
   constructor(finish: Finish, maxChanges: (matched: number) => number) {
@@ -49,6 +52,11 @@ export class ChangeScan {
 
   get size(): number {
     return this.#watches.size;
+  }
+
+  /** The number of changes of revision `next` that were visited before the scan paused. */
+  get skip(): number {
+    return this.#revision === this.next ? this.#visited : 0;
   }
 
   [Symbol.iterator](): IterableIterator<PendingWatch> {
@@ -65,11 +73,17 @@ export class ChangeScan {
   delete(watch: PendingWatch): void {
     if (!this.#watches.delete(watch)) return;
     this.#matched.delete(watch);
+    this.#dropPartialRevision(watch);
     const { byText, text } = this.#indexOf(watch);
     const watches = byText.get(text);
     watches?.delete(watch);
     if (watches?.size === 0) byText.delete(text);
     if (byText.size === 0 && byText !== this.#byKey) this.#byPrefix.delete(text.length);
+  }
+
+  /** The scan may have paused within a revision, and a response must have all of a revision or none of it. */
+  #dropPartialRevision({ found }: PendingWatch): void {
+    while (found.length > 0 && found.at(-1)!.revision === this.#revision && this.#revision >= this.next) found.pop();
   }
 
   #indexOf({ select }: PendingWatch): { readonly byText: WatchesByText; readonly text: string } {
@@ -91,7 +105,9 @@ export class ChangeScan {
 
   /** Processes the next change. Returns false when the budget for this event-loop iteration is used up. */
   readonly visit = (change: StoredChange): boolean => {
-    const { key, value = '' } = change;
+    const { revision, key, value = '' } = change;
+    this.#visited = revision === this.#revision ? this.#visited + 1 : 1;
+    this.#revision = revision;
     this.#steps += 1 + this.#byPrefix.size + Math.floor((key.length + value.length) / bytesPerStep);
     this.#match(this.#byKey.get(key), change);
     for (const [length, byText] of this.#byPrefix) {
@@ -125,6 +141,8 @@ export class ChangeScan {
   /** Completes the watches that have matches. Call this at the end of the history. */
   finishMatched(): void {
     for (const watch of this.#matched) {
+      this.#dropPartialRevision(watch);
+      if (watch.found.length === 0) continue;
       this.delete(watch);
       this.#finish(watch, Math.max(watch.from, this.next));
     }

@@ -58,7 +58,7 @@ export function kvRoutes(
     const changes = await watches.next({ select, from, waitMs }, { timeoutMs, signal, call });
     // The watch may have waited for a minute, and its token may have been revoked since.
     context.access.check({ role: 'read' }, caller);
-    return changesBody(changes);
+    return changes.encoded ? { encoded: changes.encoded } : changesBody(changes);
   }
 
   async function waitForLock(body: Uint8Array, { timeoutMs, signal, forward, caller }: RouteOptions): Promise<Body> {

@@ -1,7 +1,8 @@
 import type { Call, LogIndex } from '@raft/core';
-import { ResponseThrottle } from '@raft/service/internal';
+import { nextIteration, ResponseThrottle } from '@raft/service/internal';
 import { changeOf } from '../state-machine/history.js';
 import type { KvChanges } from '../types.js';
+import { encodeChanges, joinChanges } from '../wire/response.js';
 import type { PendingWatch } from './change-scan.js';
 
 /** Response bytes built per event-loop iteration, and the overhead charged per response and per change. */
@@ -12,6 +13,14 @@ const changeOverheadBytes = 256;
 /** Maximum key and value bytes in the responses that wait for their connections. They are copies of the history. */
 const maxQueuedBytes = 64 * 1024 * 1024;
 
+/** Changes encoded per event-loop iteration. Only a large revision makes a response longer than this. */
+const changesPerSlice = 2000;
+
+export interface WatchResult extends KvChanges {
+  /** The whole Response, if it is large. In that case, `changes` is empty. */
+  readonly encoded?: Uint8Array;
+}
+
 export interface RespondingWatch extends PendingWatch {
   readonly call: Call | undefined;
   /** The watch's part of `#queuedBytes`. */
@@ -19,13 +28,16 @@ export interface RespondingWatch extends PendingWatch {
   /** The connection has reserved space for the response, so it will be sent without a long wait. */
   hasRoom: boolean;
   hasEnded: boolean;
-  readonly resolve: (answer: KvChanges) => void;
+  readonly resolve: (answer: WatchResult) => void;
+  readonly reject: (error: unknown) => void;
 }
 
 /** Sends the changes that watches have found, as fast as their connections take them and in bounded memory. */
 export class WatchResponses {
   readonly #throttle = new ResponseThrottle(responseBytesPerIteration);
   #queuedBytes = 0;
+  /** Large responses are encoded one at a time. */
+  #encoding: Promise<void> = Promise.resolve();
 
   /**
    * Builds the response only once it can be sent, because it uses far more memory than the matched changes. Calls
@@ -38,7 +50,10 @@ export class WatchResponses {
     if (watch.hasRoom || this.#queuedBytes < maxQueuedBytes) {
       watch.queuedBytes = bytes;
       this.#queuedBytes += bytes;
-      this.#throttle.schedule(call, weight, () => resolve({ changes: found.map(changeOf), next }));
+      this.#throttle.schedule(call, weight, () => {
+        if (found.length <= changesPerSlice) resolve({ changes: found.map(changeOf), next });
+        else this.#encoding = this.#encoding.then(() => encodeInSlices(watch, next)).catch(watch.reject);
+      });
       return;
     }
     // Clients that do not read their responses must not fill the heap. Drop the copies, and read the changes again when
@@ -57,4 +72,14 @@ export class WatchResponses {
     this.#queuedBytes -= watch.queuedBytes;
     watch.hasEnded = true;
   }
+}
+
+async function encodeInSlices(watch: RespondingWatch, next: LogIndex): Promise<void> {
+  const parts: Uint8Array[] = [];
+  for (let at = 0; at < watch.found.length; at += changesPerSlice) {
+    if (watch.hasEnded) return;
+    parts.push(encodeChanges(watch.found.slice(at, at + changesPerSlice).map(changeOf)));
+    await nextIteration();
+  }
+  watch.resolve({ changes: [], next, encoded: joinChanges(parts, next) });
 }

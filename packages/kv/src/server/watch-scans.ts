@@ -141,7 +141,8 @@ export class WatchScans<Watch extends PendingWatch> {
   /** Advances a scan by one event-loop iteration's budget. Returns whether there is more to read. */
   async #readPart(scan: ChangeScan): Promise<boolean> {
     try {
-      const query = { type: 'changes', from: scan.next, visit: scan.visit, needsValue: scan.selects } as const;
+      const { next: from, skip, visit, selects: needsValue } = scan;
+      const query = { type: 'changes', from, skip, visit, needsValue } as const;
       const answer = await this.#node.read(query, { level: 'local' });
       if (answer.type === 'forgotten') {
         this.#endForgotten(scan, answer);

@@ -15,7 +15,7 @@ import { HistoryGoneError } from '../errors.js';
 import type { StoreAnswer, KvChanges, KvSelection } from '../types.js';
 import { GapCheck } from './gap-check.js';
 import type { StoreNode } from './node.js';
-import { type RespondingWatch, WatchResponses } from './watch-responses.js';
+import { type RespondingWatch, WatchResponses, type WatchResult } from './watch-responses.js';
 import { WatchScans } from './watch-scans.js';
 
 export interface WatchRequest {
@@ -51,7 +51,6 @@ interface WaitingWatch extends RespondingWatch {
   readonly until: number;
   /** Set while the watch waits for new changes. */
   timer: Timer | undefined;
-  readonly reject: (error: unknown) => void;
 }
 
 /** Admits watch requests and decides when each one ends. It works on leaders and followers alike. */
@@ -103,7 +102,7 @@ export class Watches {
    * Resolves with the next changes, or with none after `waitMs`. Rejects with {@link HistoryGoneError}, {@link
    * OverloadedError}, {@link NotLeaderError}, or an error from the node's `read`.
    */
-  async next({ select, from, waitMs }: WatchRequest, { call, ...options }: WatchOptions): Promise<KvChanges> {
+  async next({ select, from, waitMs }: WatchRequest, { call, ...options }: WatchOptions): Promise<WatchResult> {
     if (from === 0) {
       const answer = await this.#node.read({ type: 'changes', select, from }, { ...options, level: 'linearizable' });
       return answer as StoreAnswer & { type: 'changes' };

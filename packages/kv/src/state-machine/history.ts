@@ -19,6 +19,8 @@ const keyLengthField = 2;
 const kindField = 3;
 const fields = 4;
 
+const deletionsPerBatch = 64;
+
 const deletion = 0;
 const put = 1;
 const ephemeralPut = 2;
@@ -74,17 +76,10 @@ export class History {
     isEphemeral: boolean,
   ): void {
     this.#latest = revision;
-    this.#evictFor(revision, keyEnd - keyStart + (value === undefined ? 0 : valueEnd - valueStart));
+    this.#evictFor(revision, 1, keyEnd - keyStart + (value === undefined ? 0 : valueEnd - valueStart));
     // The revision alone exceeds the limits, and a part of it is of no use to any watch.
     if (revision === this.#droppedTo) return;
-    if (this.#count * fields === this.#index.length) this.#growIndex();
-    const index = this.#index;
-    const at = this.#elementOf(this.#count++);
-    index[at + revisionField] = revision;
-    index[at + startField] = this.#data.end;
-    index[at + keyLengthField] = keyEnd - keyStart;
-    index[at + kindField] = value === undefined ? deletion : isEphemeral ? ephemeralPut : put;
-    this.#data.append(key, keyStart, keyEnd);
+    this.#push(revision, key, keyStart, keyEnd, value === undefined ? deletion : isEphemeral ? ephemeralPut : put);
     if (value !== undefined) this.#data.append(value, valueStart, valueEnd);
   }
 
@@ -95,18 +90,23 @@ export class History {
       this.#data.discard(this.#data.end);
       this.#latest = this.#droppedTo = revision;
     }
-    for (let nth = 0; nth < count && revision !== this.#droppedTo; nth++) {
-      const { bytes, keyStart, keyEnd } = keyAt(nth);
-      this.add(revision, bytes, keyStart, keyEnd, undefined, 0, 0, false);
+    for (let first = 0; first < count && revision !== this.#droppedTo; first += deletionsPerBatch) {
+      const keys: Pair[] = [];
+      for (let nth = first; nth < count && keys.length < deletionsPerBatch; nth++) keys.push(keyAt(nth));
+      this.#addBatch(revision, keys);
     }
   }
 
   /**
-   * Yields copies of the changes from `revision` on, which must be at least {@link oldest}. If `needsValue` returns
-   * false for a key, its value is left empty. The history must not change during the iteration.
+   * Yields copies of the changes from `revision` on, which must be at least {@link oldest}, except the first `skip`. If
+   * `needsValue` returns false for a key, its value is left empty. The history must not change during the iteration.
    */
-  *from(revision: LogIndex, needsValue?: (key: string) => boolean): Generator<StoredChange, void, void> {
-    for (let nth = this.#find(revision); nth < this.#count; nth++) {
+  *from(
+    revision: LogIndex,
+    needsValue?: (key: string) => boolean,
+    skip: number = 0,
+  ): Generator<StoredChange, void, void> {
+    for (let nth = this.#find(revision) + skip; nth < this.#count; nth++) {
       const start = this.#startOf(nth);
       const keyEnd = start + this.#field(nth, keyLengthField);
       const key = this.#data.read(start, keyEnd);
@@ -118,12 +118,33 @@ export class History {
     }
   }
 
-  /** Evicts until a change of `bytes` fits. If it never does, its own revision is dropped too. */
-  #evictFor(revision: LogIndex, bytes: number): void {
+  /** The keys are scattered in memory. Measuring them in a short loop first lets the CPU overlap the cache misses. */
+  #addBatch(revision: LogIndex, keys: readonly Pair[]): void {
+    let bytes = 0;
+    for (let at = 0; at < keys.length; at++) bytes += keys[at]!.keyEnd - keys[at]!.keyStart;
+    this.#latest = revision;
+    this.#evictFor(revision, keys.length, bytes);
+    if (revision === this.#droppedTo) return;
+    for (const key of keys) this.#push(revision, key.bytes, key.keyStart, key.keyEnd, deletion);
+  }
+
+  #push(revision: LogIndex, key: Uint8Array, keyStart: number, keyEnd: number, kind: number): void {
+    if (this.#count * fields === this.#index.length) this.#growIndex();
+    const index = this.#index;
+    const at = this.#elementOf(this.#count++);
+    index[at + revisionField] = revision;
+    index[at + startField] = this.#data.end;
+    index[at + keyLengthField] = keyEnd - keyStart;
+    index[at + kindField] = kind;
+    this.#data.append(key, keyStart, keyEnd);
+  }
+
+  /** Evicts until `changes` with a total of `bytes` fit. If they never do, their own revision is dropped too. */
+  #evictFor(revision: LogIndex, changes: number, bytes: number): void {
     const { maxChanges, maxBytes } = this.#limits;
     while (
-      this.#count >= maxChanges ||
-      this.#data.end - this.#startOf(0) + bytes + (this.#count + 1) * overheadBytes > maxBytes
+      this.#count + changes > maxChanges ||
+      this.#data.end - this.#startOf(0) + bytes + (this.#count + changes) * overheadBytes > maxBytes
     ) {
       if (this.#count === 0) {
         this.#droppedTo = revision;

@@ -1,6 +1,6 @@
 import type { LogIndex } from '@raft/core';
 import type { Handle } from './arena/record.js';
-import { BTree } from './btree.js';
+import { BTree, copyValues } from './btree.js';
 import { compareIds } from './expirations.js';
 
 export interface Lease {
@@ -50,6 +50,8 @@ export class LeaseTable implements RecoveryState {
   readonly #attachments = new BTree<Attachment, Handle>(
     undefined,
     (a, b) => a.lease - b.lease || compareIds(a.key, b.key),
+    // Large nodes, because the time to list a lease's keys is mostly spent moving from one leaf to the next.
+    128,
   );
   /** The total length of lock names and attached keys. */
   #nameBytes = 0;
@@ -133,8 +135,7 @@ export class LeaseTable implements RecoveryState {
   /** Returns the handles of the attached keys in key order, including those with a tombstone. */
   handlesOf({ id, keys }: Lease): Int32Array {
     const handles = new Int32Array(keys);
-    const entries = this.#attachments.entries({ lease: id, key: '' }, []);
-    for (let at = 0; at < keys; at++) handles[at] = (entries.next().value as [Attachment, Handle])[1];
+    copyValues(this.#attachments, { lease: id, key: '' }, handles);
     return handles;
   }
 

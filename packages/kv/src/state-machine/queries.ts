@@ -108,16 +108,17 @@ function list({ map, history, expirations }: KvStore, query: StoreQuery & { type
   return { items, more: false, revision };
 }
 
-/** Never splits the changes of one revision. */
+/** Never splits the changes of one revision, unless the caller can resume with `skip`. */
 function changesSince(
   { history, isUpgraded, latestDeletion }: KvStore,
-  { select, from, visit, needsValue }: StoreQuery & { type: 'changes' },
+  { select, from, visit, needsValue, skip }: StoreQuery & { type: 'changes' },
 ): StoreAnswer {
   const { oldest, latest } = history;
   const next = Math.max(from, latest + 1);
   if (from === 0) return { type: 'changes', changes: [], next, more: false };
   if (from < oldest) return { type: 'forgotten', oldest, ...(isUpgraded && { latestDeletion }) };
-  if (visit !== undefined) return visitChanges(history, history.from(from, needsValue), visit);
+  if (visit !== undefined)
+    return visitChanges(history, history.from(from, needsValue, skip), visit, skip !== undefined);
   const isSelected = selector(select);
   const changes: KvChange[] = [];
   let bytes = 0;
@@ -137,11 +138,12 @@ function visitChanges(
   history: History,
   changes: Iterable<StoredChange>,
   visit: (change: StoredChange) => boolean,
+  canSplit: boolean,
 ): StoreAnswer {
   let lastRevision: LogIndex | undefined;
   for (const change of changes) {
     const { revision } = change;
-    if (lastRevision !== undefined && revision > lastRevision) {
+    if (lastRevision !== undefined && (canSplit || revision > lastRevision)) {
       return { type: 'changes', changes: [], next: revision, more: true };
     }
     if (!visit(change)) lastRevision = revision;

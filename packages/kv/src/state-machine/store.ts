@@ -26,8 +26,8 @@ export class KvStore {
   readonly #maxImmediateKeys: number;
   /** The number of keys that `#deleteAll` has removed immediately for the command at `index`. */
   #immediate = { index: 0, keys: 0 };
-  /** Caches {@link keyCountOf} until a key changes. */
-  #keyCounts: { readonly revision: LogIndex; readonly byLease: WeakMap<Lease, number> } | undefined;
+  /** How many keys of a lease have a tombstone. Counted on demand, and discarded when more keys get one. */
+  #deletedKeys = new WeakMap<Lease, number>();
   #isUpgraded = false;
   #latestDeletion: LogIndex = 0;
 
@@ -88,7 +88,7 @@ export class KvStore {
   /** Deletes a key that has an expiration record. The record outlives a key with a tombstone, so it may be gone. */
   expire(key: Uint8Array, index: LogIndex): void {
     const stored = this.map.find(key, 0, key.length);
-    if (stored === undefined) this.#remove(this.map.findDeleted(key, 0, key.length)!);
+    if (stored === undefined) this.#removeDeleted(this.map.findDeleted(key, 0, key.length)!);
     else this.delete(stored, index);
   }
 
@@ -98,17 +98,15 @@ export class KvStore {
       const stored = this.map.nextDeleted();
       if (stored === undefined) return;
       bytes += stored.recordBytes;
-      this.#remove(stored);
+      this.#removeDeleted(stored);
     }
   }
 
   keyCountOf(lease: Lease): number {
     if (this.map.tombstones === 0 || lease.keys === 0) return lease.keys;
-    const revision = this.history.latest;
-    if (this.#keyCounts?.revision !== revision) this.#keyCounts = { revision, byLease: new WeakMap() };
-    const { byLease } = this.#keyCounts;
-    if (!byLease.has(lease)) byLease.set(lease, this.#handlesOf(lease).length);
-    return byLease.get(lease)!;
+    const deleted = this.#deletedKeys.get(lease) ?? lease.keys - this.#handlesOf(lease).length;
+    this.#deletedKeys.set(lease, deleted);
+    return lease.keys - deleted;
   }
 
   /** Grants the lease with the id `index`. `lock` is empty if the lease is not for a lock. */
@@ -191,6 +189,7 @@ export class KvStore {
     }
     this.history.addDeletions(index, handles.length, (nth) => map.at(handles[nth]!));
     map.markDeleted(handles, prefix);
+    this.#deletedKeys = new WeakMap();
     this.#latestDeletion = index;
     this.onTombstones?.();
   }
@@ -200,11 +199,17 @@ export class KvStore {
     this.map.delete(stored);
   }
 
+  #removeDeleted(stored: Stored): void {
+    const lease = this.leases.get(stored.lease);
+    if (lease && this.#deletedKeys.has(lease)) this.#deletedKeys.set(lease, this.#deletedKeys.get(lease)! - 1);
+    this.#remove(stored);
+  }
+
   #add(pair: Pair, metadata: Metadata): Handle {
     if (this.map.tombstones > 0) {
       const previous = this.map.findDeleted(pair.bytes, pair.keyStart, pair.keyEnd);
       // Each new key replaces a deleted one, so that tombstones cannot pile up when writes outpace the purger.
-      this.#remove(previous ?? this.map.nextDeleted()!);
+      this.#removeDeleted(previous ?? this.map.nextDeleted()!);
     }
     return this.map.add(pair, metadata);
   }

@@ -17,6 +17,7 @@ import {
   withMessage,
   type ResponseBody,
 } from '@raft/service/internal';
+import { concat } from '../bytes.js';
 import { HistoryGoneError, LeaseNotFoundError } from '../errors.js';
 import { BodyTag } from './command.js';
 import type {
@@ -127,6 +128,20 @@ export function encodedValueBody(value: Uint8Array, metadata: KeyMetadata): Body
 
 export function changesBody({ changes, next }: KvChanges): Body {
   return { watch: { changes: changes.map(changeBody), nextRevision: next } };
+}
+
+/** Encodes some of the changes of a watch response, for {@link joinChanges}. */
+export function encodeChanges(changes: readonly KvChange[]): Uint8Array {
+  return kvV1.WatchResponse.encode({ changes: changes.map(changeBody) }).finish();
+}
+
+/** Builds a Response from results of {@link encodeChanges}. Concatenated protobuf messages merge their lists. */
+export function joinChanges(parts: readonly Uint8Array[], next: number): Uint8Array {
+  const fields = [...parts, kvV1.WatchResponse.encode({ nextRevision: next }).finish()];
+  const header = new Uint8Array(8);
+  header[0] = BodyTag.watch;
+  const length = fields.reduce((sum, field) => sum + field.length, 0);
+  return concat([header.subarray(0, writeVarint(header, 1, length)), ...fields]);
 }
 
 function changeBody(change: KvChange): kvV1.Change.$Properties {
