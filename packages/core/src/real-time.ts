@@ -22,6 +22,7 @@ export interface RealTime {
   setImmediate(task: () => void): void;
   /** Like `process.nextTick`. */
   nextTick(task: () => void): void;
+  queueMicrotask(task: () => void): void;
 }
 
 type Schedule = (task: () => void) => void;
@@ -30,6 +31,7 @@ interface Host {
   readonly setTimeout: (task: () => void, delayMs: number) => { unref?(): void };
   readonly clearTimeout: (timer: unknown) => void;
   readonly setImmediate?: Schedule;
+  readonly queueMicrotask: Schedule;
   readonly MessageChannel: new () => Record<
     'port1' | 'port2',
     { onmessage: unknown; postMessage(data: unknown): void }
@@ -109,9 +111,18 @@ function postTask(task: () => void): void {
   channel.port2.postMessage(undefined);
 }
 
+function afterPromise(task: () => void): void {
+  void Promise.resolve().then(task);
+}
+
+function findQueueMicrotask(): Schedule {
+  const { queueMicrotask } = host;
+  return 'clock' in queueMicrotask ? afterPromise : (task) => queueMicrotask(task);
+}
+
 function findNextTick(): Schedule {
   const nextTick = host.process?.nextTick;
-  if (nextTick === undefined || 'clock' in nextTick) return (task) => void Promise.resolve().then(task);
+  if (nextTick === undefined || 'clock' in nextTick) return afterPromise;
   return (task) => nextTick(task);
 }
 
@@ -138,4 +149,5 @@ export const realTime: RealTime = {
   },
   setImmediate: findSetImmediate(),
   nextTick: findNextTick(),
+  queueMicrotask: findQueueMicrotask(),
 };

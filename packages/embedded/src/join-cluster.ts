@@ -88,7 +88,7 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
   const kv = new KvClient({ peers: { [id]: localAddress }, connector, token: localToken, refreshMs: 0, logger });
   node.on('fatal', ({ error }) => {
     // Call the handler after this listener, but before the application sees the client's calls fail.
-    queueMicrotask(() => reportFatal(error, onFatal, logger));
+    realTime.queueMicrotask(() => reportFatal(error, onFatal, logger));
     kv.close();
     stopLearningMemory?.();
   });

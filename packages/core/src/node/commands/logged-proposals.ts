@@ -1,6 +1,7 @@
 import type { Raft } from '../../consensus/raft.js';
 import { CommandRejectedError, ProposalDroppedError, UnknownOutcomeError } from '../../errors.js';
 import type { RaftError } from '../../errors.js';
+import { realTime } from '../../real-time.js';
 import { EntryType } from '../../types.js';
 import type { Entry, LogIndex, Term } from '../../types.js';
 import { Rejection } from '../sessions/outcomes.js';
@@ -157,7 +158,7 @@ export class LoggedProposals {
 
 /** Runs the callback in microtasks, so that an exception in it cannot abort the current step. */
 function reportAppended(onAppended: (index: LogIndex) => void, first: LogIndex, count: number): void {
-  for (let index = first; index < first + count; index++) queueMicrotask(() => onAppended(index));
+  for (let index = first; index < first + count; index++) realTime.queueMicrotask(() => onAppended(index));
 }
 
 /** Inserts a gap for each entry that has no outcome, such as a configuration. */
