@@ -148,6 +148,18 @@ test('a single-node cluster with a full disk rejects writes, serves reads, and a
   expect(again.end).toBe('done');
 });
 
+test('a full disk fails all pipelined commands of an ordered session, not only the first', async () => {
+  cluster = testCluster({ ids: ['1'] });
+  const { node } = await cluster.elect();
+  fill(cluster.member('1'));
+  watch(node.propose('a'));
+  await cluster.clock.advance(100);
+  const sessions = [1, 2].map((sequence) => ({ id: 1, sequence, ordered: true }));
+  const refused = sessions.map((session) => watch(node.propose('b', { session })));
+  await cluster.clock.settle();
+  expect(refused.map(({ end }) => end)).toEqual(['RAFT_STORAGE_FULL', 'RAFT_STORAGE_FULL']);
+});
+
 test('writes that were in flight when the disk filled up are retried in order', async () => {
   cluster = testCluster();
   await cluster.elect();

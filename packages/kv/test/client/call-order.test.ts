@@ -12,6 +12,7 @@ const forwardField = kvV1.Request.encode({ forward: true }).finish();
 
 interface Setup {
   readonly maxUncommittedBytes?: number;
+  readonly maxValueBytes?: number;
   /** The bandwidth from the client to its server. */
   readonly bytesPerMs?: number;
 }
@@ -19,7 +20,7 @@ interface Setup {
 /** Three nodes in virtual time, and a client. An embedded client has one server, which forwards its writes. */
 async function start(
   where: 'remote' | 'leader' | 'follower',
-  { maxUncommittedBytes = 2 ** 26, bytesPerMs }: Setup = {},
+  { maxUncommittedBytes = 2 ** 26, maxValueBytes = 2 ** 20, bytesPerMs }: Setup = {},
 ) {
   const time = virtualClock();
   const clock: Clock = { ...time, defer: (task) => void time.setTimer(time.now(), task) };
@@ -38,7 +39,7 @@ async function start(
       storage: memoryStorage(),
       transport: network.transport({ nodeId: id, address: id }),
       stateMachine: new KvStateMachine(),
-      service: kvService,
+      service: (node) => kvService(node, { maxValueBytes }),
       bootstrap: members,
       heartbeatIntervalMs: 150,
       electionTimeoutMs: { min: 500, max: 700 },
@@ -51,16 +52,22 @@ async function start(
   const follower = nodes.find((node) => node !== leader)!;
 
   let linkFreeAt = 0;
+  /** A round trip starts with a request that is sent while no other is in flight. */
+  const sent = { requests: 0, roundTrips: 0, inFlight: 0 };
   const connector: Connector = {
     connect(address) {
       const channel = network.connector().connect(address);
       const send = channel.request.bind(channel);
       channel.request = async (payload, options) => {
+        sent.requests++;
+        if (sent.inFlight++ === 0) sent.roundTrips++;
         if (bytesPerMs !== undefined) {
           linkFreeAt = Math.max(linkFreeAt, time.now()) + payload.length / bytesPerMs;
           await new Promise<void>((resolve) => void time.setTimer(linkFreeAt, resolve));
         }
-        return send(where === 'remote' ? payload : Buffer.concat([payload, forwardField]), options);
+        return send(where === 'remote' ? payload : Buffer.concat([payload, forwardField]), options).finally(
+          () => sent.inFlight--,
+        );
       };
       return channel;
     },
@@ -81,7 +88,7 @@ async function start(
     }
     return (await run(Promise.all(writes))).map(({ revision }) => revision);
   }
-  return { client, network, leader, time, run, overlap };
+  return { client, network, leader, time, run, overlap, sent };
 }
 
 function anyWrite(client: KvClient, step: number, value = 'v'): Promise<{ readonly revision: number }> {
@@ -125,6 +132,21 @@ describe.each(['remote', 'leader', 'follower'] as const)('the writes of a client
     const outcomes = await run(Promise.allSettled(writes));
     expect(outcomes.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'rejected', 'fulfilled']);
     expect((await writes[3]!).revision).toBeGreaterThan((await writes[0]!).revision);
+  });
+
+  it.each(['batches', 'separate requests'])('without a round trip for each refused write, in %s', async (form) => {
+    const { client, run, sent } = await start(where, { maxValueBytes: 10 });
+    await run(client.set('k', 'v'));
+    const write = (value: string): Promise<{ readonly revision: number }> =>
+      form === 'batches' ? client.set('k', value) : client.transaction({ success: [{ set: 'k', value }] });
+    sent.requests = sent.roundTrips = 0;
+    const writes = Array.from({ length: 200 }, (_, step) => write(step % 2 === 0 ? 'v'.repeat(11) : 'v'));
+    const outcomes = await run(Promise.allSettled(writes));
+    const revisions = outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? [outcome.value.revision] : []));
+    expect(revisions).toHaveLength(100);
+    expect(revisions).toEqual(sorted(revisions));
+    expect(sent.roundTrips).toBeLessThanOrEqual(5);
+    expect(sent.requests).toBeLessThanOrEqual(2 * writes.length);
   });
 });
 

@@ -1,4 +1,5 @@
 import {
+  AbortedError,
   ChannelError,
   InvalidArgumentError,
   NotLeaderError,
@@ -89,9 +90,23 @@ describe('the session stage', () => {
       stage.receive(b, rejected(new OutOfOrderError()));
       expect(sent()).toEqual([]);
       stage.receive(a, outcome);
-      expect(sent()).toEqual(['b@1/2', 'c@1/3', 'd@1/4']);
+      expect(sent()).toEqual(['b@1/4', 'c@1/5', 'd@1/6']);
     },
   );
+
+  it.each([
+    [false, ['b@1/5', 'd@1/6']],
+    [true, ['b@1/2']],
+  ])('closes the gap of an aborted command, unless another may have been applied: %s', async (isUncertain, sends) => {
+    const { stage, a, b, c, sent } = await start();
+    const d = Object.assign(callOf('d'), { isUncertain });
+    stage.send(d);
+    expect(sent()).toEqual(['d@1/4']);
+    for (const call of [b, d]) stage.receive(call, rejected(new OutOfOrderError()));
+    stage.receive(c, failure(new AbortedError('aborted')));
+    stage.receive(a, ok);
+    expect(sent()).toEqual(sends);
+  });
 
   it('moves commands to a new session in call order, whichever is rejected first', async () => {
     const { stage, a, b, c, sent, clock } = await start();

@@ -132,7 +132,8 @@ export class Proposals {
       let rejection: Refusal | undefined;
       for (let end = proposal.nextRun(); proposal.next < end && rejection === undefined; end = proposal.nextRun()) {
         if (ordered !== undefined && !this.#order.allows(ordered, proposal.next, raft.term)) {
-          rejection = 'outOfOrder';
+          // Report a full disk now. Otherwise the client would resend all its commands to learn of it for just one more.
+          rejection = raft.validateProposal(0) === 'diskFull' ? 'diskFull' : 'outOfOrder';
           break;
         }
         const index = raft.lastIndex + 1;

@@ -141,6 +141,7 @@ export class SessionStage implements Stage {
   #resume(): void {
     const waiting = this.#waiting;
     if (waiting.length === 0 || this.#isResuming || this.#lifetime.isClosed) return;
+    if (this.#sent === 0 && waiting[0]!.slot !== undefined) this.#closeGaps();
     // Wait until half of the slots are free, so that waiting commands resume in large groups.
     if (waiting[0]!.slot === undefined && (this.#keeper?.current?.freeSlots ?? maxSlots) < maxSlots / 2) return;
     this.#isResuming = true;
@@ -154,6 +155,19 @@ export class SessionStage implements Stage {
     }
     this.#isResuming = false;
     this.#openIfNeeded();
+  }
+
+  /**
+   * Releases the sequence numbers of the waiting calls, so that they get consecutive ones when they are sent again. Each
+   * command that was refused, aborted or timed out has left a gap, which would otherwise cost a round trip.
+   *
+   * The server cannot skip the gaps, because another attempt of a refused command may still reach the log. New numbers
+   * are safe: the first acknowledges all old ones, so the session table rejects such an attempt. A command that may have
+   * been applied needs its number for deduplication, and so the others keep theirs until it has completed.
+   */
+  #closeGaps(): void {
+    if (this.#waiting.some(({ isUncertain }) => isUncertain)) return;
+    for (const call of this.#waiting) this.#release(call);
   }
 
   #openIfNeeded(): void {
