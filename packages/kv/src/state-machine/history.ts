@@ -1,7 +1,7 @@
 import type { LogIndex } from '@raft/core';
 import { fromBinary } from '../bytes.js';
 import type { KvChange, StoredChange } from '../types.js';
-import type { Pair } from './arena/record.js';
+import type { Stored } from './arena/record.js';
 import { ByteQueue } from './byte-queue.js';
 
 export interface HistoryLimits {
@@ -84,14 +84,14 @@ export class History {
   }
 
   /** Adds `count` deletions. Calls `keyAt` only for as long as the history can hold the whole revision. */
-  addDeletions(revision: LogIndex, count: number, keyAt: (nth: number) => Pair): void {
+  addDeletions(revision: LogIndex, count: number, keyAt: (nth: number) => Stored): void {
     if (count > this.#limits.maxChanges) {
       this.#count = 0;
       this.#data.discard(this.#data.end);
       this.#latest = this.#droppedTo = revision;
     }
     for (let first = 0; first < count && revision !== this.#droppedTo; first += deletionsPerBatch) {
-      const keys: Pair[] = [];
+      const keys: Stored[] = [];
       for (let nth = first; nth < count && keys.length < deletionsPerBatch; nth++) keys.push(keyAt(nth));
       this.#addBatch(revision, keys);
     }
@@ -119,13 +119,16 @@ export class History {
   }
 
   /** The keys are scattered in memory. Measuring them in a short loop first lets the CPU overlap the cache misses. */
-  #addBatch(revision: LogIndex, keys: readonly Pair[]): void {
+  #addBatch(revision: LogIndex, keys: readonly Stored[]): void {
     let bytes = 0;
-    for (let at = 0; at < keys.length; at++) bytes += keys[at]!.keyEnd - keys[at]!.keyStart;
+    for (let at = 0; at < keys.length; at++) bytes += keys[at]!.keyBytes;
     this.#latest = revision;
     this.#evictFor(revision, keys.length, bytes);
     if (revision === this.#droppedTo) return;
-    for (const key of keys) this.#push(revision, key.bytes, key.keyStart, key.keyEnd, deletion);
+    for (let at = 0; at < keys.length; at++) {
+      const { bytes: key, keyStart, keyBytes } = keys[at]!;
+      this.#push(revision, key, keyStart, keyStart + keyBytes, deletion);
+    }
   }
 
   #push(revision: LogIndex, key: Uint8Array, keyStart: number, keyEnd: number, kind: number): void {

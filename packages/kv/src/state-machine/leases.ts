@@ -51,7 +51,7 @@ export class LeaseTable implements RecoveryState {
     undefined,
     (a, b) => a.lease - b.lease || compareIds(a.key, b.key),
     // Large nodes, because the time to list a lease's keys is mostly spent moving from one leaf to the next.
-    128,
+    256,
   );
   /** The total length of lock names and attached keys. */
   #nameBytes = 0;

@@ -78,7 +78,11 @@ export class Stored implements Pair, Metadata {
   }
 
   get keyEnd(): number {
-    return this.keyStart + (this.#uint32(Offset.key) >>> 1);
+    return this.keyStart + this.keyBytes;
+  }
+
+  get keyBytes(): number {
+    return this.#uint32(Offset.key) >>> 1;
   }
 
   get valueStart(): number {
