@@ -101,9 +101,8 @@ describe('leader election (paper, section 5.2)', () => {
     cluster.elect('1');
     cluster.settle();
     const { deadline } = cluster.raft('2');
-    cluster.pass(ELECTION_MS - 1);
+    cluster.pass(ELECTION_MS.min - 1);
     cluster.inject(requestVote({ term: 5, lastLogIndex: 0, lastLogTerm: 0 }));
-    cluster.sync('2');
     expect(cluster.view('2')).toMatchObject({ term: 5, votedFor: undefined });
     expect(cluster.raft('2').deadline).toBe(deadline);
   });
