@@ -87,7 +87,7 @@ async function stopsTheNode(options: Parameters<typeof start>[0]): Promise<void>
 const networks = { tcp: [tcpTransport, tcpConnector], grpc: [grpcTransport, grpcConnector] } as const;
 
 /** Sends one request to a transport, and returns the response or the error. */
-async function request(name: keyof typeof networks, options: object): Promise<unknown> {
+async function request(name: keyof typeof networks, options: object, signal?: AbortSignal): Promise<unknown> {
   const [makeTransport, makeConnector] = networks[name];
   const listen = `127.0.0.1:${await freeBasePort()}`;
   const onCall = (call: { respond(payload: Uint8Array): void }): void => call.respond(bytes);
@@ -96,7 +96,7 @@ async function request(name: keyof typeof networks, options: object): Promise<un
   await transport.start();
   const channel = makeConnector().connect(listen, { token: 'a-token' });
   onTestFinished(() => channel.close());
-  return channel.request(bytes, { timeoutMs: 'onCall' in options ? 300 : 10_000 }).catch((error: unknown) => error);
+  return channel.request(bytes, { timeoutMs: 10_000, signal }).catch((error: unknown) => error);
 }
 
 async function loseDirectory(make: typeof fileStorage | typeof levelStorage, options: object, onFailure?: Failing) {
@@ -168,8 +168,14 @@ const cases: Record<string, (fail: Failing) => Promise<unknown>> = {
   },
 };
 for (const name of ['tcp', 'grpc'] as const) {
-  cases[`onCall of ${name}`] = async (fail) =>
-    assert.equal(((await request(name, { onCall: fail })) as RaftError).code, 'RAFT_TIMEOUT');
+  cases[`onCall of ${name}`] = async (fail) => {
+    const called = new AbortController();
+    const onCall = (): never => {
+      called.abort();
+      return fail();
+    };
+    assert.equal(((await request(name, { onCall }, called.signal)) as RaftError).code, 'RAFT_ABORTED');
+  };
   cases[`isValidToken of ${name}`] = async (fail) =>
     assert.equal(((await request(name, { isValidToken: fail })) as Uint8Array).length, 1);
   cases[`the logger of ${name}`] = async (fail) =>

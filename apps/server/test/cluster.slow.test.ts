@@ -164,9 +164,9 @@ describe('raft-cluster', () => {
   });
 
   it('reports why a node failed to start, and leaves nothing running', async () => {
-    const { code, stderr } = await cluster('--base-port', String(basePort), '--election-timeout', '5-1');
+    const { code, stderr } = await cluster('--base-port', String(basePort), '--election-timeout', '5ms-1ms');
     expect(stderr).toMatch(
-      /^raft-cluster: node \d exited with exit code 2: raft-server: invalid --election-timeout "5-1": must be .*\n$/,
+      /^raft-cluster: node \d exited with exit code 2: raft-server: invalid --election-timeout "5ms-1ms": must be .*\n$/,
     );
     expect(code).toBe(1);
     expect(await processes()).toEqual([]);
