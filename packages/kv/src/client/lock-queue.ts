@@ -1,7 +1,7 @@
 import { type CallOptions, RaftError, TimeoutError } from '@raft/core';
 import { type Dispatcher, protoRequest } from '@raft/service/internal';
 import type { KeyValueResponse } from '../wire/response.js';
-import { GrantBatcher } from './grant-batcher.js';
+import { LockBatcher } from './lock-batcher.js';
 import { attemptMsFor } from './lease-requests.js';
 import type { HeldLease } from './lease.js';
 import type { Leases } from './leases.js';
@@ -40,13 +40,13 @@ export class LockQueue {
   readonly #dispatcher: Dispatcher<KeyValueResponse>;
   readonly #leases: Leases;
   readonly #closing: AbortSignal;
-  readonly #grants: GrantBatcher;
+  readonly #batcher: LockBatcher;
 
   constructor(dispatcher: Dispatcher<KeyValueResponse>, leases: Leases, closing: AbortSignal) {
     this.#dispatcher = dispatcher;
     this.#leases = leases;
     this.#closing = closing;
-    this.#grants = new GrantBatcher(dispatcher.options.clock);
+    this.#batcher = new LockBatcher(dispatcher.options.clock);
   }
 
   /** Resolves with a lease that holds the lock and needs a {@link release}, or with undefined if a condition ended the call. */
@@ -97,7 +97,7 @@ export class LockQueue {
   /** Leaves the queue. Resolves with whether the lease still existed, or with undefined if that is unknown. */
   release(lock: Uint8Array, lease: HeldLease): Promise<boolean | undefined> {
     const releasing = this.#leases.revoker.release(lease);
-    this.#grants.left(lock);
+    this.#batcher.left(lock);
     return releasing;
   }
 
@@ -109,12 +109,13 @@ export class LockQueue {
   ): Promise<HeldLease | undefined> {
     const { signal } = options;
     const grant = () => this.#leases.grant({ ttlMs, lock, ifFree }, options);
-    const granted = await (ifFree ? grant() : this.#grants.send(lock, signal, grant));
+    const granted = await (ifFree ? grant() : this.#batcher.send(lock, signal, grant));
     if (granted === undefined) return undefined;
     const { lease, holdsLock } = granted;
-    this.#grants.joined(lock);
+    const waiting = holdsLock ? undefined : this.#batcher.send(lock, signal, () => this.#waitForLock(lease, signal));
+    this.#batcher.joined(lock);
     try {
-      if (!holdsLock) await this.#waitForLock(lease, signal);
+      await waiting;
       if (!lease.isHeld()) throw lease.endReason!;
       return lease;
     } catch (error) {

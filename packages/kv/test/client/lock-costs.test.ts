@@ -115,6 +115,16 @@ describe('a request for a lock', () => {
     expect(takeRequests(connection)).toEqual(['grantLease']);
   });
 
+  it('starts to poll with the next release too', async () => {
+    const { cluster, connection, client, manual } = await queued(2);
+    watch(client.withLock('l', () => {}));
+    await cluster.advance(6);
+    expect(connection.sent.splice(0).map(({ body }) => body)).toEqual(['grantLease']);
+    manual.finish();
+    await cluster.advance(1);
+    expect(connection.sent.map(({ body }) => body)).toEqual(['revokeLease', 'waitForLock']);
+  });
+
   it('is not delayed for another lock or by tryWithLock', async () => {
     const { cluster, connection, client } = await queued(2);
     watch(client.withLock('other', manualJob().job));

@@ -14,13 +14,13 @@ interface OwnQueue {
 }
 
 /**
- * Sends requests for a contended lock together with the client's next release of that lock, so that they share a commit.
- * A request that is sent alone occupies the log just before the next holder's release, which doubles the time of a handoff.
+ * Sends requests for a contended lock together with the client's next release of that lock, so that a handoff takes
+ * one message and one commit. A grant that is sent alone occupies the log just before the next holder's release.
  *
- * A request is delayed only behind two of the client's own leases. It then joins the queue before the second of them
+ * A request is delayed only behind two of the client's own leases. It then arrives before the second of them
  * can release the lock, so the lock is never idle because of the delay.
  */
-export class GrantBatcher {
+export class LockBatcher {
   readonly #clock: Clock;
   readonly #queues = new Map<string, OwnQueue>();
 
@@ -28,16 +28,16 @@ export class GrantBatcher {
     this.#clock = clock;
   }
 
-  /** Calls `grant` now or soon, in call order for each lock. An abort of `signal` ends the delay. */
-  send<Result>(lock: Uint8Array, signal: AbortSignal, grant: () => Promise<Result>): Promise<Result> {
+  /** Calls `request` now or soon, in call order for each lock. An abort of `signal` ends the delay. */
+  send<Result>(lock: Uint8Array, signal: AbortSignal, request: () => Promise<Result>): Promise<Result> {
     const queue = this.#queues.get(toBinary(lock));
-    if (queue === undefined || queue.leases < 2 || signal.aborted) return grant();
+    if (queue === undefined || queue.leases < 2 || signal.aborted) return request();
     queue.timer ??= this.#clock.setTimer(this.#clock.now() + maxDelayMs, () => flush(queue));
     return new Promise((resolve) => {
       const stopListening = onAbort(signal, () => flush(queue));
       queue.delayed.push(() => {
         stopListening();
-        resolve(grant());
+        resolve(request());
       });
     });
   }
