@@ -2,8 +2,8 @@ import { Worker } from 'node:worker_threads';
 import { realTime } from '@raft/core/internal';
 import { ioProgram, Operation, SLOT_FIELDS, SLOTS } from './io-program.js';
 import type { Failure, SharedMemory } from './io-program.js';
-import { threadPool } from './system-calls.js';
 import type { Calls, SystemCalls } from './system-calls.js';
+import { threadPool } from './thread-pool.js';
 
 /** Fits the largest group commit. Pages that are never used take no memory. */
 const dataBytes = 4 * 1024 * 1024;

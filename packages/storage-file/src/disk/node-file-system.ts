@@ -6,8 +6,8 @@ import { retryWhileOutOfDescriptors, syncDirectory, syncFile } from '@raft/stora
 import type { FileSystem, OpenMode } from './file-system.js';
 import { IoThread } from './io-thread.js';
 import { canCloseInPool, NodeFile, writesThrough } from './node-file.js';
-import { threadPool } from './system-calls.js';
 import type { SystemCalls } from './system-calls.js';
+import { threadPool } from './thread-pool.js';
 
 const { COPYFILE_EXCL, COPYFILE_FICLONE, O_CREAT, O_DSYNC, O_EXCL, O_RDONLY, O_RDWR } = constants;
 

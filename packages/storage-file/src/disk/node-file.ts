@@ -3,8 +3,8 @@ import { isMainThread } from 'node:worker_threads';
 import { StorageError } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import type { File, OpenMode } from './file-system.js';
-import { threadPool } from './system-calls.js';
 import type { SystemCalls } from './system-calls.js';
+import { threadPool } from './thread-pool.js';
 
 /**
  * On Linux, O_DSYNC combines write and fdatasync in one system call. On other platforms the flag is unavailable or, as

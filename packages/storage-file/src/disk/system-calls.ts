@@ -1,7 +1,6 @@
-import * as fs from 'node:fs';
-import { promisify } from 'node:util';
+import type { BigIntStats } from 'node:fs';
 
-export type FileStatus = Pick<fs.BigIntStats, 'dev' | 'ino' | 'nlink' | 'size'>;
+export type FileStatus = Pick<BigIntStats, 'dev' | 'ino' | 'nlink' | 'size'>;
 
 /** The `node:fs` functions that the storage calls, apart from reads and writes. */
 export interface Calls {
@@ -26,21 +25,3 @@ export interface SystemCalls {
   /** With `sync`, calls fdatasync after a complete write. The caller discards a short write, so it is not synced. */
   write(fd: number, source: Uint8Array, position: number, sync: boolean): Promise<number>;
 }
-
-/** Uses libuv's thread pool, which the application shares. */
-export const threadPool: SystemCalls = {
-  sharesDescriptors: true,
-  call: (name, ...args) => Reflect.apply(promisify(fs[name]), undefined, args),
-  read: (fd, target, position) =>
-    new Promise((resolve, reject) => {
-      fs.read(fd, target, 0, target.length, position, (error, count) => (error ? reject(error) : resolve(count)));
-    }),
-  write: (fd, source, position, sync) =>
-    new Promise((resolve, reject) => {
-      fs.write(fd, source, 0, source.length, position, (error, written) => {
-        if (error) reject(error);
-        else if (!sync || written < source.length) resolve(written);
-        else fs.fdatasync(fd, (failed) => (failed ? reject(failed) : resolve(written)));
-      });
-    }),
-};
