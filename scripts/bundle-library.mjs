@@ -49,6 +49,8 @@ const { output } = await bundle.generate({
   // Classes and functions keep their names in stack traces, even if two modules use the same name.
   keepNames: true,
   minifyInternalExports: false,
+  // The default removes dead code, including the calls that markPure annotates.
+  minify: false,
   // Annotations such as @__PURE__ are for the application's bundler.
   comments: { annotation: true, jsdoc: false, legal: true },
   // The maps refer to src/, which is published too.
@@ -105,6 +107,8 @@ function markPure(source, { name, fileName }) {
   let code = source;
   for (const { start, end } of initializers.toReversed())
     code = `${code.slice(0, start)}/* @__PURE__ */ (() => (${code.slice(start, end)}))()${code.slice(end)}`;
+  // The calls that keepNames adds would likewise keep the functions that they name.
+  code = code.replaceAll(/^__name\(/gm, '/* @__PURE__ */ $&');
   // No line moves, so the source map stays valid.
   return { code, map: null };
 }
