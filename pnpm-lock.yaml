@@ -22,6 +22,9 @@ importers:
       protobufjs:
         specifier: 8.8.1
         version: 8.8.1
+      sorted-btree:
+        specifier: 2.1.0
+        version: 2.1.0
     devDependencies:
       '@arethetypeswrong/cli':
         specifier: 0.18.5
@@ -86,9 +89,6 @@ importers:
       rolldown:
         specifier: 1.2.19
         version: 1.2.19
-      sorted-btree:
-        specifier: 2.1.0
-        version: 2.1.0
       turbo:
         specifier: 2.11.11
         version: 2.11.11
@@ -261,7 +261,6 @@ importers:
       '@raft/service':
         specifier: workspace:^
         version: link:../service
-    devDependencies:
       sorted-btree:
         specifier: 2.1.0
         version: 2.1.0

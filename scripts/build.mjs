@@ -1,9 +1,11 @@
 // Builds the packages that have changed, in dependency order.
 import { spawnSync } from 'node:child_process';
+import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { removeStaleChunks } from './chunks.mjs';
-import { packages } from './packages.mjs';
+
+const apps = join(import.meta.dirname, '../apps');
 
 /**
  * Returns whether the build succeeded. When quiet, only errors are shown.
@@ -19,7 +21,7 @@ export function build({ quiet }) {
   });
   if (status !== 0) console.error(`${stdout ?? ''}${stderr ?? ''}The build failed; see the errors above.`);
   // Turborepo restores cached outputs without clearing the directory, so old chunks can remain.
-  for (const { folder } of packages) removeStaleChunks(join(folder, 'dist'));
+  for (const name of readdirSync(apps)) removeStaleChunks(join(apps, name, 'dist'));
   return status === 0;
 }
 

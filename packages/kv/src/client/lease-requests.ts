@@ -2,6 +2,7 @@ import { type LogIndex, RaftError, TimeoutError } from '@raft/core';
 import { MAX_TIMER_MS } from '@raft/core/internal';
 import type { kvV1 } from '@raft/proto';
 import { type Dispatcher, type History, type PreparedRequest, protoRequest } from '@raft/service/internal';
+import type { TransactionResult } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';
 import type { HeldLease } from './lease.js';
 
@@ -40,18 +41,19 @@ export function isFull(error: unknown): error is RaftError {
   return error instanceof RaftError && (error.code === 'RAFT_STORAGE_FULL' || error.code === 'RAFT_MEMORY_FULL');
 }
 
-/** Sends an idempotent request, and retries it after timeouts for as long as the lease is held. */
-export async function callWhileHeld<Type extends 'get' | 'transaction'>(
+/** Runs an idempotent transaction, and retries it after timeouts for as long as the lease is held. */
+export async function transactWhileHeld(
   dispatcher: Dispatcher<KeyValueResponse>,
   lease: HeldLease,
-  request: PreparedRequest<Type>,
+  transaction: NonNullable<kvV1.Request.$Properties['transaction']>,
   signal?: AbortSignal,
-): Promise<KeyValueResponse & { readonly type: Type }> {
+): Promise<TransactionResult> {
   const { clock, timeoutMs: minMs } = dispatcher.options;
+  const request = idempotentWrite('transaction', transaction, lease);
   for (;;) {
     const timeoutMs = Math.min(Math.max(minMs, lease.deadline - clock.now()), MAX_TIMER_MS);
     try {
-      return (await dispatcher.call(request, { timeoutMs, signal }, 'own')) as KeyValueResponse & { type: Type };
+      return await dispatcher.call(request, { timeoutMs, signal }, 'own');
     } catch (error) {
       if (!(error instanceof TimeoutError && lease.isHeld())) throw error;
     }

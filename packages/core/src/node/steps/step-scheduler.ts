@@ -14,7 +14,6 @@ export class StepScheduler {
   #messages: Message[] = [];
   #inputs: Input[] = [];
   #isScheduled = false;
-  #isRunning = false;
   #isStopped = false;
   #timer: Timer | undefined;
   #timerAt = Number.POSITIVE_INFINITY;
@@ -28,11 +27,6 @@ export class StepScheduler {
 
   get isScheduled(): boolean {
     return this.#isScheduled;
-  }
-
-  /** Whether the node is between steps, with no input waiting. */
-  get isIdle(): boolean {
-    return !this.#isScheduled && !this.#isRunning && !this.#isStopped;
   }
 
   receive(messages: readonly Message[]): void {
@@ -67,10 +61,7 @@ export class StepScheduler {
   readonly #begin = (): void => {
     this.#isScheduled = false;
     this.#dueAt = Number.POSITIVE_INFINITY;
-    if (this.#isStopped) return;
-    this.#isRunning = true;
-    this.#run();
-    this.#isRunning = false;
+    if (!this.#isStopped) this.#run();
   };
 
   /** Schedules a step no later than `at`, in milliseconds. Each step must request all deadlines that still apply. */
