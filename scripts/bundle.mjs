@@ -32,10 +32,16 @@ const { output } = await bundle.generate({
   codeSplitting: {
     groups: [
       // token.ts is one small function, which would otherwise get its own chunk.
-      { name: 'generated', test: matches(/\/proto\/src\/(generated\/protos\.js|token\.ts)$/), priority: 1 },
+      {
+        name: 'generated',
+        test: matches(/\/proto\/src\/(generated\/protos\.js|token\.ts)$|\/node_modules\/yargs\//),
+        priority: 1,
+      },
       {
         name: 'program',
-        test: matches(/\/(cli\/src\/|server\/src\/(flags\/(?!config-(text|yaml))|node\/http-connections))/),
+        test: matches(
+          /\/(cli\/src\/|core\/src\/(callbacks|check-options)\.ts$|server\/src\/(flags\/(?!config-(text|yaml))|node\/http-connections))/,
+        ),
       },
     ],
   },
@@ -50,7 +56,7 @@ await bundle.close();
 const files = new Map(
   output.map((file) => [file.fileName, file.type === 'chunk' ? escapeNonAscii(file.code) : String(file.source)]),
 );
-// The generated message codecs are the largest chunk that the binaries load at startup, so minify them. Our own code
+// The generated message codecs and yargs are much of what the binaries load at startup, so minify them. Our own code
 // stays readable in stack traces.
 for (const file of output) {
   if (file.type !== 'chunk' || file.name !== 'generated') continue;
