@@ -455,7 +455,7 @@ test('a request above the message limit of the connector fails without a retry',
 
 describe('unusual arguments that give the right result', () => {
   test('a method can be the callback of map', async () => {
-    const mapped = (items: unknown[], method: (...args: any[]) => unknown) => Promise.all(items.map(method));
+    const mapped = <Item>(items: Item[], method: (item: Item) => unknown) => Promise.all(items.map(method));
     await mapped([kvPackage.encodeSet('m1', 'v'), kvPackage.encodeSet('m2', 'v')], node.propose.bind(node));
     expect(await mapped(['m1', 'm2'], kv.get.bind(kv))).toMatchObject([{ version: 1 }, { version: 1 }]);
     expect(await mapped(['m1', 'm2'], kv.delete.bind(kv))).toMatchObject([{ existed: true }, { existed: true }]);
