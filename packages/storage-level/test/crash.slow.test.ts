@@ -89,7 +89,8 @@ describe('storage-level: crashes', { timeout: 600_000 }, () => {
     if (reason !== undefined) return context.skip(reason);
     try {
       const directory = join(place, 'data');
-      const reserveBytes = 24 * 1024 * 1024;
+      // The reserve must hold a compaction of everything that fits beside it, or LevelDB can fill the disk itself.
+      const reserveBytes = 40 * 1024 * 1024;
       let storage = levelStorage({ directory, reserveBytes });
       await storage.open(identity);
       let last = 0;
