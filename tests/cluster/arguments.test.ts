@@ -501,6 +501,12 @@ describe('unusual arguments that give the right result', () => {
     expect(await kv.compareAndSet('k', entry, 'c')).toMatchObject({ swapped: false });
   });
 
+  test('compareAndSet takes absent together with revision 0, which means the same', async () => {
+    const expected = { absent: true, revision: 0 } as const;
+    expect(await kv.compareAndSet('agreeing', expected, 'a')).toMatchObject({ swapped: true });
+    expect(await kv.compareAndSet('agreeing', expected, 'b')).toMatchObject({ swapped: false });
+  });
+
   test("compareAndSet takes an entry's metadata, and a query can serve as its own options", async () => {
     const { revision } = await kv.set('shared/k', 'a');
     const { value: _, ...metadata } = (await kv.get('shared/k'))!;

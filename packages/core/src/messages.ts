@@ -41,7 +41,7 @@ export interface RequestVote extends Header {
   readonly lastLogTerm: Term;
   /** Id of the sender's storage ({@link Restored.storeId}); empty if it has none. */
   readonly storeId: string;
-  /** While a cluster is new: the sender's command version, and those of the other members as far as it knows them. */
+  /** While a cluster is new: the command versions of the sender and of the other members that it knows about. */
   readonly memberVersions?: readonly MemberVersion[] | undefined;
 }
 

@@ -77,6 +77,8 @@ function conditionOf(expected: object): (typeof conditions)[number] {
   // An entry that was read has both a value and a revision, and is compared by its value.
   if (condition === 'value' && other === 'revision' && ('createRevision' in fields || 'key' in fields))
     return condition;
+  // Revision 0 also means that the key is absent, so the two conditions agree.
+  if (condition === 'absent' && other === 'revision' && fields['revision'] === 0) return condition;
   if (condition === undefined || other !== undefined) {
     throw new InvalidArgumentError(`invalid expected: must have exactly one of ${conditions.join(', ')}`);
   }
