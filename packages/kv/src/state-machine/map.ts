@@ -142,7 +142,7 @@ export class KvMap {
    * `prefix` if the handles are all of its keys.
    */
   markDeleted(handles: Int32Array, prefix: Uint8Array | undefined): void {
-    this.#tombstones.add(handles);
+    this.#tombstones.add(handles, this.#arena.highestHandle);
     if (prefix !== undefined) this.seek(prefix).noteDeletedBefore(this.#seekPast(prefix));
   }
 
@@ -155,13 +155,12 @@ export class KvMap {
     if (this.#byHash.size === 0) this.#reset();
   }
 
-  /** Returns a view of the current contents in constant time. Later writes must have higher revisions than these. */
+  /** Returns a view of the current contents, copying no record. Later writes must have higher revisions than these. */
   view(): MapView {
-    const tombstones = this.#tombstones;
-    const { generation } = tombstones;
+    const hadTombstone = this.#tombstones.freeze();
     const source = {
       seek: (lowestKey: Uint8Array) => this.#byOrder.seek(lowestKey, 0, lowestKey.length),
-      wasDeleted: ({ handle }: Stored) => tombstones.has(handle) && tombstones.generationOf(handle) <= generation,
+      wasDeleted: ({ handle }: Stored) => hadTombstone(handle),
       closed: (closed: MapView) => void (this.#views = this.#views.filter((other) => other !== closed)),
     };
     const view = new MapView(source, this.size, this.#latest);

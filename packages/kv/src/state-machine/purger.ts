@@ -2,7 +2,7 @@ import type { Clock } from '@raft/core';
 import type { KvStore } from './store.js';
 
 /** Limits for one event-loop iteration, which then takes a few milliseconds. */
-const sliceKeys = 1000;
+const sliceKeys = 250;
 const sliceBytes = 1024 * 1024;
 
 /**

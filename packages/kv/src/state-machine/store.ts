@@ -151,7 +151,7 @@ export class KvStore {
     if (this.leases.longestLockTtlMs > 0) this.grant(index, this.leases.longestLockTtlMs, '');
   }
 
-  /** Returns the current state in constant time. Later commands do not change the view. Close its `keys` when done. */
+  /** Returns the current state, copying no record. Later commands do not change the view. Close its `keys` when done. */
   view(): ContentsView {
     const { latest } = this.history;
     return {

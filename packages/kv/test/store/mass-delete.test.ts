@@ -148,6 +148,14 @@ it('reads no record for a revision that is too large for the history, and skips 
   expect(checked.mock.calls.length).toBeLessThan(keys / 2);
 });
 
+it('keeps one bit of tombstone per record', () => {
+  const tombstones = new Tombstones();
+  const handles = Int32Array.from({ length: 1000 }, (_, nth) => 1000 * (nth + 1));
+  tombstones.add(handles, 1e6);
+  expect(tombstones.allocatedBytes - handles.byteLength).toBeLessThan(1e6 / 7);
+  expect([999_999, 1e6, 1e6 + 1, 2e6].map((handle) => tombstones.has(handle))).toEqual([false, true, false, false]);
+});
+
 it('purges a deleted key for each new key, even without a node', () => {
   const store = new Store();
   for (const command of fill(() => ({ ttlMs: 1000 }))) store.apply(command);
@@ -156,7 +164,7 @@ it('purges a deleted key for each new key, even without a node', () => {
   expect(expirationsOf(store.machine).size).toBe(keys - 100);
 });
 
-it('applies renewals while it purges a revoked lease, at most 1000 keys per event-loop iteration', async () => {
+it('applies renewals while it purges a revoked lease, at most 250 keys per event-loop iteration', async () => {
   const cluster = new ExpiryCluster(1, { snapshotThresholdEntries: 0 });
   onTestFinished(() => cluster.stop());
   await cluster.startAll();
@@ -174,5 +182,5 @@ it('applies renewals while it purges a revoked lease, at most 1000 keys per even
   await cluster.wait(renew());
   await cluster.until(() => removed.length === keys);
   expect(removedAtRenewal).toBeLessThan(keys);
-  expect(slices.length).toBe(keys / 1000);
+  expect(slices.length).toBe(keys / 250);
 });

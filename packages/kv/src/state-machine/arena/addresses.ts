@@ -15,6 +15,11 @@ export class AddressTable {
     return this.#rows.allocatedBytes;
   }
 
+  /** The highest handle ever acquired. */
+  get highest(): Handle {
+    return this.#highest;
+  }
+
   acquire(): Handle {
     const handle = this.#firstFree;
     if (handle !== 0) {

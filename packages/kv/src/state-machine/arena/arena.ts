@@ -59,6 +59,10 @@ export class Arena {
     return this.#segmentBytes + (this.#spare?.bytes.length ?? 0) - this.#liveBytes;
   }
 
+  get highestHandle(): Handle {
+    return this.#addresses.highest;
+  }
+
   get(handle: Handle): Stored {
     return new Stored(this.#segments[this.#addresses.segmentId(handle)]!, this.#addresses.offset(handle));
   }

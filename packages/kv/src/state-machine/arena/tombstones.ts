@@ -1,50 +1,48 @@
 import type { Handle } from './record.js';
 
-const pageBits = 12;
-const pageLength = 1 << pageBits;
-const pageMask = pageLength - 1;
-
-/** For each handle, the generation that deleted it, or 0. Pages are allocated on demand. */
-type Pages = (Int32Array | undefined)[];
-
 /**
  * Marks the records that are deleted but still stored. Marking a record takes nanoseconds, while removing it from the
  * arena and every index takes microseconds. So a command that deletes many keys only marks them, and they are purged
  * later.
  */
 export class Tombstones {
-  /** The number of calls to `add`. A view compares it with a record's mark to learn which came first. */
-  generation = 0;
   size = 0;
-  #pages: Pages = [];
+  /** One bit per handle. Handles in key order are scattered, so marking is fast only if this fits in the CPU cache. */
+  #bits = new Int32Array(0);
   /** The handles to purge, newest last. Some may have been purged out of order, and even reused. */
   #pending: { readonly handles: Int32Array; next: number }[] = [];
-  #allocatedBytes = 0;
+  #pendingBytes = 0;
 
   get allocatedBytes(): number {
-    return this.#allocatedBytes;
-  }
-
-  /** Returns the generation that deleted the record, or 0 if it is live. */
-  generationOf(handle: Handle): number {
-    return generationIn(this.#pages, handle);
+    return this.#bits.byteLength + this.#pendingBytes;
   }
 
   has(handle: Handle): boolean {
-    return this.size > 0 && this.generationOf(handle) > 0;
+    return isMarked(this.#bits, handle);
+  }
+
+  /** Returns a version of {@link has} that later changes do not affect. */
+  freeze(): (handle: Handle) => boolean {
+    const bits = this.#bits.slice();
+    return (handle) => isMarked(bits, handle);
   }
 
   /** Removes the marked handles from the array in place, and returns the rest. */
   keepLive(handles: Int32Array): Int32Array {
-    return this.size === 0 ? handles : handles.subarray(0, keepUnmarked(this.#pages, handles));
+    return this.size === 0 ? handles : handles.subarray(0, keepUnmarked(this.#bits, handles));
   }
 
-  /** Marks live records, and takes ownership of the array. */
-  add(handles: Int32Array): void {
-    this.#allocatedBytes += mark(this.#pages, handles, ++this.generation);
+  /** Marks live records, and takes ownership of the array. No handle is above `highest`. */
+  add(handles: Int32Array, highest: Handle): void {
+    if (highest >>> 5 >= this.#bits.length) {
+      const bits = new Int32Array((highest >>> 5) + 1);
+      bits.set(this.#bits);
+      this.#bits = bits;
+    }
+    mark(this.#bits, handles);
     this.size += handles.length;
     this.#pending.push({ handles, next: 0 });
-    this.#allocatedBytes += handles.buffer.byteLength;
+    this.#pendingBytes += handles.buffer.byteLength;
   }
 
   /** Returns a marked handle. There must be one. */
@@ -55,44 +53,36 @@ export class Tombstones {
         if (this.has(handles[last.next]!)) return handles[last.next]!;
       }
       this.#pending.pop();
-      this.#allocatedBytes -= last.handles.buffer.byteLength;
+      this.#pendingBytes -= last.handles.buffer.byteLength;
     }
   }
 
   /** Unmarks a record that is being purged. */
   remove(handle: Handle): void {
-    this.#pages[handle >>> pageBits]![handle & pageMask] = 0;
+    this.#bits[handle >>> 5]! &= ~(1 << (handle & 31));
     if (--this.size > 0) return;
-    this.#pages = [];
+    this.#bits = new Int32Array(0);
     this.#pending = [];
-    this.#allocatedBytes = 0;
+    this.#pendingBytes = 0;
   }
 }
 
-/** Returns the bytes allocated for new pages. */
-function mark(pages: Pages, handles: Int32Array, generation: number): number {
-  let bytes = 0;
+function mark(bits: Int32Array, handles: Int32Array): void {
   for (let at = 0; at < handles.length; at++) {
     const handle = handles[at]!;
-    const number = handle >>> pageBits;
-    while (pages.length <= number) pages.push(undefined);
-    let page = pages[number];
-    if (page === undefined) bytes += (page = pages[number] = new Int32Array(pageLength)).byteLength;
-    page[handle & pageMask] = generation;
+    bits[handle >>> 5]! |= 1 << (handle & 31);
   }
-  return bytes;
 }
 
-function keepUnmarked(pages: Pages, handles: Int32Array): number {
+function keepUnmarked(bits: Int32Array, handles: Int32Array): number {
   let length = 0;
   for (let at = 0; at < handles.length; at++) {
     const handle = handles[at]!;
-    if (generationIn(pages, handle) === 0) handles[length++] = handle;
+    if (!isMarked(bits, handle)) handles[length++] = handle;
   }
   return length;
 }
 
-function generationIn(pages: Pages, handle: Handle): number {
-  const page = pages[handle >>> pageBits];
-  return page === undefined ? 0 : page[handle & pageMask]!;
+function isMarked(bits: Int32Array, handle: Handle): boolean {
+  return handle >>> 5 < bits.length && (bits[handle >>> 5]! & (1 << (handle & 31))) !== 0;
 }

@@ -10,7 +10,7 @@ const maxStepsPerRead = 4096;
 interface ViewSource {
   /** The cursor includes the records that have tombstones. */
   seek(lowestKey: Uint8Array): Cursor;
-  /** Whether the record already had a tombstone when the view was taken. */
+  /** Whether the record had a tombstone when the view was taken. Not for newer records, which may reuse a handle. */
   wasDeleted(stored: Stored): boolean;
   closed(view: MapView): void;
 }
