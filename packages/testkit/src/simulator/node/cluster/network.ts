@@ -95,16 +95,21 @@ export class Network extends Links<NetworkProfile> {
    * configured addresses, and by its own address if it can connect to this node and announce itself.
    */
   #locate(from: Endpoint, to: NodeId): Address | undefined {
-    const isAlive = (address: Address): boolean => {
-      const endpoint = this.#endpoints.get(address);
-      return endpoint?.id === to && endpoint.process.isAlive;
-    };
-    const configured = [...from.peers.values()].flatMap((peers) => peers.get(to) ?? []);
-    if (configured.length === 0) return from.callers.get(to);
-    const callers = [...this.#endpoints.values()].filter(
-      (one) => one.id === to && [...one.peers.values()].some((peers) => peers.get(from.id)?.includes(from.address)),
-    );
-    return [...configured, ...callers.map(({ address }) => address)].find(isAlive);
+    // This runs for every message and every status, so it avoids temporary arrays.
+    let isConfigured = false;
+    for (const peers of from.peers.values()) {
+      for (const address of peers.get(to) ?? []) {
+        isConfigured = true;
+        const endpoint = this.#endpoints.get(address);
+        if (endpoint?.id === to && endpoint.process.isAlive) return address;
+      }
+    }
+    if (!isConfigured) return from.callers.get(to);
+    for (const { id, address, process, peers } of this.#endpoints.values()) {
+      if (id !== to || !process.isAlive) continue;
+      for (const known of peers.values()) if (known.get(from.id)?.includes(from.address)) return address;
+    }
+    return undefined;
   }
 
   #reachedAt(endpoint: Endpoint, node: NodeId): Address | undefined {
