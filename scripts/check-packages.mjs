@@ -1,12 +1,18 @@
 // Packs every package as it would be published, and checks that its exports exist and its types resolve. Also compiles
 // the declarations with the compiler versions and settings that users may have.
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { getExitCode } from '@arethetypeswrong/cli/internal/getExitCode';
+import { publint } from 'publint';
 import { packages, packAll, root } from './packages.mjs';
 import { outdated } from './sizes.mjs';
+
+const ours = createRequire(import.meta.url);
+const attw = createRequire(ours.resolve('@arethetypeswrong/cli/package.json')).resolve('@arethetypeswrong/core');
 
 const folder = mkdtempSync(join(tmpdir(), 'raft-packages-'));
 try {
@@ -17,16 +23,32 @@ try {
     console.error(`${differences.join('\n')}\nRun: pnpm sizes`);
     process.exitCode = 1;
   }
+  // Starting the tools for each package takes longer than the checks, so call them as libraries. Their commands run
+  // only to explain a failure.
   for (const name of readdirSync(folder)) {
     const tarball = join(folder, name);
-    run(`publint run "${tarball}" --strict`);
+    const bytes = new Uint8Array(readFileSync(tarball));
+    if (!(await passesPublint(bytes))) fail(`publint run "${tarball}" --strict`);
     // The CLI packages have no importable entry point, so there are no types to check.
-    if (name.startsWith('raft-core') || !/^raft-(cluster|server|client)-/.test(name)) {
-      run(`attw "${tarball}" --profile esm-only --no-emoji --no-color`);
-    }
+    if (/^raft-(cluster|server|client)-/.test(name)) continue;
+    if (!(await passesAttw(bytes))) fail(`attw "${tarball}" --profile esm-only --no-emoji --no-color`);
   }
 } finally {
   rmSync(folder, { recursive: true, force: true });
+}
+
+/** @param {Uint8Array<ArrayBuffer>} tarball */
+async function passesPublint(tarball) {
+  const { messages } = await publint({ pack: { tarball: tarball.buffer }, strict: true });
+  return messages.every(({ type }) => type !== 'error');
+}
+
+/** @param {Uint8Array} tarball */
+async function passesAttw(tarball) {
+  const { checkPackage, createPackageFromTarballData } = await import(pathToFileURL(attw).href);
+  const analysis = await checkPackage(createPackageFromTarballData(tarball));
+  // These are the resolutions that the esm-only profile ignores.
+  return getExitCode(analysis, { ignoreResolutions: ['node10', 'node16-cjs'] }) === 0;
 }
 
 /** Compiles the declarations without `skipLibCheck` on TypeScript 7, 6 and 5.6 (the version that attw installs). */
@@ -34,9 +56,7 @@ function checkTypes() {
   const declarations = packages.flatMap(({ folder: directory, manifest }) =>
     Object.values(manifest.exports ?? {}).flatMap(({ types }) => (types === undefined ? [] : join(directory, types))),
   );
-  const ours = createRequire(import.meta.url);
-  const ofTools = createRequire(ours.resolve('@arethetypeswrong/cli/package.json'));
-  const older = createRequire(ofTools.resolve('@arethetypeswrong/core'));
+  const older = createRequire(attw);
   /** @type {(compiler: string, flags: string, files?: string[]) => void} */
   const compile = (compiler, flags, files = declarations) => {
     run(`node "${compiler}" --noEmit --strict --target es2022 ${flags} ${files.join(' ')}`, folder);
@@ -59,5 +79,15 @@ function run(command, cwd = root) {
   const { status, stdout, stderr } = spawnSync(command, { cwd, shell: true, encoding: 'utf8' });
   if (status === 0) return;
   console.error(`$ ${command}\n${stdout}${stderr}`);
+  process.exitCode = 1;
+}
+
+/**
+ * Records a failure, and prints the output of the command that explains it.
+ * @param {string} command
+ */
+function fail(command) {
+  console.error(`$ ${command}`);
+  spawnSync(command, { cwd: root, shell: true, stdio: 'inherit' });
   process.exitCode = 1;
 }
