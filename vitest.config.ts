@@ -7,6 +7,10 @@ const conditions = ['@raft/source', 'module', 'node', 'development|production'];
 const tests = ['{packages,apps}/*/test/**/*.test.ts', '{proto/test,tests,examples}/**/*.test.ts'];
 const slow = '**/*.slow.test.ts';
 const alone = 'tests/process/**/*.test.ts';
+// Slow tests that run clusters inside the test process. They must leave no mocks or other global state behind.
+const inProcess = [`tests/cluster/${slow}`, `packages/testkit/test/${slow}`];
+// Slow tests mostly wait for disks, elections and child processes, so use more workers than CPUs.
+const slowGroup = { sequence: { groupOrder: 1 }, maxWorkers: availableParallelism() + 1 };
 
 export default defineConfig({
   resolve: { conditions },
@@ -44,10 +48,15 @@ export default defineConfig({
         test: {
           name: 'slow',
           include: [slow],
-          sequence: { groupOrder: 1 },
-          // These tests mostly wait for disks, elections and child processes, so use more workers than CPUs.
-          maxWorkers: availableParallelism() + 1,
+          exclude: [...configDefaults.exclude, ...inProcess],
+          ...slowGroup,
         },
+      },
+      {
+        // These files share workers, so that the sources are loaded and optimized once per worker. The other slow tests
+        // do not, because spawning a process takes longer from a worker with a large heap.
+        extends: true,
+        test: { name: 'slow-shared', include: inProcess, isolate: false, ...slowGroup },
       },
       {
         // Multi-process cluster tests that measure time, so they run last and one file at a time. Tests in this

@@ -1,8 +1,10 @@
 // `pnpm check` runs all static checks. CI runs it before the tests.
 // Every step runs even if another fails, and output is shown only for failed steps.
+// --no-tests leaves out the step that is also part of `pnpm test`.
 import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 
+const tests = ['layering and repository conventions', 'vitest run --project quick --reporter=dot tests/repo'];
 const build = ['build', 'node scripts/build.mjs'];
 // Steps run in parallel, so start the slowest first.
 const steps = [
@@ -10,7 +12,7 @@ const steps = [
   ['lint', 'oxlint --type-aware --deny-warnings --report-unused-disable-directives'],
   ['types', 'tsc -p tsconfig.check.json && tsc -p apps/dashboard'],
   ['types of scripts and benchmarks', 'tsc -p scripts && tsc -p bench'],
-  ['layering and repository conventions', 'vitest run --project quick --reporter=dot tests/repo'],
+  ...(process.argv.includes('--no-tests') ? [] : [tests]),
   ['generated code', 'pnpm --silent --filter @raft/proto run generate:check'],
   ['unused files, exports and dependencies', 'knip --no-progress'],
   ['format', 'oxfmt --check'],

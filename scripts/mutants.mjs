@@ -156,7 +156,8 @@ function runTests(paths, project) {
   const { status } = run('vitest', [
     'run',
     '--project',
-    project,
+    // The slow tests are in two projects.
+    `${project}*`,
     '--passWithNoTests',
     '--bail=1',
     '--exclude=**/power.slow.test.ts',

@@ -13,7 +13,6 @@ export interface Parts {
 }
 
 const churnMs = 1800;
-const seed = Number(process.env['RAFT_TEST_SEED'] ?? Math.floor(Math.random() * 1_000_000));
 
 /** A cluster that has a leader, and a client for it. */
 interface World {
@@ -23,6 +22,8 @@ interface World {
 
 /** Defines the tests that every combination of transport and storage backend must pass. */
 export function clusterSuite(name: string, { network, stores }: Parts): void {
+  // Test files share this module, and each should get its own seed.
+  const seed = Number(process.env['RAFT_TEST_SEED'] ?? Math.floor(Math.random() * 1_000_000));
   // These tests mostly wait for elections, so run a few concurrently.
   vi.setConfig({ maxConcurrency: 3 });
 
