@@ -22,9 +22,6 @@ importers:
       protobufjs:
         specifier: 8.8.1
         version: 8.8.1
-      sorted-btree:
-        specifier: 2.1.0
-        version: 2.1.0
     devDependencies:
       '@arethetypeswrong/cli':
         specifier: 0.18.5
@@ -89,6 +86,9 @@ importers:
       rolldown:
         specifier: 1.2.19
         version: 1.2.19
+      sorted-btree:
+        specifier: 2.1.0
+        version: 2.1.0
       turbo:
         specifier: 2.11.11
         version: 2.11.11
@@ -261,6 +261,7 @@ importers:
       '@raft/service':
         specifier: workspace:^
         version: link:../service
+    devDependencies:
       sorted-btree:
         specifier: 2.1.0
         version: 2.1.0

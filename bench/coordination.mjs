@@ -5,7 +5,7 @@ import { grpcConnector } from '@raft/transport-grpc';
 import { tcpConnector } from '@raft/transport-tcp';
 import { requireEtcd, startCluster, startEtcd } from './harness/cluster.mjs';
 import { etcdClient } from './harness/etcd-client.mjs';
-import { count, counts, positive, storageFlag, toggle, transportFlag } from './harness/flags.mjs';
+import { count, counts, oneOf, positive, storageFlag, toggle, transportFlag } from './harness/flags.mjs';
 import { cpuMs, residentMiB, waitFor } from './harness/processes.mjs';
 import { failuresOf, median, sum } from './harness/report.mjs';
 
@@ -28,6 +28,7 @@ import { failuresOf, median, sum } from './harness/report.mjs';
 /** @typedef {{ client: CoordinationClient, processes: ChildProcess[], stop(): Promise<void> }} Target */
 
 const maxLateMs = 200;
+const minHandoffRatio = 1.5;
 /** The shortest TTL that etcd grants with its default settings. */
 const keyTtlMs = 2000;
 const grantCallers = 256;
@@ -38,7 +39,8 @@ Expiry delay is the time from sending a key until a watch reports its deletion, 
 memory are per server and require /proc. CPU time is averaged over a third of the lease TTL; KvClient renews a lease
 after a quarter of its TTL, and the etcd client after a third.
 
-Fails if two contenders hold the lock together, a lease is lost, or a key expires early or over ${maxLateMs} ms late.`;
+Fails if two contenders hold the lock together, a lease is lost, or a key expires early or over ${maxLateMs} ms late.
+With --etcd, it also fails if lock handoffs are under ${minHandoffRatio} times as frequent as etcd's.`;
 
 export const flags = {
   etcd: toggle('compare with the etcd on the PATH'),
@@ -46,7 +48,10 @@ export const flags = {
   storage: storageFlag,
   contenders: count(50, 'concurrent contenders for one lock'),
   callers: count(64, 'concurrent callers of transactions'),
-  seconds: positive(5, 'duration of the lock and transaction measurements, after a warm-up of half that'),
+  only: oneOf(['all', 'handoffs'], 'the measurements to run'),
+  rounds: count(3, 'measurements of lock handoffs, which alternate between the clusters'),
+  seconds: positive(5, 'duration of each lock and transaction measurement'),
+  'warm-up': positive(2.5, 'seconds of load before the lock and transaction measurements'),
   keys: count(200, 'keys with a TTL, set 10 ms apart'),
   leases: counts([10_000, 100_000], 'numbers of live leases'),
   'lease-ttl': count(30, 'TTL of the live leases in seconds'),
@@ -58,32 +63,44 @@ export const flags = {
  */
 export async function run(values, directory) {
   if (values.etcd) requireEtcd();
+  const clusters = values.etcd ? ['this', 'etcd'] : ['this'];
+  /** @param {string} cluster */
+  const start = (cluster) => (cluster === 'etcd' ? startWithEtcd : startWithRaft)(join(directory, cluster), values);
+  const locks = await compareLocks(clusters, start, values);
+  const lockFailures = failuresOf({
+    'two contenders held the lock together': locks[0].overlaps > 0,
+    [`lock handoffs were under ${minHandoffRatio} times as frequent as etcd's`]:
+      (locks[0]['ratio to etcd'] ?? Infinity) < minHandoffRatio,
+  });
+  if (values.only === 'handoffs') return { results: locks, tables: [locks], failures: lockFailures };
+
   const operations = [];
   const leases = [];
-  for (const cluster of values.etcd ? ['this', 'etcd'] : ['this']) {
-    const start = () => (cluster === 'etcd' ? startWithEtcd : startWithRaft)(join(directory, 'data'), values);
-    console.error(`${cluster}: locks, transactions and expiry`);
-    let target = await start();
+  for (const cluster of clusters) {
+    console.error(`${cluster}: transactions and expiry`);
+    let target = await start(cluster);
     const { client } = target;
-    const locks = await measureLocks(client, values);
     const transactions = await measureTransactions(client, values);
-    operations.push({ cluster, ...locks, 'transactions/s': transactions, ...(await measureExpiry(client, values)) });
+    operations.push({ cluster, 'transactions/s': transactions, ...(await measureExpiry(client, values)) });
     await target.stop();
 
     // Use a new cluster, so that the memory figures do not include the load above.
     console.error(`${cluster}: live leases`);
-    target = await start();
+    target = await start(cluster);
     for await (const row of measureLeases(target, values)) leases.push({ cluster, ...row });
     await target.stop();
   }
   const [own] = operations;
   const failures = failuresOf({
-    'two contenders held the lock together': own.overlaps > 0,
     'a key expired early': own['expiry delay min, ms'] < 0,
     [`a key expired more than ${maxLateMs} ms late`]: own['expiry delay max, ms'] > maxLateMs,
     'a lease was lost': leases.some(({ cluster, lost }) => cluster === 'this' && lost > 0),
   });
-  return { results: [...operations, ...leases], tables: [operations, leases], failures };
+  return {
+    results: [...locks, ...operations, ...leases],
+    tables: [locks, operations, leases],
+    failures: [...lockFailures, ...failures],
+  };
 }
 
 /** @type {(directory: string) => Promise<Target>} */
@@ -137,9 +154,10 @@ const targetOf = (cluster, client) => ({
  * Runs each operation in a closed loop, and returns the completed operations per second after the warm-up.
  * @param {(() => Promise<void>)[]} operations
  * @param {number} seconds
+ * @param {number} warmUp
  */
-async function rateOf(operations, seconds) {
-  const start = performance.now() + 500 * seconds;
+async function rateOf(operations, seconds, warmUp = 0) {
+  const start = performance.now() + 1000 * warmUp;
   const end = start + 1000 * seconds;
   let completed = 0;
   const loops = operations.map(async (operation) => {
@@ -154,10 +172,42 @@ async function rateOf(operations, seconds) {
 }
 
 /**
- * @param {CoordinationClient} client
+ * Keeps all clusters running and alternates between them, so that changes in the speed of the machine cancel out.
+ * @param {string[]} clusters
+ * @param {(cluster: string) => Promise<Target>} start
  * @param {Values} values
  */
-async function measureLocks(client, { contenders, seconds }) {
+async function compareLocks(clusters, start, { contenders, rounds, seconds, 'warm-up': warmUp }) {
+  const coldSeconds = Math.min(5, warmUp);
+  const subjects = [];
+  for (const cluster of clusters) {
+    console.error(`${cluster}: warm-up for lock handoffs`);
+    const target = await start(cluster);
+    const load = await lockLoad(target.client, contenders);
+    const cold = await rateOf(load.operations, coldSeconds);
+    if (warmUp > coldSeconds) await rateOf(load.operations, warmUp - coldSeconds);
+    subjects.push({ cluster, target, cold, ...load, rates: /** @type {number[]} */ ([]) });
+  }
+  for (let round = 0; round < rounds; round++) {
+    console.error(`lock handoffs, round ${round + 1} of ${rounds}`);
+    for (const { operations, rates } of subjects) rates.push(await rateOf(operations, seconds));
+  }
+  for (const { target } of subjects) await target.stop();
+  const etcd = subjects.at(1)?.rates;
+  return subjects.map(({ cluster, cold, rates, overlaps }) => ({
+    cluster,
+    [`lock handoffs/s, first ${coldSeconds} s`]: cold,
+    'lock handoffs/s': median(rates),
+    ...(etcd && { 'ratio to etcd': median(rates.map((rate, round) => rate / etcd[round])) }),
+    overlaps: overlaps(),
+  }));
+}
+
+/**
+ * @param {CoordinationClient} client
+ * @param {number} contenders
+ */
+async function lockLoad(client, contenders) {
   let holders = 0;
   let overlaps = 0;
   const job = async () => {
@@ -167,14 +217,14 @@ async function measureLocks(client, { contenders, seconds }) {
   };
   const locks = await Promise.all(Array.from({ length: contenders }, () => client.contender('lock')));
   const operations = locks.map((withLock) => () => withLock(job));
-  return { 'lock handoffs/s': await rateOf(operations, seconds), overlaps };
+  return { operations, overlaps: () => overlaps };
 }
 
 /**
  * @param {CoordinationClient} client
  * @param {Values} values
  */
-function measureTransactions(client, { callers, seconds }) {
+function measureTransactions(client, { callers, seconds, 'warm-up': warmUp }) {
   const value = Buffer.alloc(256, 'raft');
   const operations = Array.from({ length: callers }, (_, caller) => {
     let revision = 0;
@@ -184,7 +234,7 @@ function measureTransactions(client, { callers, seconds }) {
       ({ revision } = result);
     };
   });
-  return rateOf(operations, seconds);
+  return rateOf(operations, seconds, warmUp);
 }
 
 /**

@@ -1,5 +1,6 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { Session } from 'node:inspector/promises';
+import { SourceMap } from 'node:module';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { buildFlag, count, positive, toggle } from './harness/flags.mjs';
@@ -20,14 +21,14 @@ export const flags = {
 /** A sample belongs to the innermost stack frame whose file or function matches one of these. The first match wins. */
 const stages = {
   'garbage collection': /garbage collector/,
-  client: /bench\/cost|(kv|service)\/dist\/client|(channel|requests)\.js/,
-  'service: decode, validate, respond': /served-(client|calls)\.js|(kv|service)\/dist\/server/,
+  client: /bench\/cost|(kv|service)\/src\/client|(channel|requests)\.ts/,
+  'service: decode, validate, respond': /served-(client|calls)\.ts|(kv|service)\/src\/server/,
   'state machine and sessions':
-    /applier\.js|kv\/dist\/state-machine|node\/sessions\/(table|outcomes|results|session-state)/,
+    /applier\.ts|kv\/src\/state-machine|node\/sessions\/(table|outcomes|results|session-state)/,
   log: /storage-file/,
-  'peer messages: encode, send': /(writer|outbound)\.js|envelope-queue/,
-  'peer messages: receive, decode': /inbound\.js|network-transport|receivers\.js/,
-  'Raft core and node': /core\/dist/,
+  'peer messages: encode, send': /(writer|outbound)\.ts|envelope-queue/,
+  'peer messages: receive, decode': /inbound\.ts|network-transport|receivers\.ts/,
+  'Raft core and node': /core\/src/,
 };
 const otherStage = 'Node.js: event loop, sockets, promises';
 const keys = 10_000;
@@ -125,11 +126,28 @@ function timeByStage({ nodes, samples = [], timeDeltas = [] }) {
     if (nodesById.get(id)?.callFrame.functionName === '(idle)') continue;
     let stage;
     for (let node = nodesById.get(id); node !== undefined && stage === undefined; node = parents.get(node.id)) {
-      const frame = `${node.callFrame.url} ${node.callFrame.functionName}`;
+      const frame = `${sourceOf(node.callFrame)} ${node.callFrame.functionName}`;
       stage = Object.entries(stages).find(([, pattern]) => pattern.test(frame))?.[0];
     }
     stage ??= otherStage;
     times.set(stage, (times.get(stage) ?? 0) + timeDeltas[index]);
   }
   return times;
+}
+
+/** @type {Map<string, SourceMap | undefined>} */
+const sourceMaps = new Map();
+
+/**
+ * Returns the URL of the source file that a function in a bundle was compiled from.
+ * @param {import('node:inspector').Runtime.CallFrame} frame
+ */
+function sourceOf({ url, lineNumber, columnNumber }) {
+  if (!url.startsWith('file:')) return url;
+  if (!sourceMaps.has(url)) {
+    const file = new URL(`${url}.map`);
+    sourceMaps.set(url, existsSync(file) ? new SourceMap(JSON.parse(readFileSync(file, 'utf8'))) : undefined);
+  }
+  const entry = sourceMaps.get(url)?.findEntry(lineNumber, columnNumber) ?? {};
+  return 'originalSource' in entry ? new URL(String(entry.originalSource), url).href : url;
 }

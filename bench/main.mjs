@@ -21,6 +21,7 @@ const benchmarks = {
   cost: 'CPU time of a write or a read, by stage',
   overload: 'load shedding at ten times the sustainable load',
   coordination: 'lock handoffs, transactions, key expiry and live leases, compared with etcd',
+  embedded: 'latency, lock handoffs and start-up of joinCluster, on the leader and on followers',
   memory: 'peak memory and event-loop pauses with many keys, large values and churn',
   micro: 'the Raft core, the message codec and the log encoder in isolation',
   storage: 'append rate and recovery time of a storage backend',

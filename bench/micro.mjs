@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { measure } from 'mitata';
+import { build as bundle } from 'rolldown';
 import { buildFlag, count } from './harness/flags.mjs';
 import { importFrom, root } from './harness/processes.mjs';
 import { median } from './harness/report.mjs';
@@ -140,15 +141,28 @@ async function codecSubject(checkout) {
 async function logSubject(checkout) {
   // No entry point exposes the encoder without file I/O. The type import makes `pnpm check` fail if the file moves.
   /** @type {typeof import('../packages/storage-file/src/append/write-encoder.js')} */
-  const { batchBytesBound, WriteEncoder } = await importFrom(
-    resolve(checkout, 'packages/storage-file/dist/append/write-encoder.js'),
-    checkout,
+  const { batchBytesBound, WriteEncoder } = await importSource(
+    resolve(checkout, 'packages/storage-file/src/append/write-encoder.ts'),
   );
   const encoder = new WriteEncoder(7);
   return () => {
     encoder.begin(1, 0, 0);
     encoder.batch(new Uint8Array(8), entries, 1, batchBytesBound(8, entries));
   };
+}
+
+/**
+ * Compiles and imports a source file that the published bundles do not export.
+ * @param {string} input
+ */
+async function importSource(input) {
+  const { output } = await bundle({
+    input,
+    platform: 'node',
+    resolve: { conditionNames: ['@raft/source', 'import', 'default'], extensionAlias: { '.js': ['.ts', '.js'] } },
+    write: false,
+  });
+  return import(`data:text/javascript,${encodeURIComponent(output[0].code)}`);
 }
 
 /**

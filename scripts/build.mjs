@@ -1,11 +1,9 @@
 // Builds the packages that have changed, in dependency order.
 import { spawnSync } from 'node:child_process';
-import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { removeStaleChunks } from './chunks.mjs';
-
-const apps = join(import.meta.dirname, '../apps');
+import { packages } from './packages.mjs';
 
 /**
  * Returns whether the build succeeded. When quiet, only errors are shown.
@@ -21,7 +19,7 @@ export function build({ quiet }) {
   });
   if (status !== 0) console.error(`${stdout ?? ''}${stderr ?? ''}The build failed; see the errors above.`);
   // Turborepo restores cached outputs without clearing the directory, so old chunks can remain.
-  for (const name of readdirSync(apps)) removeStaleChunks(join(apps, name, 'dist'));
+  for (const { folder } of packages) removeStaleChunks(join(folder, 'dist'));
   return status === 0;
 }
 

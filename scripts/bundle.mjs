@@ -1,11 +1,12 @@
 // Bundles the binaries listed in the current directory's package.json into a few files in dist/. Without bundling,
 // loading hundreds of modules would take longer than most commands. Third-party licenses go into LICENSES.txt.
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
-import { basename, join } from 'node:path';
+import { basename } from 'node:path';
 import { rolldown } from 'rolldown';
 import { minifySync } from 'rolldown/utils';
-import { listFile, removeStaleChunks } from './chunks.mjs';
+import { escapeNonAscii, writeBundle } from './chunks.mjs';
+import { licenses } from './licenses.mjs';
 
 const { bin, dependencies = {} } = JSON.parse(readFileSync('package.json', 'utf8'));
 const input = Object.fromEntries(
@@ -65,17 +66,8 @@ for (const file of output) {
   files.set(file.fileName, escapeNonAscii(code));
   files.delete(`${file.fileName}.map`);
 }
-files.set(
-  'LICENSES.txt',
-  licenses(output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds.map(withSlashes) : []))),
-);
-files.set(listFile, [...files.keys()].join('\n'));
-mkdirSync('dist', { recursive: true });
-// Do not rewrite unchanged files, because running processes may be loading them.
-for (const [name, text] of files)
-  if (!existsSync(join('dist', name)) || readFileSync(join('dist', name), 'utf8') !== text)
-    writeFileSync(join('dist', name), text);
-removeStaleChunks('dist');
+files.set('LICENSES.txt', licenses(output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []))));
+writeBundle('dist', files);
 
 /**
  * Module ids are native paths, so they contain backslashes on Windows.
@@ -97,29 +89,4 @@ function matches(pattern) {
 function chunkFileNames({ name, facadeModuleId }) {
   const packageName = /\/(?:packages|apps)\/([\w-]+)\/src\/index/.exec(withSlashes(facadeModuleId ?? ''))?.[1];
   return `${packageName ?? name}-[hash].js`;
-}
-
-/**
- * Escapes non-ASCII characters. This is safe because, with comments stripped, they occur only in strings and regular
- * expressions. Even one such character doubles the memory that Node.js uses for the source, and slows startup by 10%.
- * @param {string} code
- */
-function escapeNonAscii(code) {
-  return code.replace(/[^\0-\x7f]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
-}
-
-/**
- * Returns the license texts of the packages that contain these files.
- * @param {string[]} files
- */
-function licenses(files) {
-  const folders = new Set(files.flatMap((file) => /^.*\/node_modules\/(@[^/]+\/)?[^/]+(?=\/)/.exec(file)?.[0] ?? []));
-  return [...folders]
-    .map((folder) => {
-      const { name, version, license } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-      const file = readdirSync(folder).find((each) => /^licen[cs]e/i.test(each));
-      return `${name} ${version} (${license})\n\n${file === undefined ? '' : readFileSync(join(folder, file), 'utf8').trim()}\n`;
-    })
-    .toSorted()
-    .join(`\n${'-'.repeat(80)}\n\n`);
 }

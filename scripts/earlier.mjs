@@ -24,7 +24,7 @@ export function knowsCommit(commit) {
 }
 
 /**
- * Builds the server of an earlier commit in `directory`, which must not exist yet. Third-party packages are reused from
+ * Builds the server and `@raft/embedded` of an earlier commit in `directory`, which must not exist yet. Third-party packages are reused from
  * this checkout, so they must be compatible with the versions in the earlier lockfile.
  * @param {string} commit
  * @param {string} directory
@@ -47,9 +47,17 @@ export function buildEarlier(commit, directory) {
       cpSync(join(root, links), join(directory, links), { recursive: true, verbatimSymlinks: true });
   }
   const compiler = join(dirname(createRequire(import.meta.url).resolve('typescript/package.json')), 'bin/tsc');
-  run(commit, directory, compiler, '-b', 'apps/server');
+  const projects = ['apps/server', 'packages/embedded'].filter((folder) => existsSync(join(directory, folder)));
+  run(commit, directory, compiler, '-b', ...projects);
   // The compiler does not copy the generated JavaScript files.
   cpSync(join(directory, 'proto/src/generated'), join(directory, 'proto/dist/generated'), { recursive: true });
+  // In commits that have this script, the compiler emits only declarations.
+  const libraryBundler = join(directory, 'scripts/bundle-library.mjs');
+  if (existsSync(libraryBundler)) {
+    const libraries = ['proto', ...readdirSync(join(directory, 'packages')).map((name) => `packages/${name}`)];
+    for (const folder of libraries.filter((each) => existsSync(join(directory, each, 'dist'))))
+      run(commit, join(directory, folder), libraryBundler);
+  }
   const bundler = join(directory, 'scripts/bundle.mjs');
   if (existsSync(bundler)) run(commit, join(directory, 'apps/server'), bundler);
 }

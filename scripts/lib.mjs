@@ -44,7 +44,8 @@ function compile() {
   const compiler = join(dirname(createRequire(import.meta.url).resolve('typescript/package.json')), 'bin/tsc');
   run(root, join(root, 'proto/scripts/copy-generated.mjs'));
   run(root, compiler, '-b', root);
-  for (const { folder, manifest } of compiled) if (manifest.bin) run(folder, join(root, 'scripts/bundle.mjs'));
+  for (const { folder, manifest } of compiled)
+    run(folder, join(root, 'scripts', manifest.bin ? 'bundle.mjs' : 'bundle-library.mjs'));
   // Build the live dashboard, which is served by @raft/monitor and by the `raft-server` bundle.
   run(root, join(root, 'apps/dashboard/scripts/build.mjs'));
   for (const folder of ['packages/monitor', 'apps/server']) {

@@ -57,8 +57,8 @@ const testsOf = ({ tests, file }) => tests ?? [`${packageOf(file)}/test`];
  * @param {string} folder
  */
 function compile(folder) {
-  const flags = ['--noCheck', '--composite', 'false', '--incremental', 'false', '--tsBuildInfoFile', 'null'];
-  execFileSync('tsc', ['-p', join(copy, folder), ...flags], { stdio: 'pipe' });
+  if (folder !== '')
+    execFileSync('node', [join(copy, 'scripts/bundle-library.mjs')], { cwd: join(copy, folder), stdio: 'pipe' });
   // Rebuild the binaries, because they bundle the packages that they use.
   for (const app of ['apps/server', 'apps/client'])
     execFileSync('node', ['../../scripts/bundle.mjs'], { cwd: join(copy, app), stdio: 'pipe' });

@@ -11,7 +11,7 @@ const program = `
   import { createSocket } from 'node:dgram';
   import { once } from 'node:events';
   import { promisify } from 'node:util';
-  import { lookupHost } from ${JSON.stringify(new URL('../../packages/net/dist/link/lookup.js', import.meta.url).href)};
+  import { lookupHost } from ${JSON.stringify(new URL('../../packages/net/dist/internal.js', import.meta.url).href)};
   const server = createSocket('udp4', (query, { port, address }) => {
     if (query.includes('dead')) return;
     const end = query.indexOf(0, 12) + 5;

@@ -1,5 +1,7 @@
+import { execFileSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { build } from 'rolldown';
 import { expect, it } from 'vitest';
 import { root } from '../repo/files.js';
 
@@ -26,4 +28,58 @@ it.each([
   expect(loaded.filter((file) => /\/(transport|storage|config-text)-/.test(file))).toEqual([]);
   // A single non-ASCII character doubles the memory that Node.js uses for a file's source.
   expect(loaded.filter((file) => statSync(file).size !== readFileSync(file, 'utf8').length)).toEqual([]);
+});
+
+function evaluate(source: string, ...flags: string[]): string {
+  return execFileSync(process.execPath, [...flags, '--input-type=module', '--eval', source], {
+    cwd: root,
+    encoding: 'utf8',
+  });
+}
+
+it('importing @raft/embedded loads at most 55 modules, including dependencies', () => {
+  const output = evaluate(`
+    import { Session } from 'node:inspector';
+    const session = new Session();
+    const urls = new Set();
+    session.connect();
+    session.on('Debugger.scriptParsed', ({ params }) => urls.add(params.url));
+    session.post('Debugger.enable');
+    await import('@raft/embedded');
+    console.log(JSON.stringify([...urls].filter((url) => /^file:.*js$/.test(url))));`);
+  const loaded = JSON.parse(output) as string[];
+  expect(loaded).toContainEqual(expect.stringContaining('/core/dist/index.js'));
+  expect(loaded.length).toBeLessThanOrEqual(55);
+});
+
+it('a stack trace from a library has the original names and source files', () => {
+  const source = `
+    import { parseAddress } from '@raft/net';
+    try { parseAddress('host:99999'); } catch (error) { console.log(error.stack); }`;
+  expect(evaluate(source, '--enable-source-maps')).toMatch(
+    /^InvalidArgumentError: .*at parseAddress \(\S+src.\S+\.ts:/s,
+  );
+});
+
+it.each([
+  ['RaftError', '@raft/core'],
+  ['encodeSet', '@raft/kv'],
+])('an application that imports only %s from %s bundles less than 10 kB', async (name, from) => {
+  const { output } = await build({
+    input: import.meta.filename,
+    plugins: [
+      {
+        name: 'application',
+        load: (id) => (id === import.meta.filename ? `export { ${name} } from '${from}';` : undefined),
+      },
+    ],
+    output: { minify: true },
+    write: false,
+  });
+  expect(output[0].code.length).toBeLessThan(10_000);
+});
+
+it('@raft/kv carries the license of the sorted-btree code that it includes', () => {
+  const code = loadedAtStartup('packages/kv/dist/index.js').map((file) => readFileSync(file, 'utf8'));
+  expect(code.join('')).toMatch(/\/\*! sorted-btree .*Permission is hereby granted/s);
 });

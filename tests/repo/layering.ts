@@ -89,8 +89,9 @@ function checkImport(
   if (target !== undefined && workspace.packages.get(target)?.exports?.[entry] === undefined) {
     return `${specifier} is not exported by ${name}`;
   }
-  // Apps are bundled with everything that they import, so they may list it under devDependencies.
-  const bundled = folder.startsWith('apps/') ? manifest.devDependencies?.[name] : undefined;
+  // Apps are bundled with everything that they import, so they may list it under devDependencies. Libraries bundle
+  // only sorted-btree.
+  const bundled = folder.startsWith('apps/') || name === 'sorted-btree' ? manifest.devDependencies?.[name] : undefined;
   const listed = manifest.dependencies?.[name] ?? manifest.peerDependencies?.[name] ?? bundled;
   if (listed === undefined) return `${name} is not a declared dependency of ${manifest.name}`;
   return undefined;

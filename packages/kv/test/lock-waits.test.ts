@@ -40,6 +40,8 @@ async function cluster(options: KvServiceOptions = {}) {
     network,
     follower,
     wait,
+    service,
+    reads,
     /** Returns the types of the queries that the follower has served since the last call. */
     takeQueries: () => reads.mock.calls.splice(0).map(([query]) => query.type),
     async grant(lock: string): Promise<number> {
@@ -91,6 +93,19 @@ it('reads one lease per handoff, however many requests wait', async () => {
   await revoke(ids[0]!);
   expect(await outcome(calls[50]!)).toBe(true);
   expect(takeQueries().filter((type: string) => type === 'lease')).toHaveLength(1);
+});
+
+it('needs no ReadIndex round for a lease that it has applied, unless it has no leader', async () => {
+  const { grant, wait, idle, reads, network, follower, service } = await cluster();
+  const [holder, next] = [await grant('a'), await grant('a')];
+  await idle();
+  reads.mockClear();
+  expect([await outcome(wait(holder)), await outcome(wait(next, 0))]).toEqual([true, false]);
+  expect(reads.mock.calls.map(([, options]) => options?.level)).toEqual(['local', 'local']);
+  network.isolate(follower.id);
+  await vi.waitUntil(() => follower.status().leaderId === undefined, poll);
+  const request = kvV1.Request.encode({ timeoutMs: 50, forward: true, waitForLock: { lease: holder } }).finish();
+  expect(await outcome(ask(service, request))).toBe('RAFT_TIMEOUT');
 });
 
 it('reports that changes were lost when a reader is too far behind', () => {

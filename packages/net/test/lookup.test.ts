@@ -86,3 +86,14 @@ test('waits for a slow system lookup if the name servers cannot resolve the name
   const hosts = new HostLookup({ clock, system, servers: nowhere });
   expect(await hosts.find('slow')).toEqual(addressOf('slow'));
 });
+
+test('waits only briefly for the system resolver if the name is known', async () => {
+  const waits: number[] = [];
+  const setTimer: typeof clock.setTimer = (at, task) => (waits.push(at), real.setTimer(real.now(), task));
+  const results = [Promise.resolve(addressOf('node'))];
+  const system = () => results.pop() ?? never;
+  const hosts = new HostLookup({ clock: { ...real, now: () => 0, setTimer }, system, servers: () => never });
+  await hosts.find('node');
+  expect(await hosts.find('node')).toEqual(addressOf('node'));
+  expect(waits).toEqual([500, 20]);
+});

@@ -19,6 +19,8 @@ export interface DirectoryWatchOptions {
   /** Called at most once, with `RAFT_STORAGE_IO`. */
   readonly onLost: (error: StorageError) => void;
   readonly warn: (message: string) => void;
+  /** Replaces `fs.stat`, which uses the thread pool. */
+  readonly stat?: (path: string) => Promise<{ readonly dev: bigint; readonly ino: bigint }>;
 }
 
 export interface DirectoryWatch {
@@ -94,7 +96,7 @@ class Watch implements DirectoryWatch {
     this.#identities = new Map(open.map((name) => [name, this.#identities.get(name)]));
     for (const name of [...open, ...closed]) {
       const path = join(directory, name);
-      const found = await identify(path);
+      const found = await identify(path, this.#options);
       if (found !== undefined && found === (this.#identities.get(name) ?? found)) {
         if (this.#identities.has(name)) this.#identities.set(name, found);
         continue;
@@ -103,7 +105,7 @@ class Watch implements DirectoryWatch {
       const current = await files();
       if (!current.open.includes(name) && !current.closed.includes(name)) continue;
       if (found !== undefined) return `${path} was replaced`;
-      const what = (await identify(directory)) === undefined ? `the data directory ${directory}` : path;
+      const what = (await identify(directory, this.#options)) === undefined ? `the data directory ${directory}` : path;
       return `${what} was deleted or moved`;
     }
     return undefined;
@@ -111,9 +113,9 @@ class Watch implements DirectoryWatch {
 }
 
 /** Returns undefined if nothing exists at the path. */
-async function identify(path: string): Promise<string | undefined> {
+async function identify(path: string, options: DirectoryWatchOptions): Promise<string | undefined> {
   try {
-    const { dev, ino } = await stat(path, { bigint: true });
+    const { dev, ino } = await (options.stat?.(path) ?? stat(path, { bigint: true }));
     return `${dev}:${ino}`;
   } catch (error) {
     if (missingCodes.has((error as NodeJS.ErrnoException).code)) return undefined;

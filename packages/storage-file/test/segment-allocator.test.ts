@@ -4,7 +4,7 @@ import type { FileSystem } from '../src/disk/file-system.js';
 
 const MiB = 1024 * 1024;
 
-function recordedAllocator(): { allocator: SegmentAllocator; done: string[] } {
+function recordedAllocator(nextId = 2): { allocator: SegmentAllocator; done: string[] } {
   const done: string[] = [];
   const file = {
     write: async ({ length }: Uint8Array) => (done.push(`${length / MiB}`), length),
@@ -16,7 +16,7 @@ function recordedAllocator(): { allocator: SegmentAllocator; done: string[] } {
     fileSystem: fileSystem as unknown as FileSystem,
     directory: 'log',
     segmentBytes: 2.5 * MiB,
-    nextId: 1,
+    nextId,
     isReady: false,
     onFailure: (error) => void done.push(error.message),
   });
@@ -43,4 +43,13 @@ test('fills a segment in small writes while appends are small, and in large ones
   await Promise.resolve();
   allocator.prepare(MiB);
   await expect.poll(() => done.join(' ')).toBe(`${small(1)}${15 / 16} sync 1 sync 0.5 sync rename`);
+});
+
+test('keeps the first segment small, unless the first batch needs more', async () => {
+  const { allocator } = recordedAllocator(1);
+  allocator.prepare(0);
+  expect((await allocator.take(1)).bytes).toBe(MiB);
+  allocator.prepare(0);
+  expect((await allocator.take(1)).bytes).toBe(2.5 * MiB);
+  expect((await recordedAllocator(1).allocator.take(2 * MiB)).bytes).toBe(2.5 * MiB);
 });

@@ -176,20 +176,23 @@ export function ownVoteDurable(state: RaftState): void {
 
 export function requestVotes(state: RaftState, preVote: boolean): void {
   for (const to of new Set([...state.configuration.voters, ...state.configuration.outgoing])) {
-    if (to === state.id) continue;
-    state.messagesAfterHardState.push({
-      type: 'requestVote',
-      from: state.id,
-      to,
-      term: preVote ? state.currentTerm + 1 : state.currentTerm,
-      preVote,
-      transfer: state.candidate?.isTransfer ?? false,
-      lastLogIndex: state.log.lastIndex,
-      lastLogTerm: state.log.lastTerm,
-      storeId: state.options.storeId,
-      ...initialVersions(state),
-    });
+    if (to !== state.id) requestVote(state, to, preVote);
   }
+}
+
+export function requestVote(state: RaftState, to: NodeId, preVote: boolean): void {
+  state.messagesAfterHardState.push({
+    type: 'requestVote',
+    from: state.id,
+    to,
+    term: preVote ? state.currentTerm + 1 : state.currentTerm,
+    preVote,
+    transfer: state.candidate?.isTransfer ?? false,
+    lastLogIndex: state.log.lastIndex,
+    lastLogTerm: state.log.lastTerm,
+    storeId: state.options.storeId,
+    ...initialVersions(state),
+  });
 }
 
 // RequestVote RPC

@@ -7,6 +7,8 @@ import type { Leader } from './state.js';
 // confirm leadership for reads. `startHeartbeatRound` in `leader.ts` schedules them.
 
 const none: readonly Entry[] = [];
+/** With this many uncommitted entries, the leader is under load, and the next entries will carry the commit index. */
+const BUSY_ENTRIES = 4;
 
 /** Runs after `sendAppends`, because a message with entries can take the place of a heartbeat. */
 export function sendHeartbeats(state: Leader): void {
@@ -27,10 +29,16 @@ function sendHeartbeat(state: Leader, to: NodeId, progress: Progress): void {
   if ((isDue && asks) || isCommitDue(state, progress)) sendAppend(state, to, progress, none);
 }
 
-/** The commit index is piggybacked on the next entries, or sent separately if none follow soon. */
-function isCommitDue({ leader: { sendCommitAt }, log, now }: Leader, progress: Progress): boolean {
-  const isQuiet = log.commitIndex === log.lastIndex && progress.nextIndex > log.lastIndex && now >= sendCommitAt;
-  return isQuiet && progress.state === 'replicate' && progress.sentCommit < log.commitIndex;
+/**
+ * The commit index is piggybacked on the next entries. It is sent separately if none follow soon, or immediately if a
+ * caller on the follower is waiting for it.
+ */
+function isCommitDue({ leader, log, now }: Leader, progress: Progress): boolean {
+  if (progress.state !== 'replicate' || progress.sentCommit >= log.commitIndex) return false;
+  if (progress.nextIndex <= log.lastIndex) return false;
+  const uncommitted = log.lastIndex - log.commitIndex;
+  const isAwaited = progress.sentCommit < progress.awaitedIndex || now < progress.awaitsCommitsUntil;
+  return isAwaited ? uncommitted < BUSY_ENTRIES : uncommitted === 0 && now >= leader.sendCommitAt;
 }
 
 /** Sends a heartbeat without a log consistency check, so it can safely arrive before entries that were sent earlier. */

@@ -1,4 +1,5 @@
 import type { AppendEntriesResponse } from '../messages.js';
+import { isSoleVoter } from './extensions/sole-voter.js';
 import { quorumOf } from './followers.js';
 import type { RoundLease } from './heartbeat-times.js';
 import type { Progress } from './progress.js';
@@ -38,6 +39,8 @@ export function updateStoredPromise(state: RaftState): void {
   // Store the promise along with a vote. On a slow disk, a separate write would delay the response to the new leader.
   const hasVoted = state.votedFor !== undefined && state.configuration.voters.length > 1;
   if (hasVoted && state.hardStateDirty) storePromise(state);
+  // No other leader relies on a sole voter that has been elected, so its next start does not have to wait.
+  if (state.storedPromiseMs > 0 && state.isLeader() && isSoleVoter(state)) state.storedPromiseMs = 0;
   if (state.now >= state.earlierPromiseEndsAt)
     state.storedPromiseMs = Math.min(state.storedPromiseMs, promiseMs(state));
 }

@@ -8,7 +8,7 @@ export interface RaftOptions {
   readonly electionTimeoutMs: { readonly min: number; readonly max: number };
   readonly preVote: boolean;
   readonly checkQuorum: boolean;
-  /** How long a leader waits for new entries that carry the commit index before it sends the index alone. */
+  /** How long a leader waits for new entries to carry the commit index to a follower that has no caller waiting. */
   readonly commitNoticeDelayMs: number;
   readonly maxMessageBytes: number;
   readonly maxInflightMessages: number;

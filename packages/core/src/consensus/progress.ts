@@ -28,6 +28,10 @@ export class Progress {
   sentInOrderAt: number = Number.NEGATIVE_INFINITY;
   /** The commit index in the last message. */
   sentCommit: LogIndex = 0;
+  /** A forwarded command or a read on the follower is waiting until the follower learns that this index is committed. */
+  awaitedIndex: LogIndex = 0;
+  /** Until this time, a caller on the follower may be waiting for any entry (`extensions/forwarding.ts`). */
+  awaitsCommitsUntil: number = Number.NEGATIVE_INFINITY;
   /** When the last response arrived. Initially, when the leader started tracking this follower. */
   contactAt: number;
   /** A probe is in flight. The next heartbeat or reply releases the next probe. */

@@ -10,9 +10,11 @@ import { isFromOtherCluster } from './extensions/cluster-uuid.js';
 import { recordInitialVersions } from './extensions/command-version.js';
 import { diskIsFull, writeCompleted } from './extensions/disk-health.js';
 import { forward, receivePropose } from './extensions/forwarding.js';
-import { receiveWhileFounding, startFounding } from './extensions/founding.js';
+import { pollMember, receiveWhileFounding, startFounding } from './extensions/founding.js';
 import { isHandingOver, jobLeaseMs, recordJobs } from './extensions/leader-jobs.js';
+import { isResponsePassive, isWritePassive } from './extensions/passive-events.js';
 import { memberConnected, memberDisconnected, memberReturned, probeSoon, wakeGroup } from './extensions/quiescence.js';
+import { campaignIfSoleVoter } from './extensions/sole-voter.js';
 import type { JobActivity } from './extensions/state.js';
 import { finalHeartbeats, wakeForMessage } from './extensions/wake-up.js';
 import { flush } from './flush.js';
@@ -56,12 +58,15 @@ import { receiveTimeoutNow, transferAway, transferIfReady, transferLeadership } 
  * 4. applies the entries up to `applicableIndex`;
  * 5. schedules the next step no later than `deadline`.
  *
+ * Between steps, the host may offer an event to `tryReceive` or `tryPersisted`, which saves a step if it has no effects.
+ *
  * `now` is monotonic time in milliseconds. An exception indicates an invariant violation: the host must stop the node.
  */
 export class Raft extends RaftStatus {
   constructor(options: RaftOptions, initial: InitialState, now: number) {
     super(new RaftState(options, initial, now));
     if (initial.founding !== undefined) startFounding(this.state, initial.founding);
+    campaignIfSoleVoter(this.state);
   }
 
   // Events
@@ -106,6 +111,20 @@ export class Raft extends RaftStatus {
     writeCompleted(state, sequence, answeredAt);
     if (state.isHardStateDurable) ownVoteDurable(state);
     if (state.isLeader()) advanceCommitIndex(state);
+  }
+
+  /** Like `receive`, but between steps. Returns false and does nothing if the message needs a step. */
+  tryReceive(message: Message, now: number): boolean {
+    if (message.type !== 'appendEntriesResponse' || !isResponsePassive(this.state, message, now)) return false;
+    this.receive(message, now);
+    return true;
+  }
+
+  /** Like `persisted`, but between steps. Returns false and does nothing if the completed write needs a step. */
+  tryPersisted(sequence: number, now: number): boolean {
+    if (!isWritePassive(this.state, now)) return false;
+    this.persisted(sequence, now);
+    return true;
   }
 
   /**
@@ -272,7 +291,9 @@ export class Raft extends RaftStatus {
   }
 
   peerUp(peer: NodeId, now: number): void {
-    probeSoon(this.#at(now), peer);
+    const state = this.#at(now);
+    probeSoon(state, peer);
+    pollMember(state, peer);
   }
 
   /** Records a disconnect, even outside a step. Returns whether the host must run a step that calls `peerDown`. */
@@ -282,7 +303,7 @@ export class Raft extends RaftStatus {
 
   /** Records a connection, even outside a step. Returns whether the host must run a step that calls `peerUp`. */
   recordPeerUp(peer: NodeId): boolean {
-    return memberConnected(this.state, peer);
+    return memberConnected(this.state, peer) || this.state.founding !== undefined;
   }
 
   /** Ends or postpones quiescence, because a caller is waiting for a member. */

@@ -25,6 +25,8 @@ function completeRead(state: RaftState, reader: Reader, index: LogIndex | undefi
   else {
     const { from: to, id } = reader;
     const { id: from, currentTerm: term } = state;
+    const progress = state.leader?.progress.get(to);
+    if (progress !== undefined) progress.awaitedIndex = Math.max(progress.awaitedIndex, index ?? 0);
     state.messagesAfterHardState.push({ type: 'readIndexResponse', from, to, term, id, index });
   }
 }

@@ -2,7 +2,6 @@ import { type LogIndex, RaftError, TimeoutError } from '@raft/core';
 import { MAX_TIMER_MS } from '@raft/core/internal';
 import type { kvV1 } from '@raft/proto';
 import { type Dispatcher, type History, type PreparedRequest, protoRequest } from '@raft/service/internal';
-import type { TransactionResult } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';
 import type { HeldLease } from './lease.js';
 
@@ -41,19 +40,18 @@ export function isFull(error: unknown): error is RaftError {
   return error instanceof RaftError && (error.code === 'RAFT_STORAGE_FULL' || error.code === 'RAFT_MEMORY_FULL');
 }
 
-/** Runs an idempotent transaction, and retries it after timeouts for as long as the lease is held. */
-export async function transactWhileHeld(
+/** Sends an idempotent request, and retries it after timeouts for as long as the lease is held. */
+export async function callWhileHeld<Type extends 'get' | 'transaction'>(
   dispatcher: Dispatcher<KeyValueResponse>,
   lease: HeldLease,
-  transaction: NonNullable<kvV1.Request.$Properties['transaction']>,
+  request: PreparedRequest<Type>,
   signal?: AbortSignal,
-): Promise<TransactionResult> {
+): Promise<KeyValueResponse & { readonly type: Type }> {
   const { clock, timeoutMs: minMs } = dispatcher.options;
-  const request = idempotentWrite('transaction', transaction, lease);
   for (;;) {
     const timeoutMs = Math.min(Math.max(minMs, lease.deadline - clock.now()), MAX_TIMER_MS);
     try {
-      return await dispatcher.call(request, { timeoutMs, signal }, 'own');
+      return (await dispatcher.call(request, { timeoutMs, signal }, 'own')) as KeyValueResponse & { type: Type };
     } catch (error) {
       if (!(error instanceof TimeoutError && lease.isHeld())) throw error;
     }

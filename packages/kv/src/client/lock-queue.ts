@@ -1,6 +1,7 @@
-import { RaftError, TimeoutError } from '@raft/core';
+import { type CallOptions, RaftError, TimeoutError } from '@raft/core';
 import { type Dispatcher, protoRequest } from '@raft/service/internal';
 import type { KeyValueResponse } from '../wire/response.js';
+import { LockBatcher } from './lock-batcher.js';
 import { attemptMsFor } from './lease-requests.js';
 import type { HeldLease } from './lease.js';
 import type { Leases } from './leases.js';
@@ -12,6 +13,14 @@ export interface LockRequest {
   readonly ttlMs: number;
   readonly timeoutMs: number | undefined;
   readonly signal: AbortSignal | undefined;
+}
+
+/** The conditions under which a call gives up its claim to the lock. */
+export interface Conditions {
+  /** Gives up if the lock is taken. */
+  readonly ifFree?: boolean;
+  /** Runs before each attempt to join the queue, as part of the wait, and gives up if it resolves with true. */
+  readonly unless?: (options: CallOptions) => Promise<boolean>;
 }
 
 /** After these errors, a waiter joins the queue again with a new lease. */
@@ -31,18 +40,24 @@ export class LockQueue {
   readonly #dispatcher: Dispatcher<KeyValueResponse>;
   readonly #leases: Leases;
   readonly #closing: AbortSignal;
+  readonly #batcher: LockBatcher;
 
   constructor(dispatcher: Dispatcher<KeyValueResponse>, leases: Leases, closing: AbortSignal) {
     this.#dispatcher = dispatcher;
     this.#leases = leases;
     this.#closing = closing;
+    this.#batcher = new LockBatcher(dispatcher.options.clock);
   }
 
-  /** Resolves with a lease that holds the lock, or with undefined if `ifFree` is set and the lock is taken. */
-  async acquire(request: LockRequest, ifFree: boolean): Promise<HeldLease | undefined> {
+  /** Resolves with a lease that holds the lock and needs a {@link release}, or with undefined if a condition ended the call. */
+  async acquire(request: LockRequest, { ifFree = false, unless }: Conditions = {}): Promise<HeldLease | undefined> {
     const { clock, backoffMs, logger } = this.#dispatcher.options;
     const { timeoutMs } = request;
     const waiting = new LinkedController(request.signal, this.#closing);
+    // A grant with an unknown outcome would block the queue for its TTL, so it is worth retrying for that long.
+    const callMs = Math.max(this.#dispatcher.options.timeoutMs, Math.min(request.ttlMs, maxGrantMs));
+    const options = { timeoutMs: callMs, signal: waiting.signal };
+    let isAdmitted = false;
     let lastError: RaftError | undefined;
     let timeout: TimeoutError | undefined;
     const expire = (): void => {
@@ -54,17 +69,22 @@ export class LockQueue {
     try {
       for (;;) {
         try {
-          return await this.#queue(request, ifFree, waiting.signal);
+          if (unless !== undefined) {
+            if (await unless(options)) return undefined;
+            isAdmitted = true;
+          }
+          return await this.#queue(request, ifFree, options);
         } catch (error) {
           if (waiting.signal.aborted) throw timeout ?? abortedError(waiting.signal);
           if (!(error instanceof RaftError)) throw error;
           // `maxInFlight` rejects new calls. It must not end one that is already waiting.
-          const isCrowdedOut = lastError !== undefined && error.code === 'RAFT_OVERLOADED';
+          const isCrowdedOut = isAdmitted && error.code === 'RAFT_OVERLOADED';
           if (!isCrowdedOut && !transientCodes.has(error.code)) throw error;
           if (lastError === undefined) {
             logger('warn', `could not acquire a lock; retrying: ${error.message}`, { event: 'lock_retry', error });
           }
           lastError = error;
+          isAdmitted = true;
         }
         await this.#dispatcher.pause(backoffMs.max, waiting.signal);
       }
@@ -74,20 +94,33 @@ export class LockQueue {
     }
   }
 
+  /** Leaves the queue. Resolves with whether the lease still existed, or with undefined if that is unknown. */
+  release(lock: Uint8Array, lease: HeldLease): Promise<boolean | undefined> {
+    const releasing = this.#leases.revoker.release(lease);
+    this.#batcher.left(lock);
+    return releasing;
+  }
+
   /** Joins the queue once, and leaves it again on any failure. */
-  async #queue({ lock, ttlMs }: LockRequest, ifFree: boolean, signal: AbortSignal): Promise<HeldLease | undefined> {
-    // A grant with an unknown outcome would block the queue for its TTL, so it is worth retrying for that long.
-    const timeoutMs = Math.max(this.#dispatcher.options.timeoutMs, Math.min(ttlMs, maxGrantMs));
-    const granted = await this.#leases.grant({ ttlMs, lock, ifFree }, { timeoutMs, signal });
+  async #queue(
+    { lock, ttlMs }: LockRequest,
+    ifFree: boolean,
+    options: CallOptions & { readonly signal: AbortSignal },
+  ): Promise<HeldLease | undefined> {
+    const { signal } = options;
+    const grant = () => this.#leases.grant({ ttlMs, lock, ifFree }, options);
+    const granted = await (ifFree ? grant() : this.#batcher.send(lock, signal, grant));
     if (granted === undefined) return undefined;
     const { lease, holdsLock } = granted;
+    const waiting = holdsLock ? undefined : this.#batcher.send(lock, signal, () => this.#waitForLock(lease, signal));
+    this.#batcher.joined(lock);
     try {
-      if (!holdsLock) await this.#waitForLock(lease, signal);
+      await waiting;
       if (!lease.isHeld()) throw lease.endReason!;
       return lease;
     } catch (error) {
       const failure = lease.endReason ?? error;
-      await this.#leases.revoker.waitBriefly(this.#leases.revoker.release(lease));
+      await this.#leases.revoker.waitBriefly(this.release(lock, lease));
       throw failure;
     }
   }

@@ -7,7 +7,7 @@ import type { KeyValueResponse } from '../wire/response.js';
 import { type Arguments, checkName } from './arguments.js';
 import type { HeldLease } from './lease.js';
 import { type Leases, leaseTtl } from './leases.js';
-import { LockQueue, type LockRequest } from './lock-queue.js';
+import { type Conditions, LockQueue, type LockRequest } from './lock-queue.js';
 import type { Revoker } from './revoker.js';
 import type { Shutdown } from './shutdown.js';
 import { abortedError, LinkedController } from './signals.js';
@@ -60,24 +60,27 @@ export class Locks {
     return { lock, ttlMs: leaseTtl(ttlMs), timeoutMs, signal };
   }
 
-  run<Result>(request: LockRequest, job: Job<Result>): Promise<Result> {
-    return this.runWithLease(request, (context) => job(context));
+  async run<Result>(request: LockRequest, job: Job<Result>): Promise<Result> {
+    const lease = await this.#shutdown.track(this.#queue.acquire(request));
+    return this.#shutdown.track(this.#hold(request, lease!, (context) => job(context)));
   }
 
-  async runWithLease<Result>(request: LockRequest, job: LeaseJob<Result>): Promise<Result> {
-    const lease = await this.#shutdown.track(this.#queue.acquire(request, false));
-    return this.#shutdown.track(this.#hold(lease!, job, request.signal));
-  }
-
-  async tryRun<Result>(request: LockRequest, job: Job<Result>): Promise<TryLockResult<Result>> {
+  tryRun<Result>(request: LockRequest, job: Job<Result>): Promise<TryLockResult<Result>> {
     const timeoutMs = request.timeoutMs ?? this.#dispatcher.options.timeoutMs;
-    const lease = await this.#shutdown.track(this.#queue.acquire({ ...request, timeoutMs }, true));
-    if (lease === undefined) return { acquired: false };
-    const holding = this.#hold(lease, (context) => job(context), request.signal);
-    return { acquired: true, result: await this.#shutdown.track(holding) };
+    return this.runIf({ ...request, timeoutMs }, { ifFree: true }, (context) => job(context));
   }
 
-  async #hold<Result>(lease: HeldLease, job: LeaseJob<Result>, signal: AbortSignal | undefined): Promise<Result> {
+  async runIf<Result>(
+    request: LockRequest,
+    conditions: Conditions,
+    job: LeaseJob<Result>,
+  ): Promise<TryLockResult<Result>> {
+    const lease = await this.#shutdown.track(this.#queue.acquire(request, conditions));
+    if (lease === undefined) return { acquired: false };
+    return { acquired: true, result: await this.#shutdown.track(this.#hold(request, lease, job)) };
+  }
+
+  async #hold<Result>({ lock, signal }: LockRequest, lease: HeldLease, job: LeaseJob<Result>): Promise<Result> {
     const running = new LinkedController(lease.signal, signal);
     const isHeld = (): boolean => lease.isHeld() && !running.signal.aborted;
     let outcome: { readonly result: Result } | { readonly error: unknown };
@@ -90,7 +93,7 @@ export class Locks {
       outcome = { error };
     }
     // Start the release first, or a client that is closing would end the lease and report the lock as lost.
-    const releasing = this.#release(lease);
+    const releasing = this.#release(lock, lease);
     endJob();
     const lost = await releasing;
     running.unlink();
@@ -104,13 +107,13 @@ export class Locks {
   }
 
   /** Releases the lock, and resolves with the reason if it had already been lost. */
-  async #release(lease: HeldLease): Promise<LeaseLostError | undefined> {
+  async #release(lock: Uint8Array, lease: HeldLease): Promise<LeaseLostError | undefined> {
     if (!lease.isHeld()) {
-      await this.#revoker.waitBriefly(this.#revoker.release(lease));
+      await this.#revoker.waitBriefly(this.#queue.release(lock, lease));
       return lease.endReason;
     }
     // A lease that is gone before its deadline was revoked by someone else since the last renewal.
-    const existed = await this.#revoker.release(lease);
+    const existed = await this.#queue.release(lock, lease);
     if (existed !== false || this.#dispatcher.options.clock.now() >= lease.deadline) return undefined;
     return new LeaseLostError(`lease ${lease.id} was lost: it was revoked`);
   }

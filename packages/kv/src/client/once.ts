@@ -1,16 +1,15 @@
-import { InvalidArgumentError, type JobContext } from '@raft/core';
+import { type CallOptions, InvalidArgumentError, type JobContext } from '@raft/core';
 import { checkInteger, checkOptions, checkType } from '@raft/core/internal';
-import type { Dispatcher } from '@raft/service/internal';
-import { type Bytes, concat, toBytes } from '../bytes.js';
+import { type Dispatcher, type PreparedRequest, protoRequest } from '@raft/service/internal';
+import { type Bytes, concat, toBinary, toBytes } from '../bytes.js';
 import { LeaseLostError } from '../errors.js';
 import type { TransactionResult } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';
 import { checkName } from './arguments.js';
-import { attemptMsFor, isFull, transactWhileHeld } from './lease-requests.js';
+import { attemptMsFor, callWhileHeld, idempotentWrite, isFull } from './lease-requests.js';
 import type { HeldLease } from './lease.js';
 import { type Job, type LockOptions, lockOptionNames, type Locks } from './locks.js';
 import { abortedError } from './signals.js';
-import { onlyResult } from './writes.js';
 
 export interface OnceOptions extends LockOptions {
   /**
@@ -50,40 +49,51 @@ export async function once<Result>(
   const request = locks.prepare(concat([toBytes(markerPrefix), toBytes(checkName('name', name))]), job, options);
   const key = request.lock;
   const mark = (value: string) => ({ set: { key, value: toBytes(value), ttlMs: rememberMs } });
+  const encode = protoRequest({ get: { key } });
+  const read = { type: 'get', encode, kind: 'read', scope: key, attemptMs: attemptMsFor(request.ttlMs) } as const;
   let outcome: OnceResult<Result> | undefined;
   // A full cluster can stay full, so the caller may stop waiting for the record. The attempts continue without it.
   let stopWaiting!: (error: unknown) => void;
   const abandoned = new Promise<never>((_, reject) => (stopWaiting = reject));
   const onFull = (error: unknown): void => void (request.signal?.aborted === true && stopWaiting(error));
 
+  /** A run that has only started may still be in progress, and the caller must wait for it in the lock's queue. */
+  async function isDone(limits: CallOptions): Promise<boolean> {
+    const { found } = await dispatcher.call(read, limits);
+    return found !== undefined && toBinary(found.value) === 'done';
+  }
+
   async function runUnlessMarked(context: JobContext, lease: HeldLease): Promise<OnceResult<Result>> {
     const checkHeld = (): void => {
       if (!context.isHeld()) throw abortedError(context.signal);
     };
     const compare = [{ key, token: lease.id }];
-    // Reading and writing the marker are separate steps, so that each is idempotent. The lock makes them atomic.
-    const read = { compare, success: [{ get: key }], failure: [{ get: key }] };
-    let start = await transactWhileHeld(dispatcher, lease, read, context.signal);
-    if (onlyResult(start.results, 'get').found !== undefined) return { ran: false };
-    if (start.succeeded && ifInterrupted === 'skip') {
-      start = await transactWhileHeld(dispatcher, lease, { compare, success: [mark('started')] }, context.signal);
+    const write = (value: string) => idempotentWrite('transaction', { compare, success: [mark(value)] }, lease);
+    // Reading and writing the marker are separate steps, so that each is idempotent. The lock makes them atomic: earlier
+    // holders can no longer write the marker, and the read is linearizable, so it sees what they wrote.
+    const { found } = await callWhileHeld(dispatcher, lease, { ...read, history: lease.history }, context.signal);
+    if (found !== undefined) return { ran: false };
+    if (ifInterrupted === 'skip') {
+      const start = await callWhileHeld(dispatcher, lease, write('started'), context.signal);
+      if (!start.succeeded) throw new LeaseLostError('the lock was lost before the job started');
     }
-    if (!start.succeeded) throw new LeaseLostError('the lock was lost before the job started');
     checkHeld();
     const result = await job(context);
     // A job that returns after its signal has aborted may have stopped halfway.
     checkHeld();
-    const end = await record(dispatcher, lease, { compare, success: [mark('done')] }, onFull);
+    const end = await record(dispatcher, lease, write('done'), onFull);
     if (!end.succeeded) throw new LeaseLostError('the lock was lost before the run was recorded');
     return { ran: true, result };
   }
 
   try {
-    const running = locks.runWithLease(
+    const running = locks.runIf(
       request,
+      { unless: isDone },
       async (context, lease) => (outcome = await runUnlessMarked(context, lease)),
     );
-    return await Promise.race([running, abandoned]);
+    const run = await Promise.race([running, abandoned]);
+    return run.acquired ? run.result : { ran: false };
   } catch (error) {
     // Losing the lock no longer matters once the marker has decided the outcome.
     if (outcome !== undefined && error instanceof LeaseLostError) return outcome;
@@ -95,12 +105,12 @@ export async function once<Result>(
 async function record(
   dispatcher: Dispatcher<KeyValueResponse>,
   lease: HeldLease,
-  transaction: Parameters<typeof transactWhileHeld>[2],
+  request: PreparedRequest<'transaction'>,
   onFull: (error: unknown) => void,
 ): Promise<TransactionResult> {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await transactWhileHeld(dispatcher, lease, transaction);
+      return await callWhileHeld(dispatcher, lease, request);
     } catch (error) {
       if (!isFull(error) || !lease.isHeld()) throw error;
       const message = `could not record a finished job; retrying while its lock is held: ${error.message}`;

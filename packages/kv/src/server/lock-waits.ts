@@ -30,6 +30,7 @@ export class LockWaits {
   readonly #byLease = new Map<LogIndex, Set<LockWait>>();
   #size = 0;
   #isListening = false;
+  #hasLeader = false;
   /** The position of the next change to read from the store's `LockChanges`. */
   #nextChange = 0;
 
@@ -45,9 +46,8 @@ export class LockWaits {
   async wait(id: LogIndex, waitMs: number, { timeoutMs = maxWaitMs, signal }: CallOptions): Promise<boolean> {
     const clock = instrumentsOf(this.#node)?.host.clock ?? systemClock();
     const until = clock.now() + Math.min(waitMs, maxWaitMs, timeoutMs);
-    // A follower may not have applied the grant yet. After this read, a lease that is missing locally has ended.
-    const answer = await this.#node.read({ type: 'lease', id }, { timeoutMs, signal, level: 'linearizable' });
-    if (holdsLock(id, answer)) return true;
+    this.#listen();
+    if (holdsLock(id, await this.#find(id, { timeoutMs, signal }))) return true;
     if (clock.now() >= until || signal?.aborted === true) return false;
     if (this.#size >= this.#maxWaiting) {
       throw new OverloadedError(`too many pending lock requests (the limit is ${this.#maxWaiting}); try again later`);
@@ -60,7 +60,6 @@ export class LockWaits {
     const waits = this.#byLease.get(id) ?? new Set();
     this.#byLease.set(id, waits.add(wait));
     this.#size++;
-    this.#listen();
     // The lock may have been handed over since the first read.
     void this.#check(id);
     try {
@@ -74,9 +73,22 @@ export class LockWaits {
     }
   }
 
+  /**
+   * The applied state suffices if it has the lease: a lease that has acquired its lock keeps it until the lease ends, and
+   * its client learns of that from its renewals. A node without a leader may never see the handoff, so it has to ask.
+   */
+  async #find(id: LogIndex, options: CallOptions): Promise<StoreAnswer> {
+    const query = { type: 'lease', id } as const;
+    const applied = await this.#node.read(query, { ...options, level: 'local' });
+    if (this.#hasLeader && (applied as StoreAnswer & { type: 'lease' }).lease !== undefined) return applied;
+    // A follower may not have applied the grant yet. After this read, a lease that is missing locally has ended.
+    return this.#node.read(query, { ...options, level: 'linearizable' });
+  }
+
   #listen(): void {
     if (this.#isListening) return;
     this.#isListening = true;
+    this.#hasLeader = this.#node.status().leaderId !== undefined;
     const onChange = (): void => {
       if (this.#size > 0) void this.#checkChanged();
     };
@@ -85,6 +97,7 @@ export class LockWaits {
     // A node that is cut off would not see the handoff, and the lock would stay idle. Send its clients elsewhere.
     const redirect = (): void => this.#rejectAll(new NotLeaderError(undefined, undefined));
     this.#node.on('role', ({ leaderId }) => {
+      this.#hasLeader = leaderId !== undefined;
       if (leaderId === undefined) redirect();
     });
     this.#node.on('removed', redirect);

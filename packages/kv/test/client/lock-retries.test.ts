@@ -61,11 +61,10 @@ describe('once', () => {
     expect(await cluster.run(cluster.connect().client.get('__once/job'))).toBeDefined();
   });
 
-  it.each([1, 2])('with skip, runs the job although the responses to transaction %i are lost', async (nth) => {
+  it.each(['get', 'transaction'])('with skip, runs the job although responses to its %s are lost', async (type) => {
     const cluster = await virtualCluster();
     const connection = cluster.connect({ timeoutMs: 200 });
-    connection.losesResponse = ({ transaction }) =>
-      Boolean(nth === 1 ? transaction?.success?.[0]?.get : transaction?.success?.[0]?.set);
+    connection.losesResponse = ({ body }) => body === type && connection.sent.some(({ grantLease }) => grantLease);
     const call = watch(connection.client.once('job', () => 7, { ttlMs: 3000, ifInterrupted: 'skip' }));
     await cluster.advance(600);
     expect(call.code).toBe('pending');

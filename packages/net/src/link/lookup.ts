@@ -13,6 +13,11 @@ import { resolveWithoutThread } from './resolver.js';
 const maxLookups = 2;
 /** Milliseconds to wait for the system resolver before trying the fallbacks. */
 const timeoutMs = 500;
+/**
+ * The same for a name that was resolved before. This is long enough for a healthy resolver to report a new address, and
+ * short enough that a saturated thread pool does not hold up reconnecting.
+ */
+const knownTimeoutMs = 20;
 /** Maximum number of cached names. */
 const maxNames = 1000;
 
@@ -46,7 +51,8 @@ export class HostLookup {
     const slow = Symbol('slow');
     let stop = (): void => {};
     const timeout = new Promise<typeof slow>((resolve) => {
-      const timer = clock.setTimer(clock.now() + timeoutMs, () => resolve(slow));
+      const waitMs = this.#known.has(name) ? knownTimeoutMs : timeoutMs;
+      const timer = clock.setTimer(clock.now() + waitMs, () => resolve(slow));
       stop = () => timer.cancel();
     });
     const first = await Promise.race([result, timeout]).finally(stop);

@@ -1,6 +1,6 @@
 import type { LookupAddress } from 'node:dns';
 import { Resolver } from 'node:dns/promises';
-import { readFile } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 
 const hostsFile =
@@ -11,12 +11,12 @@ const hostsFile =
  * then the name servers with each search domain.
  */
 export async function resolveWithoutThread(name: string): Promise<readonly LookupAddress[]> {
-  const listed = (await linesOf(hostsFile))
+  const listed = linesOf(hostsFile)
     .filter((words) => words.includes(name.toLowerCase(), 1))
     .map(([address = '']) => ({ address, family: isIP(address) }))
     .filter(({ family }) => family !== 0);
   if (listed.length > 0) return listed;
-  const [, ...domains] = (await linesOf('/etc/resolv.conf')).findLast(([key]) => key === 'search') ?? [];
+  const [, ...domains] = linesOf('/etc/resolv.conf').findLast(([key]) => key === 'search') ?? [];
   const searched = domains.map((domain) => `${name}.${domain}`);
   for (const candidate of name.includes('.') ? [name, ...searched] : [...searched, name]) {
     const found = await queryNameServers(candidate);
@@ -38,8 +38,14 @@ async function queryNameServers(name: string): Promise<LookupAddress[] | undefin
   });
 }
 
-/** Returns the words of each line, without comments. Like the system resolver, treats an unreadable file as empty. */
-async function linesOf(file: string): Promise<string[][]> {
-  const text = await readFile(file, 'utf8').catch(() => '');
+/** Returns the words of each line, without comments. Reads synchronously, because the thread pool may be saturated. */
+function linesOf(file: string): string[][] {
+  let text: string;
+  try {
+    text = readFileSync(file, 'utf8');
+  } catch {
+    // Like the system resolver, treat an unreadable file as empty.
+    return [];
+  }
   return text.split('\n').map((line) => line.replace(/#.*/s, '').trim().toLowerCase().split(/\s+/));
 }

@@ -13,6 +13,8 @@ const zeros: Buffer = Buffer.alloc(1024 * 1024);
  */
 const smallAppendBytes = 8 * 1024;
 const smallFillBytes = 64 * 1024;
+/** The first segment is small, because the first write of a new node waits until it is filled. */
+const firstSegmentBytes = 1024 * 1024;
 /**
  * Minimum interval between background allocation attempts on a full disk. Each attempt temporarily takes the remaining
  * space from other applications.
@@ -77,7 +79,8 @@ export class SegmentAllocator {
     this.#fillBytes = appendBytes < smallAppendBytes ? smallFillBytes : zeros.length;
     if (this.#readyBytes > 0 || this.#making !== undefined) return;
     if (this.#error !== undefined && realTime.now() - this.#failedAt < retryMs) return;
-    this.#making = this.#make(this.#options.segmentBytes);
+    const { segmentBytes } = this.#options;
+    this.#making = this.#make(this.#nextId === 1 ? Math.min(segmentBytes, firstSegmentBytes) : segmentBytes);
   }
 
   /** Opens the next segment, of at least `bytes` bytes. Throws `RAFT_STORAGE_FULL` if the disk is too full. */

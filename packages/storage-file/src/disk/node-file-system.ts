@@ -1,17 +1,15 @@
-import * as fs from 'node:fs';
-import { copyFile, mkdir, readdir, rename, unlink } from 'node:fs/promises';
+import { constants } from 'node:fs';
+import { copyFile, mkdir } from 'node:fs/promises';
 import { dirname, normalize, resolve } from 'node:path';
-import { promisify } from 'node:util';
-import { StorageError } from '@raft/core';
 import { lockDirectory, watchDirectory } from '@raft/storage-common';
 import { retryWhileOutOfDescriptors, syncDirectory, syncFile } from '@raft/storage-common/internal';
-import type { File, FileSystem, OpenMode } from './file-system.js';
+import type { FileSystem, OpenMode } from './file-system.js';
+import { IoThread } from './io-thread.js';
+import { canCloseInPool, NodeFile, writesThrough } from './node-file.js';
+import type { SystemCalls } from './system-calls.js';
+import { threadPool } from './thread-pool.js';
 
-const { COPYFILE_EXCL, COPYFILE_FICLONE, O_CREAT, O_DSYNC, O_EXCL, O_RDONLY, O_RDWR } = fs.constants;
-
-// On Linux, O_DSYNC combines write and fdatasync, which saves a thread pool round trip. On other platforms the flag is
-// unavailable or, as on macOS, does not flush the drive's cache as fdatasync does.
-const writesThrough = process.platform === 'linux';
+const { COPYFILE_EXCL, COPYFILE_FICLONE, O_CREAT, O_DSYNC, O_EXCL, O_RDONLY, O_RDWR } = constants;
 
 const flags: Readonly<Record<OpenMode, number>> = {
   read: O_RDONLY,
@@ -20,117 +18,100 @@ const flags: Readonly<Record<OpenMode, number>> = {
   durable: writesThrough ? O_RDWR | O_DSYNC : O_RDWR,
 };
 
-const open = promisify(fs.open);
-const close = promisify(fs.close);
-
-export const nodeFileSystem: FileSystem = {
-  async open(path, mode) {
-    const fd = await retryWhileOutOfDescriptors(() => open(path, flags[mode], 0o600));
-    return new NodeFile(path, fd, mode);
-  },
-  async makeDirectory(path) {
-    const whole = normalize(path);
-    const first = await mkdir(whole, { recursive: true, mode: 0o700 });
-    if (first === undefined) return;
-    // Keep relative paths relative, because the process may lack permission to read the ancestor directories.
-    for (let made = whole; made !== dirname(made); made = dirname(made)) {
-      await syncDirectory(dirname(made));
-      if (resolve(made) === resolve(first)) return;
-    }
-  },
-  list: (directory) => retryWhileOutOfDescriptors(() => readdir(directory)),
-  rename,
-  remove: unlink,
-  async copy(from, to) {
-    await retryWhileOutOfDescriptors(() => copyFile(from, to, COPYFILE_EXCL | COPYFILE_FICLONE));
-    await syncFile(to);
-  },
-  syncDirectory,
-  lock: lockDirectory,
-  watch: watchDirectory,
-};
-
-type Done<T> = (error: Error | null, value: T) => void;
-
 /**
- * Non-durable writes up to this size are synchronous. They take about 10 microseconds, compared with about 100 for a
- * thread pool round trip.
+ * Creates the real file system. Everything that an open storage does runs on the thread that `startThread` provides, or
+ * in the thread pool if that rejects. Creating and locking a directory, and copying files, always use the pool.
  */
-const shortWriteBytes = 512;
+export function createNodeFileSystem(startThread: () => Promise<IoThread>): FileSystem {
+  let current: Promise<IoThread | Error> | undefined;
+  const start = (): Promise<IoThread | Error> => startThread().catch((error: Error) => error);
 
-/** Uses the `fs` callback API, which is faster than file handles because each write needs only one promise. */
-class NodeFile implements File {
-  readonly #path: string;
-  #fd: number | undefined;
-  readonly #mode: OpenMode;
-  #inFlight = 0;
-  /** Called when the last operation in flight ends. */
-  #idle: (() => void) | undefined;
-
-  constructor(path: string, fd: number, mode: OpenMode) {
-    this.#path = path;
-    this.#fd = fd;
-    this.#mode = mode;
+  async function system(): Promise<SystemCalls> {
+    const thread = await (current ??= start());
+    return thread instanceof IoThread ? thread : threadPool;
   }
 
-  async read(target: Uint8Array, position: number): Promise<number> {
-    let done = 0;
-    while (done < target.length) {
-      const at = done;
-      const count = await this.#run<number>((fd, ended) =>
-        fs.read(fd, target, at, target.length - at, position + at, ended),
-      );
-      if (count === 0) break;
-      done += count;
-    }
-    return done;
+  /** Replaces a thread that has stopped or could not start, so that a storage can be opened again. */
+  function restart(): Promise<IoThread | Error> {
+    const keepIfRunning = async (thread: IoThread | Error): Promise<IoThread | Error> =>
+      thread instanceof IoThread && !thread.isStopped ? thread : start();
+    return (current = current?.then(keepIfRunning) ?? start());
   }
 
-  write(source: Uint8Array, position: number): Promise<number> {
-    const isDurable = this.#mode === 'durable';
-    if (!isDurable && source.length <= shortWriteBytes) {
-      return new Promise((resolve) => resolve(fs.writeSync(this.#openFd(), source, 0, source.length, position)));
-    }
-    return this.#run((fd, ended) =>
-      fs.write(fd, source, 0, source.length, position, (error, written) => {
-        // The caller discards a short write, so there is nothing to sync.
-        if (error || !isDurable || writesThrough || written < source.length) ended(error, written);
-        else fs.fdatasync(fd, (failed) => ended(failed, written));
-      }),
-    );
+  async function open(path: string, mode: OpenMode): Promise<NodeFile> {
+    const calls = await system();
+    const fd = await retryWhileOutOfDescriptors(() => calls.call('open', path, flags[mode], 0o600));
+    return new NodeFile(calls, path, fd, mode);
   }
 
-  sync(): Promise<void> {
-    return this.#run<void>((fd, ended) => fs.fdatasync(fd, (error) => ended(error)));
-  }
+  return {
+    open,
+    makeDirectory(path) {
+      // This is the first step of opening a storage. Let the thread start in the meantime.
+      current ??= start();
+      return makeDirectory(path);
+    },
+    async list(directory) {
+      const calls = await system();
+      return retryWhileOutOfDescriptors(() => calls.call('readdir', directory));
+    },
+    async rename(from, to) {
+      await (await system()).call('rename', from, to);
+    },
+    async remove(path) {
+      const calls = await system();
+      // While the file is open, unlink only removes its name, and the slow part is left to `close`. This is only an
+      // optimization, so it is skipped if the file cannot be opened.
+      const fd = canCloseInPool(calls) ? await calls.call('open', path, O_RDONLY, 0).catch(() => undefined) : undefined;
+      try {
+        await calls.call('unlink', path);
+      } finally {
+        if (fd !== undefined) await new NodeFile(calls, path, fd, 'read').close();
+      }
+    },
+    async copy(from, to) {
+      await retryWhileOutOfDescriptors(() => copyFile(from, to, COPYFILE_EXCL | COPYFILE_FICLONE));
+      await syncFile(to);
+    },
+    async syncDirectory(path) {
+      // Windows cannot open a directory. NTFS journals directory entries itself.
+      if (process.platform === 'win32') return;
+      const calls = await system();
+      const fd = await retryWhileOutOfDescriptors(() => calls.call('open', path, O_RDONLY, 0));
+      try {
+        await calls.call('fsync', fd);
+      } finally {
+        await calls.call('close', fd);
+      }
+    },
+    async lock(directory, warn) {
+      const starting = restart();
+      const release = await lockDirectory(directory, warn);
+      const thread = await starting;
+      if (!(thread instanceof IoThread)) {
+        warn(`cannot start the I/O thread, so a busy thread pool will delay log writes: ${thread.message}`);
+      }
+      return release;
+    },
+    watch: (options) =>
+      watchDirectory({ ...options, stat: async (path) => (await system()).call('stat', path, { bigint: true }) }),
+  };
+}
 
-  async size(): Promise<number> {
-    return (await this.#run<fs.Stats>((fd, ended) => fs.fstat(fd, ended))).size;
-  }
-
-  /** Waits for in-flight operations before closing, because the next opened file may reuse the descriptor number. */
-  async close(): Promise<void> {
-    const fd = this.#openFd();
-    this.#fd = undefined;
-    if (this.#inFlight > 0) await new Promise<void>((resolve) => (this.#idle = resolve));
-    await close(fd);
-  }
-
-  #openFd(): number {
-    if (this.#fd === undefined) throw new StorageError('RAFT_STORAGE_CLOSED', `${this.#path} is closed; open it again`);
-    return this.#fd;
-  }
-
-  #run<T>(operation: (fd: number, ended: Done<T>) => void): Promise<T> {
-    return new Promise((resolve, reject) => {
-      operation(this.#openFd(), (error, value) => {
-        if (--this.#inFlight === 0) this.#idle?.();
-        if (error) reject(error);
-        else resolve(value);
-      });
-      // Count the operation only after it has started, because it may throw synchronously. Its callback cannot run
-      // before this line.
-      this.#inFlight++;
-    });
+async function makeDirectory(path: string): Promise<void> {
+  const whole = normalize(path);
+  const first = await mkdir(whole, { recursive: true, mode: 0o700 });
+  if (first === undefined) return;
+  // Keep relative paths relative, because the process may lack permission to read the ancestor directories.
+  for (let made = whole; made !== dirname(made); made = dirname(made)) {
+    await syncDirectory(dirname(made));
+    if (resolve(made) === resolve(first)) return;
   }
 }
+
+/** Shared by all storage instances, so that they share one I/O thread. */
+export const nodeFileSystem: FileSystem = createNodeFileSystem(async () => {
+  // A worker with its own flags would not be subject to the application's file system permissions.
+  if (process.permission !== undefined) throw new Error('the permission model is enabled');
+  return IoThread.start();
+});

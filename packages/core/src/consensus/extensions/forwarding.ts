@@ -1,6 +1,7 @@
 import type { ForwardedCommand, Propose, ProposeRejection } from '../../messages.js';
 import type { LogIndex } from '../../types.js';
 import { appendEntry, validateProposal } from '../leader.js';
+import type { Progress } from '../progress.js';
 import type { RaftState } from '../state.js';
 
 // A follower forwards client commands to the leader. The transport may duplicate or delay messages, so each command has
@@ -30,11 +31,11 @@ export function receivePropose(state: RaftState, message: Propose): void {
   // `taken` does not survive a restart, so this node may have accepted the same message before. Term 0 has no leader.
   if (term > 0 && term <= state.startTerm) return;
   if (!state.isLeader() || term !== state.currentTerm) return respond(state, message, 0, 0, 'notLeader');
-  const isMember = state.leader.progress.has(from);
-  if (!isMember && !taken.has(from) && taken.size >= MAX_SENDERS) return;
+  const progress = state.leader.progress.get(from);
+  if (progress === undefined && !taken.has(from) && taken.size >= MAX_SENDERS) return;
   // Rejected commands are remembered too: the sender may be a member when the message arrives again.
   remember(state, message);
-  if (!isMember) return respond(state, message, 0, 0, 'notLeader');
+  if (progress === undefined) return respond(state, message, 0, 0, 'notLeader');
   const index = state.log.lastIndex + 1;
   let rejection: ProposeRejection | undefined;
   let accepted = 0;
@@ -44,7 +45,18 @@ export function receivePropose(state: RaftState, message: Propose): void {
     appendEntry(state, type, data);
     accepted++;
   }
+  if (accepted > 0) expectCaller(state, progress);
   respond(state, message, index, accepted, rejection);
+}
+
+/**
+ * Exempts the follower from the delay of commit notifications. Its caller waits for its own entry, and often for
+ * another member's next: a request for a lock is followed by a wait for the holder's release. The leader cannot see that
+ * wait, so it assumes one for a heartbeat interval. For a longer wait, the delay is a small fraction of the total.
+ */
+function expectCaller({ log, now, options }: RaftState, progress: Progress): void {
+  progress.awaitedIndex = log.lastIndex;
+  progress.awaitsCommitsUntil = now + options.heartbeatIntervalMs;
 }
 
 function remember({ forwarding: { taken } }: RaftState, { from, id, commands }: Propose): void {

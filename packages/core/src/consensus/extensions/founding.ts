@@ -3,7 +3,7 @@ import { shellWord } from '../../shell-word.js';
 import { EntryType } from '../../types.js';
 import type { Configuration, NodeId } from '../../types.js';
 import { encodeConfiguration } from '../configuration.js';
-import { requestVotes } from '../election.js';
+import { requestVote, requestVotes } from '../election.js';
 import type { RaftState } from '../state.js';
 import type { Founding } from './state.js';
 
@@ -38,9 +38,17 @@ export function continueFounding(state: RaftState, founding: Founding): void {
   founding.notice = notice;
 }
 
+/** Polls a member that has just become reachable, because earlier requests to it were probably dropped. */
+export function pollMember(state: RaftState, id: NodeId): void {
+  const { founding } = state;
+  if (founding?.configuration.voters.includes(id) === true && !founding.newcomers.has(id)) requestVote(state, id, true);
+}
+
 /** Returns true if the message needs no further handling. */
 export function receiveWhileFounding(state: RaftState, founding: Founding, message: Message): boolean {
-  if (message.type === 'requestVote') foundWith(state, founding, message);
+  // Only a node that is polling asks about term 1. Its response makes it a newcomer, which ends the exchange.
+  if (message.type === 'requestVote' && message.term === 1) pollMember(state, message.from);
+  else if (message.type === 'requestVote') foundWith(state, founding, message);
   else if (message.type === 'requestVoteResponse') recordBootstrapResponse(state, founding, message);
   return message.type === 'requestVoteResponse';
 }
@@ -53,7 +61,13 @@ function recordBootstrapResponse(state: RaftState, founding: Founding, message: 
   const { configuration, newcomers } = founding;
   if (message.granted || message.term <= 1) newcomers.add(message.from);
   else founding.established = message.from;
-  if (configuration.voters.every((id) => newcomers.has(id))) found(state);
+  if (!configuration.voters.every((id) => newcomers.has(id))) return;
+  found(state);
+  // There is no leader to wait for. A short random delay makes a split vote unlikely, and spreads the leaders of groups
+  // that start together over the nodes. Its minimum lets the remaining responses to polls arrive, which would otherwise
+  // count as rejected pre-votes.
+  const { heartbeatIntervalMs, random } = state.options;
+  state.electionDeadline = state.now + heartbeatIntervalMs * (0.25 + 0.75 * random());
 }
 
 /** A candidate whose log has only the first entry has just bootstrapped the cluster. Do the same before voting. */

@@ -102,6 +102,7 @@ export class Driver<Command, Result, Query, Answer> {
       storage,
       persisted: (sequence) => {
         const completedAt = clock.now();
+        if (this.#withoutStep(() => this.raft.tryPersisted(sequence, completedAt))) return;
         this.steps.enqueue((now) => this.raft.persisted(sequence, now, completedAt));
       },
       full: (sequence) => this.steps.enqueue((now) => this.raft.storageFull(sequence, now)),
@@ -186,7 +187,24 @@ export class Driver<Command, Result, Query, Answer> {
   attach(storeId: string): void {
     const { options, transport } = this.#host;
     const identity = { storeId, commandVersion: options.raft.commandVersion };
-    transport.attach(options.groupId, transportReceiver(this.raft, this.steps, identity, options.logger));
+    const receive = (messages: readonly Message[]): void => this.#receive(messages);
+    transport.attach(options.groupId, transportReceiver(this.raft, this.steps, receive, identity, options.logger));
+  }
+
+  #receive(messages: readonly Message[]): void {
+    const { clock } = this.#host.options;
+    if (messages.length === 1 && this.#withoutStep(() => this.raft.tryReceive(messages[0]!, clock.now()))) return;
+    this.steps.receive(messages);
+  }
+
+  /** Offers an event to the Raft core between steps, unless it would overtake others. Returns whether it was handled. */
+  #withoutStep(offer: () => boolean): boolean {
+    try {
+      return this.steps.isIdle && offer();
+    } catch (error) {
+      this.#host.failed('the Raft core failed', error);
+      return true;
+    }
   }
 
   configure(): void {

@@ -14,6 +14,7 @@ export class StepScheduler {
   #messages: Message[] = [];
   #inputs: Input[] = [];
   #isScheduled = false;
+  #isRunning = false;
   #isStopped = false;
   #timer: Timer | undefined;
   #timerAt = Number.POSITIVE_INFINITY;
@@ -27,6 +28,11 @@ export class StepScheduler {
 
   get isScheduled(): boolean {
     return this.#isScheduled;
+  }
+
+  /** Whether the node is between steps, with no input waiting. */
+  get isIdle(): boolean {
+    return !this.#isScheduled && !this.#isRunning && !this.#isStopped;
   }
 
   receive(messages: readonly Message[]): void {
@@ -61,7 +67,10 @@ export class StepScheduler {
   readonly #begin = (): void => {
     this.#isScheduled = false;
     this.#dueAt = Number.POSITIVE_INFINITY;
-    if (!this.#isStopped) this.#run();
+    if (this.#isStopped) return;
+    this.#isRunning = true;
+    this.#run();
+    this.#isRunning = false;
   };
 
   /** Schedules a step no later than `at`, in milliseconds. Each step must request all deadlines that still apply. */

@@ -18,6 +18,7 @@ interface OwnIdentity {
 export function transportReceiver(
   raft: Raft,
   steps: StepScheduler,
+  receive: Receiver['receive'],
   { storeId, commandVersion = 0 }: OwnIdentity,
   logger: Logger,
 ): Receiver {
@@ -29,7 +30,7 @@ export function transportReceiver(
       stores: raft.configuration.stores,
       ...(commandVersion === 0 ? {} : { commandVersion }),
     }),
-    receive: (messages) => steps.receive(messages.filter((message) => isValid(message, logger))),
+    receive: (messages) => receive(messages.filter((message) => isValid(message, logger))),
     // Most groups only need to record the peer's connection state, which does not require a step.
     peerDown(peer) {
       if (steps.isScheduled || raft.recordPeerDown(peer)) steps.enqueue((now) => raft.peerDown(peer, now));

@@ -1,0 +1,111 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { build } from 'rolldown';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { RaftError } from '@raft/core';
+import { fileStorage } from '@raft/storage-file';
+import { createNodeFileSystem } from '../src/disk/node-file-system.js';
+import { failAt, startFaultyThread } from './support/faulty-thread.js';
+import { after, contentOf, doStep, empty, entry, identity, snapshotOf } from './support/model.js';
+import type { Step } from './support/model.js';
+
+let root: string;
+beforeEach(() => void (root = mkdtempSync(join(tmpdir(), 'raft-io-thread-'))));
+afterEach(() => rmSync(root, { recursive: true }));
+
+describe('with a saturated thread pool', () => {
+  const url = new URL('support/saturated-pool.mjs', import.meta.url);
+  const script = fileURLToPath(url);
+  const result = { lastBytes: [9, 10], snapshotBytes: 2 * 1024 * 1024, snapshots: 1, code: 'RAFT_STORAGE_IO' };
+  const printed = (isPoolBlocked: boolean): string => `${JSON.stringify({ ...result, isPoolBlocked })}\n`;
+
+  beforeEach(({ skip }) => {
+    if (process.platform === 'win32') skip('needs named pipes in the file system');
+    execFileSync('mkfifo', [join(root, 'pipe')]);
+  });
+
+  function run(command: string, args: string[], extra: Record<string, string> = {}): string {
+    const env = { ...process.env, DIRECTORY: root, UV_THREADPOOL_SIZE: '4', DENO_NO_UPDATE_CHECK: '1', ...extra };
+    const ended = spawnSync(command, args, { env, encoding: 'utf8', timeout: 30_000, killSignal: 'SIGKILL' });
+    expect({ status: ended.status, stderr: ended.stderr }).toEqual({ status: 0, stderr: '' });
+    return ended.stdout;
+  }
+
+  test('a storage keeps working, and its thread does not load preloaded modules', () => {
+    const preload = join(root, 'preload.cjs');
+    writeFileSync(preload, `if (!require('node:worker_threads').isMainThread) throw new Error('preloaded');`);
+    const args = ['--require', preload, '--input-type=module', '-e', `import '${url.href}'`];
+    expect(run(process.execPath, args, { NODE_OPTIONS: `--require "${preload}"` })).toBe(printed(true));
+  });
+
+  test('it works in a worker thread', () => {
+    const source = `new (require('node:worker_threads').Worker)(${JSON.stringify(script)})`;
+    expect(run(process.execPath, ['-e', source])).toBe(printed(true));
+  });
+
+  test('it works in a minified CommonJS bundle', async () => {
+    const file = join(root, 'bundle.cjs');
+    await build({ input: script, platform: 'node', output: { file, format: 'cjs', minify: true } });
+    expect(run(process.execPath, [file])).toBe(printed(true));
+  });
+
+  test.for([['bun'], ['deno', 'run', '--allow-all']])('it works on %s', ([command, ...flags], { skip }) => {
+    if (spawnSync(command!, ['--version']).error !== undefined) skip(`needs ${command}`);
+    // Their pools may have more than four threads.
+    expect([printed(true), printed(false)]).toContain(run(command!, [...flags, script]));
+  });
+
+  test('under the permission model, it uses the pool instead and warns', () => {
+    const flag = process.allowedNodeEnvironmentFlags.has('--permission') ? '--permission' : '--experimental-permission';
+    const allowed = ['--allow-fs-read=*', '--allow-fs-write=*', '--allow-child-process', '--allow-worker'];
+    if (process.allowedNodeEnvironmentFlags.has('--allow-net')) allowed.push('--allow-net');
+    const output = run(process.execPath, [flag, ...allowed, '--no-warnings', script], { SATURATE: 'no' });
+    expect(output.split(/(?<=\n)/)).toEqual([expect.stringMatching(/^warn: .*permission model/), printed(false)]);
+  });
+});
+
+describe('a fault in each system call of the I/O thread loses no acknowledged write', { timeout: 180_000 }, () => {
+  const configuration = { voters: ['n1'], outgoing: [], learners: [], addresses: {}, stores: {}, returning: [] };
+  const meta = { index: 2, term: 1, configuration, configurationIndex: 1 };
+  const steps: Step[] = [
+    { type: 'append', batch: { hardState: { term: 1, votedFor: 'n1', commitIndex: 0 }, entries: [] } },
+    ...[1, 2, 3].map((index): Step => ({ type: 'append', batch: { entries: [entry(index, 1, 40_000)] } })),
+    { type: 'snapshot', meta, data: new Uint8Array(1000).fill(2) },
+    { type: 'compact', through: 2 },
+    { type: 'append', batch: { truncateFrom: 3, entries: [entry(3, 2)] } },
+  ];
+
+  test.for(['EIO', 'ENOSPC', 'short', 'exit'] as const)('%s', async (fault) => {
+    let thread = await startFaultyThread();
+    const fileSystem = createNodeFileSystem(async () => thread);
+    let failures = 0;
+    for (let at = 1, isReached = true; isReached; at++) {
+      const storage = fileStorage({ directory: join(root, String(at)), segmentBytes: 128 * 1024, fileSystem });
+      const onError = (error: unknown): void => {
+        failures++;
+        expect(error).toBeInstanceOf(RaftError);
+      };
+      await failAt(thread, at, fault);
+      let acknowledged = 0;
+      try {
+        await storage.open(identity);
+        for (; acknowledged < steps.length; acknowledged++) await doStep(storage, steps[acknowledged]!);
+      } catch (error) {
+        onError(error);
+      }
+      await storage.close().catch(onError);
+      if (thread.isStopped) thread = await startFaultyThread();
+      else isReached = await failAt(thread, 0, fault);
+
+      const found = await contentOf(storage, await storage.open(identity));
+      const allowed = [acknowledged, acknowledged + 1].map((count) => steps.slice(0, count).reduce(after, empty));
+      expect(allowed, `call ${at}`).toContainEqual(found);
+      expect(await snapshotOf(storage), `call ${at}`).toBeGreaterThanOrEqual(acknowledged > 4 ? 2 : 0);
+      await storage.close();
+    }
+    expect(failures).toBeGreaterThan(fault === 'short' ? 5 : 40);
+  });
+});

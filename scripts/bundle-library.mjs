@@ -1,0 +1,114 @@
+// Bundles the library in the current directory into dist/: one file per entry point, and chunks for the code that they
+// share. Node.js takes much longer to load hundreds of small modules than a few large ones.
+import { readFileSync } from 'node:fs';
+import { isAbsolute } from 'node:path';
+import { rolldown } from 'rolldown';
+import { minifySync, parseSync } from 'rolldown/utils';
+import { escapeNonAscii, writeBundle } from './chunks.mjs';
+import { licenses } from './licenses.mjs';
+
+/**
+ * Files that are run instead of imported, by output name. The simulator expects its worker next to the shared chunks.
+ * @type {Record<string, Record<string, string>>}
+ */
+const programs = {
+  '@raft/testkit': { 'simulator/main': './src/simulator/main.ts', worker: './src/simulator/batch/worker.ts' },
+};
+
+const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
+
+// All entry points are in one build, so that each module, and its state, exists only once.
+const bundle = await rolldown({
+  input: { ...Object.fromEntries(entryPoints(manifest.exports)), ...programs[manifest.name] },
+  platform: 'neutral',
+  // Other packages stay separate, so that an application has one copy of the core. The exception is sorted-btree: its
+  // objects never leave @raft/kv, and importing it as CommonJS takes longer than importing the rest of that package.
+  external: (id) => !id.startsWith('.') && !isAbsolute(id) && id !== 'sorted-btree',
+  resolve: { mainFields: ['main'], extensionAlias: { '.js': ['.ts', '.js'] } },
+  transform: { target: 'es2023' },
+  plugins: [
+    { name: 'minify-generated', renderChunk: minifyGenerated },
+    { name: 'mark-pure', renderChunk: markPure },
+  ],
+});
+const { output } = await bundle.generate({
+  format: 'esm',
+  chunkFileNames: '[name]-[hash].js',
+  // An application's bundler cannot tell that these modules have no side effects, but it can drop a whole unused chunk.
+  codeSplitting: {
+    groups: [
+      { name: 'generated', test: /generated[\\/]protos\.js$/ },
+      { name: 'btree', test: /sorted-btree|[\\/]btree\.ts$/ },
+    ],
+  },
+  // Bundlers preserve a comment that starts with /*!, so the license stays with the code.
+  postBanner: ({ moduleIds }) => {
+    const text = licenses(moduleIds);
+    return text === '' ? '' : `/*! ${text}*/`;
+  },
+  // Classes and functions keep their names in stack traces, even if two modules use the same name.
+  keepNames: true,
+  minifyInternalExports: false,
+  // The default removes dead code, including the calls that markPure annotates.
+  minify: false,
+  // Annotations such as @__PURE__ are for the application's bundler.
+  comments: { annotation: true, jsdoc: false, legal: true },
+  // The maps refer to src/, which is published too.
+  sourcemap: true,
+  sourcemapExcludeSources: true,
+});
+await bundle.close();
+
+writeBundle(
+  'dist',
+  new Map(
+    output.map((file) => [file.fileName, file.type === 'chunk' ? escapeNonAscii(file.code) : String(file.source)]),
+  ),
+);
+
+/**
+ * Returns the output name and source file of each entry point in an `exports` map, including conditional ones.
+ * @param {object} conditions
+ * @returns {[string, string][]}
+ */
+function entryPoints(conditions) {
+  return Object.entries(conditions).flatMap(([key, target]) => {
+    if (typeof target !== 'string') return entryPoints(target);
+    return key === '@raft/source' ? [[target.slice('./src/'.length, -'.ts'.length), target]] : [];
+  });
+}
+
+/**
+ * Minifies the generated codecs, which are the largest chunk. Our own code stays readable.
+ * @param {string} source
+ * @param {import('rolldown').RenderedChunk} chunk
+ */
+function minifyGenerated(source, { name, fileName }) {
+  if (name !== 'generated') return null;
+  const keepNames = { function: true, class: true };
+  const options = { module: true, compress: { keepNames }, mangle: { keepNames }, sourcemap: true };
+  const { code, map, errors } = minifySync(fileName, source, options);
+  if (errors.length > 0) throw new Error(`cannot minify ${fileName}: ${errors[0]?.message}`);
+  return { code, map: JSON.stringify(map) };
+}
+
+/**
+ * Marks the initializers of top-level constants as free of side effects. `"sideEffects": false` only lets an
+ * application's bundler drop whole files, so one unused constant would otherwise keep everything that it refers to.
+ * @param {string} source
+ * @param {import('rolldown').RenderedChunk} chunk
+ */
+function markPure(source, { name, fileName }) {
+  if (name === 'generated' || name === 'btree') return null;
+  const initializers = parseSync(fileName, source)
+    .program.body.flatMap((node) => (node.type === 'VariableDeclaration' ? node.declarations : []))
+    .flatMap(({ id, init }) => (id.type === 'Identifier' && init !== null ? init : []))
+    .filter(({ type }) => /^(Array|Call|New|Object)Expression$/.test(type));
+  let code = source;
+  for (const { start, end } of initializers.toReversed())
+    code = `${code.slice(0, start)}/* @__PURE__ */ (() => (${code.slice(start, end)}))()${code.slice(end)}`;
+  // The calls that keepNames adds would likewise keep the functions that they name.
+  code = code.replaceAll(/^__name\(/gm, '/* @__PURE__ */ $&');
+  // No line moves, so the source map stays valid.
+  return { code, map: null };
+}
