@@ -48,7 +48,8 @@ export function buildEarlier(commit, directory) {
   }
   const compiler = join(dirname(createRequire(import.meta.url).resolve('typescript/package.json')), 'bin/tsc');
   const projects = ['apps/server', 'packages/embedded'].filter((folder) => existsSync(join(directory, folder)));
-  run(commit, directory, compiler, '-b', ...projects);
+  // The commit's types were checked when it was made.
+  run(commit, directory, compiler, '-b', '--noCheck', ...projects);
   // The compiler does not copy the generated JavaScript files.
   cpSync(join(directory, 'proto/src/generated'), join(directory, 'proto/dist/generated'), { recursive: true });
   // In commits that have this script, the compiler emits only declarations.
