@@ -17,6 +17,11 @@ import type { Address, GroupId, NodeId } from './types.js';
  */
 export interface Transport {
   /**
+   * True if this transport can never connect to another node. A new single-node cluster then elects itself immediately,
+   * instead of waiting an election timeout for the leader of an existing cluster to make contact.
+   */
+  readonly standalone?: boolean;
+  /**
    * Resolves once peers and clients can connect. Throws {@link TransportError} `RAFT_ADDRESS_IN_USE`, `RAFT_TRANSPORT`.
    */
   start(): Promise<void>;

@@ -6,6 +6,7 @@ import type { JoinOptions, ResolvedOptions } from './options.js';
 
 /** A single node has no one to send messages to, and serves only the client in its own process. */
 const noNetwork: Transport = {
+  standalone: true,
   start: async () => {},
   attach() {},
   detach() {},

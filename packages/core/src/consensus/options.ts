@@ -62,6 +62,8 @@ export interface InitialState {
    * a cluster.
    */
   readonly founding?: Configuration | undefined;
+  /** Set if no other node can ever reach this one (`Transport.standalone`). */
+  readonly standalone?: boolean | undefined;
 }
 
 /** `lease` skips the heartbeat round that `linearizable` requires, and relies on the members' clocks instead. */

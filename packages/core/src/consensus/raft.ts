@@ -66,7 +66,7 @@ export class Raft extends RaftStatus {
   constructor(options: RaftOptions, initial: InitialState, now: number) {
     super(new RaftState(options, initial, now));
     if (initial.founding !== undefined) startFounding(this.state, initial.founding);
-    campaignIfSoleVoter(this.state);
+    campaignIfSoleVoter(this.state, initial.standalone === true);
   }
 
   // Events

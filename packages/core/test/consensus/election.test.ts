@@ -17,7 +17,7 @@ describe('leader election (paper, section 5.2)', () => {
 
   it('picks a new random timeout in [min, max) each time', () => {
     const draws = [0, 0.9, 0.5, 0.999];
-    const cluster = new Cluster({ own: { 1: { random: () => draws.shift() ?? 0.25 } }, checked: false });
+    const cluster = new Cluster({ nodes: 1, random: () => draws.shift() ?? 0.25, checked: false });
     cluster.holdDisk('1');
     const timeouts = [0, 1, 2].map(() => {
       const timeout = cluster.raft('1').deadline - cluster.now;

@@ -67,7 +67,6 @@ describe('an acknowledgment', () => {
   it.each<[string, (cluster: Cluster) => unknown, ClusterOptions?]>([
     ['confirms a read', (cluster) => cluster.read('1')],
     ['opens the window', (cluster) => cluster.propose('1'), { maxInflightMessages: 1 }],
-    ['arrives during a membership change', (cluster) => cluster.change('1', { learners: ['4'] })],
     ['arrives after a pause', (cluster) => cluster.pass(2 * ELECTION_MS.max)],
   ])('needs a step if it %s', (_, prepare, options) => {
     const cluster = committed(options);
@@ -75,11 +74,14 @@ describe('an acknowledgment', () => {
     expect(offerResponse(cluster)).toBe(false);
   });
 
-  it('needs a step if a transfer is waiting for it', () => {
+  it.each<[string, (cluster: Cluster) => unknown]>([
+    ['a transfer', (cluster) => cluster.call('1', (raft, now) => raft.transferLeadership('3', now))],
+    ['a membership change', (cluster) => cluster.change('1', { learners: ['4'] })],
+  ])('needs a step if %s began while it was in flight', (_, begin) => {
     const cluster = committed();
     cluster.deliver('1', '3');
     const [response] = cluster.take('3', '1');
-    cluster.call('1', (raft, now) => raft.transferLeadership('3', now));
+    begin(cluster);
     expect(cluster.raft('1').tryReceive(response!, cluster.now)).toBe(false);
   });
 });

@@ -19,14 +19,15 @@ function shrunk(hardState: Partial<HardState>): Cluster {
 const waitMs = (cluster: Cluster): number => cluster.raft('1').deadline - cluster.now;
 
 describe('a sole voter', () => {
-  it('campaigns immediately, also after a restart and with learners', () => {
+  it('waits for its first election, and campaigns immediately after a restart, also with learners', () => {
     const cluster = new Cluster({ configuration: { voters: ['1'], learners: ['2'] } });
+    expect(waitMs(cluster)).toBeGreaterThanOrEqual(ELECTION_MS.min);
     for (const term of [1, 2, 3]) {
-      expect(waitMs(cluster)).toBe(0);
       cluster.timeout('1');
       expect(cluster.view('1')).toMatchObject({ role: 'leader', term });
       cluster.crash('1');
       cluster.restart('1');
+      expect(waitMs(cluster)).toBe(0);
     }
   });
 
@@ -36,7 +37,13 @@ describe('a sole voter', () => {
   });
 
   it('campaigns immediately if an uncommitted configuration has no other voters either', () => {
-    const cluster = new Cluster({ nodes: 1, logs: { 1: [1, 1] }, configurations: { 2: alone }, checked: false });
+    const cluster = new Cluster({
+      nodes: 1,
+      logs: { 1: [1, 1] },
+      configurations: { 2: alone },
+      hardStates: { 1: { votedFor: '1' } },
+      checked: false,
+    });
     expect(waitMs(cluster)).toBe(0);
   });
 

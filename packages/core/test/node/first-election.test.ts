@@ -3,6 +3,7 @@ import type { NodeId } from '../../src/index.js';
 import { testCluster } from './support/cluster.js';
 import type { TestCluster } from './support/cluster.js';
 import { watch } from './support/outcome.js';
+import { tappedStorage } from './support/tapped-storage.js';
 
 const HEARTBEAT_MS = 50;
 
@@ -17,16 +18,52 @@ async function start(...ids: NodeId[]): Promise<void> {
 
 const roles = (): string[] => cluster.members.map(({ node }) => node.status().role);
 
-test('a single node accepts a write without waiting for a timer, also after a restart', async () => {
-  cluster = testCluster({ ids: ['1'] });
+async function expectImmediateWrite(): Promise<void> {
+  const outcome = watch(cluster.member('1').node.propose('a'));
+  await cluster.clock.settle();
+  expect(outcome.end).toBe('done');
+}
+
+test('a new node that cannot have peers accepts a write without waiting for a timer', async () => {
+  cluster = testCluster({ ids: ['1'], transport: () => ({ standalone: true }) });
   await start('1');
-  for (let starts = 0; starts < 3; starts++) {
-    if (starts > 0) await (await cluster.recreate('1')).node.start();
-    const outcome = watch(cluster.member('1').node.propose('a'));
-    await cluster.clock.settle();
-    expect(outcome.end).toBe('done');
+  await expectImmediateWrite();
+});
+
+test('a restarted sole voter accepts a write without waiting for a timer', async () => {
+  cluster = testCluster({ ids: ['1'] });
+  await cluster.elect();
+  for (let restarts = 0; restarts < 2; restarts++) {
+    await (await cluster.recreate('1')).node.start();
+    await expectImmediateWrite();
   }
 });
+
+test.each([1, 2])(
+  'the first member of a cluster that has grown rejoins it after losing its disk and starting %i times',
+  async (starts) => {
+    cluster = testCluster({ ids: ['1'] });
+    const { node: first } = await cluster.elect();
+    const others = [await cluster.join('2', { random: () => 0.3 }), await cluster.join('3')];
+    watch(first.changeMembership({ add: ['2', '3'], addresses: { 2: '127.0.0.1:7002', 3: '127.0.0.1:7003' } }));
+    await cluster.clock.advance(1000);
+    await first.stop();
+    await cluster.clock.until(() => others.some(({ node }) => node.status().role === 'leader'), 'failover');
+
+    // The leader needs some time to reconnect, but less than an election timeout.
+    cluster.network.partition(['1'], ['2', '3']);
+    const storage = tappedStorage();
+    for (let i = 0; i < starts; i++) {
+      await (await cluster.recreate('1', {}, storage)).node.start();
+      await cluster.clock.advance(2 * HEARTBEAT_MS);
+      expect(roles()[0]).toBe('follower');
+    }
+    cluster.network.heal();
+    await cluster.clock.advance(2000);
+    const { clusterUuid, leaderId, commitIndex } = others[0]!.node.status();
+    expect(cluster.member('1').node.status()).toMatchObject({ clusterUuid, leaderId, commitIndex });
+  },
+);
 
 test('a new cluster has a leader within a heartbeat interval of the start of its last member', async () => {
   cluster = testCluster();

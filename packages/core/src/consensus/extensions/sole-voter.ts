@@ -1,6 +1,7 @@
 import type { RaftState } from '../state.js';
 
-// The only voter of a cluster has no leader to wait for, so it campaigns as soon as it starts.
+// The only voter of a cluster has no leader to wait for, so it campaigns as soon as it starts, provided that it can
+// trust its configuration.
 
 /**
  * Whether no other node can be elected. The configuration must be committed: until then, the voters of the previous one
@@ -17,10 +18,14 @@ export function isSoleVoter({ configurations, id, isVoter, log }: RaftState): bo
 }
 
 /**
- * Called at startup. A leader that removed itself may still rely on this node's promise, so the campaign waits for a
- * stored one (`electionAt`). Earlier releases did not store theirs, so a node that was a follower waits in any case.
+ * Called at startup. A node that did not vote for itself in its current term waits for an election timeout:
+ *
+ * - If it has just bootstrapped, it may be the first member of a cluster that has since grown, and have lost its disk.
+ *   That cluster's leader must get a chance to reach it before it forms a second cluster.
+ * - If it was a follower, a leader that removed itself may rely on its promise, which earlier releases did not store.
+ *
+ * Neither applies to a node that cannot have peers. A stored promise delays the campaign in any case (`electionAt`).
  */
-export function campaignIfSoleVoter(state: RaftState): void {
-  const wasFollower = state.currentTerm > 1 && state.votedFor !== state.id;
-  if (!wasFollower && isSoleVoter(state)) state.electionDeadline = state.now;
+export function campaignIfSoleVoter(state: RaftState, isStandalone: boolean): void {
+  if ((isStandalone || state.votedFor === state.id) && isSoleVoter(state)) state.electionDeadline = state.now;
 }

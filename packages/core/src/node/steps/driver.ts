@@ -84,7 +84,8 @@ export class Driver<Command, Result, Query, Answer> {
     const noLeader = (): string | undefined => (this.raft.leaderId === undefined ? incidents.noLeader : undefined);
     this.#host = host;
     this.steps = new StepScheduler(clock, () => this.step());
-    this.raft = new Raft({ ...options.raft, storeId: restored.storeId }, initial, clock.now());
+    const { standalone } = host.sharedTransport;
+    this.raft = new Raft({ ...options.raft, storeId: restored.storeId }, { ...initial, standalone }, clock.now());
     this.#announced = { role: 'follower', term: this.raft.term, leaderId: undefined };
     this.proposals = new Proposals(calls, {
       forward,
