@@ -17,7 +17,7 @@ import { median, medianAndRange, sum } from './harness/report.mjs';
 
 /** @import { Load, LoadResult } from './harness/cluster.mjs' */
 /** @typedef {Omit<Awaited<ReturnType<typeof startEtcd>>, 'leaderUrl'>} Target */
-/** @typedef {Omit<LoadResult, 'errors'> & { serverCpuUs: number, clientCpuUs: number }} Measurement */
+/** @typedef {Omit<LoadResult, 'errors'> & { serverCpuUs?: number, clientCpuUs?: number }} Measurement */
 /** @typedef {Measurement & { cluster: string, operation: string, callers: number, round: number }} Result */
 
 /**
@@ -27,12 +27,13 @@ import { median, medianAndRange, sum } from './harness/report.mjs';
  * @property {() => Promise<Target>} start
  * @property {boolean} [oneClient] Writes and reads by number of callers, who share a client.
  * @property {string[]} [separateClients] Writes with a client per caller, for the tables of these transports.
+ * @property {string} [cold] The name of the operation in the table of the first seconds. Default: no row.
  * @property {boolean} [inProcess] Calls of `node.propose`.
  */
 
 export const description = `Measures durable writes and linearizable reads of 256-byte values, with three servers and the
 client on this machine. Further tables show writes from separate clients with one call each, over TCP and gRPC, and
-node.propose in the leader's process.
+node.propose in the leader's process. The first five seconds of the warm-up, on cold servers, have their own tables.
 The clusters that are compared alternate in each round, and ratios are computed per round, so
 that changes in the speed of the machine cancel out. For a first look, use --rounds 1 --seconds 1 --warm-up 1.`;
 
@@ -56,6 +57,8 @@ export const flags = {
 
 const operations = ['writes', 'reads'];
 const transports = ['tcp', 'grpc'];
+/** How long the first load on a new cluster is measured, unless the warm-up is shorter. */
+const coldSeconds = 5;
 
 /**
  * @param {import('./harness/flags.mjs').Values<typeof flags>} values
@@ -80,7 +83,8 @@ export async function run({ against, etcd, tls, transport, storage, rounds, only
   /** @type {Subject[]} */
   const subjects = [];
   for (const used of [transport, ...transports.filter((other) => separate && other !== transport)]) {
-    const tables = { oneClient: oneClient && used === transport, separateClients: separate ? [used] : [] };
+    const cold = used === transport ? 'writes' : undefined;
+    const tables = { oneClient: oneClient && used === transport, separateClients: separate ? [used] : [], cold };
     const options = { directory: data, transport: used, storage };
     for (const [cluster, checkout] of checkouts)
       subjects.push({ cluster, start: () => startServers({ ...options, checkout }), ...tables });
@@ -88,11 +92,11 @@ export async function run({ against, etcd, tls, transport, storage, rounds, only
     if (tls) subjects.push({ cluster: 'TLS', start: () => startServers({ ...options, tls }), ...tables });
     // etcd has only gRPC, so one measurement serves the tables of both transports.
     const separateClients = separate ? transports : [];
-    if (etcd) subjects.push({ cluster: 'etcd', start: () => startEtcd(data), oneClient, separateClients });
+    if (etcd) subjects.push({ cluster: 'etcd', start: () => startEtcd(data), oneClient, separateClients, cold });
   }
   if (!oneClient && !separate) subjects.length = 0;
   for (const [cluster, checkout] of inProcess ? checkouts : [])
-    subjects.push({ cluster, start: () => startEmbedded(data, checkout), inProcess });
+    subjects.push({ cluster, start: () => startEmbedded(data, checkout), inProcess, cold: 'node.propose' });
 
   /** @type {Result[]} */
   const results = [];
@@ -129,7 +133,7 @@ async function startServers(options) {
  * @param {Subject} subject
  * @param {{ callers: number[], clients: number, keys: number, seconds: number, 'warm-up': number }} sizes
  */
-async function* sweep(target, { oneClient, separateClients = [], inProcess }, sizes) {
+async function* sweep(target, { oneClient, separateClients = [], inProcess, cold }, sizes) {
   const { clients, keys, seconds, 'warm-up': warmUpSeconds } = sizes;
   const warmUp = Math.min(1, warmUpSeconds);
   const measured = { keys, seconds, warmUp };
@@ -138,7 +142,10 @@ async function* sweep(target, { oneClient, separateClients = [], inProcess }, si
     target.load({ operation, callers, keys, seconds: duration, warmUp: 0 });
 
   // V8 optimizes the code that runs per entry under many callers, and the code that runs per batch under few.
-  await warm('fill', 256, 0);
+  const fill = { operation: 'fill', callers: 256, keys, seconds: Math.min(coldSeconds, warmUpSeconds), warmUp: 0 };
+  const { perSecond, p50Ms, p99Ms } = await target.load(fill);
+  if (cold !== undefined)
+    yield { operation: `first ${fill.seconds} s, ${cold}`, callers: fill.callers, perSecond, p50Ms, p99Ms };
   if (inProcess) {
     await warm('writes', clients, warmUpSeconds);
     yield {
@@ -188,7 +195,7 @@ export function summarize(results, operation) {
     const matching = rows.filter((result) => result.callers === callers);
     /** @type {(cluster: string, figure: keyof Measurement) => number[]} */
     const byRound = (cluster, figure) =>
-      matching.filter((result) => result.cluster === cluster).map((result) => result[figure]);
+      matching.filter((result) => result.cluster === cluster).flatMap((result) => result[figure] ?? []);
     return clusters.map((cluster) => {
       const rates = byRound(cluster, 'perSecond');
       return {
@@ -198,8 +205,11 @@ export function summarize(results, operation) {
         'this / cluster': medianAndRange(byRound('this', 'perSecond').map((rate, round) => rate / rates[round])),
         'p50, ms': median(byRound(cluster, 'p50Ms')),
         'p99, ms': median(byRound(cluster, 'p99Ms')),
-        'server CPU, µs': median(byRound(cluster, 'serverCpuUs')),
-        'client CPU, µs': median(byRound(cluster, 'clientCpuUs')),
+        // The CPU time of the first seconds is not known, because their load continues until all keys are written.
+        ...(matching[0].serverCpuUs !== undefined && {
+          'server CPU, µs': median(byRound(cluster, 'serverCpuUs')),
+          'client CPU, µs': median(byRound(cluster, 'clientCpuUs')),
+        }),
       };
     });
   });

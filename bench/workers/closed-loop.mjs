@@ -7,8 +7,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 export const value = Buffer.alloc(256, 'raft');
 
 /**
- * Callers take the keys in turn. The operation `fill` writes each key once, however long that takes. Rejects if a
- * request fails.
+ * Callers take the keys in turn. The operation `fill` continues after the measurement until it has written every key.
+ * Rejects if a request fails.
  * @param {Load} load
  * @param {(key: string, caller: number) => Promise<unknown>} send
  * @returns {Promise<LoadResult>}
@@ -16,7 +16,7 @@ export const value = Buffer.alloc(256, 'raft');
 export async function runClosedLoop({ callers, seconds, warmUp, operation, keys = 10_000 }, send) {
   const latency = createHistogram();
   let requests = 0;
-  let maxRequests = operation === 'fill' ? keys : Infinity;
+  let maxRequests = Infinity;
   let isMeasuring = false;
   const loops = Promise.all(
     Array.from({ length: callers }, async (_, caller) => {
@@ -28,13 +28,13 @@ export async function runClosedLoop({ callers, seconds, warmUp, operation, keys 
       }
     }),
   );
-  await (operation === 'fill' ? loops : Promise.race([sleep(1000 * warmUp), loops]));
+  if (warmUp > 0) await Promise.race([sleep(1000 * warmUp), loops]);
   isMeasuring = true;
   const startedAt = performance.now();
   await Promise.race([sleep(1000 * seconds), loops]);
   const perSecond = (1000 * latency.count) / (performance.now() - startedAt);
   isMeasuring = false;
-  maxRequests = 0;
+  maxRequests = operation === 'fill' ? keys : 0;
   await loops;
   const [p50Ms, p99Ms] = [50, 99].map((percentile) => latency.percentile(percentile) / 1000);
   return { perSecond, p50Ms, p99Ms, errors: 0 };
