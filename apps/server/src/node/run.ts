@@ -1,9 +1,11 @@
 import type { Logger } from '@raft/core';
 import { forceExit } from '@raft/cli/internal';
+import { totalMemoryBytes } from '@raft/kv/internal';
 import { describeExposure, describeHttpExposure } from '../auth/options.js';
 import { withClientFlags } from './client-command.js';
 import { startServer } from './compose.js';
 import type { RunningServer } from './compose.js';
+import { canGrowHeap, growHeapFaster } from './heap-growth.js';
 import { createLog } from './log.js';
 import type { Log } from './log.js';
 import type { ServerOptions } from './options.js';
@@ -39,6 +41,8 @@ async function start(options: ServerOptions, log: Log, onFatal: (error: unknown)
   const earlierData = await checkEarlierData(options);
   const logger: Logger = (level, message, fields) => log.logger(level, withClientFlags(message, options), fields);
   const server = await startServer({ ...options, version, logger, onFatal });
+  // Not before startup, because V8 rejects the code cache of Node.js's built-in modules once a flag has changed.
+  if (canGrowHeap(options.maxMemoryMiB, totalMemoryBytes())) growHeapFaster();
   announce(server, options, log);
   if (earlierData === 'none') {
     // Without the marker, a later start with `--join` cannot be detected as an operator error.

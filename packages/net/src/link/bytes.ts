@@ -8,3 +8,11 @@ const slackBytes = 16;
 export function ownBytes(bytes: Uint8Array): Uint8Array {
   return bytes.buffer.byteLength - bytes.length > slackBytes ? new Uint8Array(bytes) : bytes;
 }
+
+/**
+ * Like {@link ownBytes} for a batch of calls, which is not copied if it covers at least half of its buffer. Any one
+ * call retains its whole batch anyway, and the copies of a busy client's batches cause full garbage collections.
+ */
+export function callBytes(batch: Uint8Array): Uint8Array {
+  return 2 * batch.length >= batch.buffer.byteLength ? batch : ownBytes(batch);
+}

@@ -2,7 +2,7 @@ import type { Caller, CallHandler, Clock } from '@raft/core';
 import type { EncodedReply } from '@raft/proto';
 import { callOverheadBytes, targetEnvelopeBytes } from '../limits.js';
 import type { Limits } from '../limits.js';
-import { ownBytes } from '../link/bytes.js';
+import { callBytes } from '../link/bytes.js';
 import { decodeCallBatch } from './call-batch.js';
 import { ServedCalls } from './served-calls.js';
 import { strangerIdleMs } from './unauthenticated.js';
@@ -66,7 +66,7 @@ export abstract class ServedClient {
   /** Starts and cancels the calls of a CallBatch. Throws `DecodeError`. */
   receive(batch: Uint8Array): void {
     this.#usedAt = this.#context.clock.now();
-    for (const { id, payload, cancel } of decodeCallBatch(ownBytes(batch))) {
+    for (const { id, payload, cancel } of decodeCallBatch(callBytes(batch))) {
       if (this.isClosed) return;
       if (cancel === true) this.calls.cancel(id);
       else this.calls.begin(id, payload);
