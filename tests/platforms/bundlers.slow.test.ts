@@ -13,10 +13,15 @@ const banner = /--banner:js=.*/;
 const asCommonJs = (command: string): string => command.replace('=esm', '=cjs').replace('.mjs', '.cjs');
 const plain = documented.replace(/\\\n.*/s, '');
 
+// Opening a pipe that has no writer blocks a thread of the pool, so the lock is granted only if the I/O thread works.
 const embedded = `
+  import { execFileSync } from 'node:child_process';
+  import { open, openSync } from 'node:fs';
   import { joinCluster } from '@raft/embedded';
   void joinCluster({ directory: 'data' }).then(async (cluster) => {
-    console.log(await cluster.kv.withLock('report', () => 'sent'));
+    execFileSync('mkfifo', ['pipe']);
+    for (let i = 0; i < 4; i++) open('pipe', 'r', () => {});
+    console.log(await cluster.kv.withLock('report', () => 'sent').finally(() => openSync('pipe', 'r+')));
     await cluster.close();
   });`;
 const monitored = `
@@ -36,14 +41,19 @@ const monitored = `
   });`;
 const application = read('tests/platforms/application.mjs');
 
+/** Installs a package in the npx cache, and returns the path of its command. */
+function commandOf(name: string, version: string): string {
+  const args = ['-y', '--prefer-offline', `--package=${name}@${version}`, '--call', `command -v ${name}`];
+  return execFileSync('npx', args, { encoding: 'utf8', env: environment }).trim();
+}
+
 let esbuildDirectory: string;
-beforeAll(() => {
-  const args = ['-y', '--prefer-offline', '--package=esbuild@0.28.2', '--call', 'command -v esbuild'];
-  esbuildDirectory = dirname(execFileSync('npx', args, { encoding: 'utf8', env: environment }).trim());
-});
+beforeAll(() => void (esbuildDirectory = dirname(commandOf('esbuild', '0.28.2'))));
 
 function node(cwd: string, ...args: string[]): string {
-  const { stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8', timeout: 50_000 });
+  const env = { ...process.env, UV_THREADPOOL_SIZE: '4' };
+  const { error, stdout, stderr } = spawnSync(process.execPath, args, { cwd, env, encoding: 'utf8', timeout: 50_000 });
+  expect(error, `the process did not exit: ${stdout}${stderr}`).toBeUndefined();
   return stdout + stderr;
 }
 
@@ -81,6 +91,20 @@ test.each([
   ['--external:@raft/monitor', monitored, /^\/ 404\n/],
 ])('a bundle fails without %s', async (setting, source, output) => {
   expect(await bundleAndRun(source, documented.replace(setting, ''))).toMatch(output);
+});
+
+test('a webpack bundle runs @raft/embedded, without settings', async () => {
+  const { cwd } = await makeFolder();
+  writeFileSync(join(cwd, 'app.js'), embedded);
+  install(cwd, '@raft');
+  const webpack = join(dirname(commandOf('webpack', '5.114.3')), '../webpack');
+  // Minifying is slow, and the tests of the I/O thread cover it.
+  const config = { mode: 'production', target: 'node', entry: './app.js', optimization: { minimize: false } };
+  const build = `require(${JSON.stringify(webpack)})(${JSON.stringify(config)}, (error, stats) =>
+    process.stdout.write(String(error ?? stats.toString('errors-warnings'))))`;
+  expect(node(cwd, '-e', build)).toBe('webpack compiled successfully');
+  rmSync(join(cwd, 'node_modules/@raft'));
+  expect(node(cwd, 'dist/main.js')).toBe('sent\n');
 });
 
 test('require() loads every library', () => {

@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -57,6 +57,31 @@ describe('with a saturated thread pool', () => {
     // Their pools may have more than four threads.
     expect([printed(true), printed(false)]).toContain(run(command!, [...flags, script]));
   });
+
+  test.for([['node'], ['bun'], ['deno', 'run', '--allow-all']])(
+    'on %s, one thread writes the log, and the kernel receives O_DSYNC',
+    ([name, ...flags], { skip }) => {
+      const command = name === 'node' ? process.execPath : name!;
+      if (spawnSync(command, ['--version']).error !== undefined) skip(`needs ${command}`);
+      if (spawnSync('strace', ['-o', '/dev/null', 'true']).status !== 0) skip('needs strace and ptrace permission');
+      // With -ff, each thread has its own report.
+      const traced = ['-ff', '-y', '-s0', '-e', 'trace=execve,openat,pwrite64', '-o', join(root, 'trace')];
+      expect(run('strace', [...traced, command, ...flags, script], { SATURATE: 'no' })).toBe(printed(false));
+      const writers = readdirSync(root)
+        .filter((file) => file.startsWith('trace.'))
+        .map((file) => readFileSync(join(root, file), 'utf8'))
+        .filter((report) => /^pwrite64\(\d+<.*\.log>/m.test(report));
+      expect(writers).toHaveLength(1);
+      expect(writers[0], 'the writer is the main thread').not.toContain('execve(');
+      const openedAs = new Map<string, string>();
+      for (const line of writers[0]!.split('\n')) {
+        const opened = /^openat\(.* = (\d+)</.exec(line)?.[1];
+        if (opened !== undefined) openedAs.set(opened, line);
+        const written = /^pwrite64\((\d+)<.*\.log>/.exec(line)?.[1];
+        if (written !== undefined) expect(openedAs.get(written), line).toContain('O_DSYNC');
+      }
+    },
+  );
 
   test('under the permission model, it uses the pool instead and warns', () => {
     const flag = process.allowedNodeEnvironmentFlags.has('--permission') ? '--permission' : '--experimental-permission';

@@ -111,8 +111,10 @@ describe('storage-file: opening a directory', () => {
       await storage.open(${JSON.stringify(identity)});
       await storage.close();`;
     const traced = ['-f', '-y', '-e', 'trace=fsync,rename', '-o', report];
-    const { status } = spawnSync('strace', [...traced, process.execPath, '--input-type=module', '-e', script]);
-    if (status !== 0) context.skip('requires strace and ptrace permission');
+    if (spawnSync('strace', ['-o', '/dev/null', 'true']).status !== 0)
+      context.skip('requires strace and ptrace permission');
+    const { status, stderr } = spawnSync('strace', [...traced, process.execPath, '--input-type=module', '-e', script]);
+    assert.equal(status, 0, String(stderr));
     const text = readFileSync(report, 'utf8');
     const store = text.indexOf('c/store"');
     for (const path of ['', '/a', '/a/b']) {
