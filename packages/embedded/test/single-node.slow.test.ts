@@ -139,3 +139,9 @@ it.each<[object, string]>([
   });
   expect(await readdir(directory)).toEqual([]);
 });
+
+it('accepts its first write without waiting for an election timeout', async () => {
+  const { kv, node } = await start({ electionTimeoutMs: { min: 60_000, max: 120_000 } });
+  await kv.set('key', 'value', { timeoutMs: 10_000 });
+  expect(node.status().role).toBe('leader');
+});
