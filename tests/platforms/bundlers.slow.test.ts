@@ -104,7 +104,8 @@ test('a webpack bundle runs @raft/embedded, without settings', async () => {
     process.stdout.write(String(error ?? stats.toString('errors-warnings'))))`;
   expect(node(cwd, '-e', build)).toBe('webpack compiled successfully');
   rmSync(join(cwd, 'node_modules/@raft'));
-  expect(node(cwd, 'dist/main.js')).toBe('sent\n');
+  // webpack sets NODE_ENV to production, where running without peers logs a warning.
+  expect(node(cwd, 'dist/main.js')).toMatch(/^sent\nraft warn: peers is not set.*\n$/);
 });
 
 test('require() loads every library', () => {
