@@ -173,7 +173,7 @@ async function startInstances(entry, parent, size) {
   const instances = await Promise.all(Array.from({ length: size }, () => startInstance(entry)));
   const peers = size === 1 ? undefined : Object.fromEntries((await freeAddresses(size)).map((to, at) => [at + 1, to]));
   const writes = instances.map((instance, at) =>
-    instance.run('join', { id: at + 1, peers, directory: join(directory, String(at)) }),
+    instance.run('join', { id: String(at + 1), peers, directory: join(directory, String(at)) }),
   );
   return {
     instances,
