@@ -29,6 +29,7 @@ const bundle = await rolldown({
   plugins: [
     { name: 'minify-generated', renderChunk: minifyGenerated },
     { name: 'mark-pure', renderChunk: markPure },
+    { name: 'name-classes', renderChunk: nameClasses },
   ],
 });
 const { output } = await bundle.generate({
@@ -111,4 +112,14 @@ function markPure(source, { name, fileName }) {
   code = code.replaceAll(/^__name\(/gm, '/* @__PURE__ */ $&');
   // No line moves, so the source map stays valid.
   return { code, map: null };
+}
+
+/**
+ * Rolldown turns `class A {}` into `var A = class {}`. Terser's `keep_classnames` ignores such an anonymous class, so an
+ * application's errors would lose their `name`, which `instanceof` also compares.
+ * @param {string} source
+ */
+function nameClasses(source) {
+  // No line moves, so the source map stays valid.
+  return { code: source.replaceAll(/^var (\w+) = class (?=extends |\{)/gm, '$&$1 '), map: null };
 }

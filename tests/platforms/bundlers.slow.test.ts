@@ -93,19 +93,36 @@ test.each([
   expect(await bundleAndRun(source, documented.replace(setting, ''))).toMatch(output);
 });
 
-test('a webpack bundle runs @raft/embedded, without settings', async () => {
+/** Bundles `source` into `dist/main.js`. Also returns the directory of webpack and its dependencies. */
+async function bundleWithWebpack(source: string): Promise<{ cwd: string; modules: string }> {
   const { cwd } = await makeFolder();
-  writeFileSync(join(cwd, 'app.js'), embedded);
+  writeFileSync(join(cwd, 'app.js'), source);
   install(cwd, '@raft');
-  const webpack = join(dirname(commandOf('webpack', '5.114.3')), '../webpack');
+  const modules = dirname(dirname(commandOf('webpack', '5.114.3')));
+  const webpack = join(modules, 'webpack');
   // Minifying is slow, and the tests of the I/O thread cover it.
   const config = { mode: 'production', target: 'node', entry: './app.js', optimization: { minimize: false } };
   const build = `require(${JSON.stringify(webpack)})(${JSON.stringify(config)}, (error, stats) =>
     process.stdout.write(String(error ?? stats.toString('errors-warnings'))))`;
   expect(node(cwd, '-e', build)).toBe('webpack compiled successfully');
   rmSync(join(cwd, 'node_modules/@raft'));
+  return { cwd, modules };
+}
+
+test('a webpack bundle runs @raft/embedded, without settings', async () => {
+  const { cwd } = await bundleWithWebpack(embedded);
   // webpack sets NODE_ENV to production, where running without peers logs a warning.
   expect(node(cwd, 'dist/main.js')).toMatch(/^sent\nraft warn: peers is not set.*\n$/);
+});
+
+test('errors keep their names if terser is told to keep class names', async () => {
+  const { cwd, modules } = await bundleWithWebpack(`
+    import { InvalidArgumentError, TimeoutError } from '@raft/core';
+    const error = new InvalidArgumentError('invalid');
+    console.log(error.name, error instanceof TimeoutError);`);
+  const flags = ['--compress', '--mangle', '--toplevel', '--keep-classnames', '--output', 'dist/minified.js'];
+  expect(node(cwd, join(modules, 'terser/bin/terser'), 'dist/main.js', ...flags)).toBe('');
+  expect(node(cwd, 'dist/minified.js')).toBe('InvalidArgumentError false\n');
 });
 
 test('require() loads every library', () => {
