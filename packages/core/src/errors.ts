@@ -72,9 +72,10 @@ export class RaftError extends Error {
    */
   static override [Symbol.hasInstance](value: unknown): boolean {
     if (!(value instanceof Error)) return false;
-    const isOfRaft = 'maybeDone' in value;
+    // A minifier can give unrelated classes the same short name, or none at all.
+    const comparesNames = 'maybeDone' in value && this.name.length > 3;
     for (let each: unknown = value.constructor; typeof each === 'function'; each = Object.getPrototypeOf(each))
-      if (each === this || (isOfRaft && each.name === this.name)) return true;
+      if (each === this || (comparesNames && each.name === this.name)) return true;
     return false;
   }
 }
