@@ -1,0 +1,99 @@
+import { randomUUID } from 'node:crypto';
+import { startNode, StorageError } from '@raft/core';
+import type { CallHandler, Logger, RaftError, RaftNode } from '@raft/core';
+import { KvMemory, kvService, KvStateMachine, learnMemory } from '@raft/kv';
+import type { KvAnswer, KvQuery, KvResult } from '@raft/kv';
+import { totalMemoryBytes } from '@raft/kv/internal';
+import { fileStorage } from '@raft/storage-file';
+import { tokenLookup } from './client-tokens.js';
+import { localAddress } from './local-connector.js';
+import { singleNodeClusterId } from './options.js';
+import type { JoinOptions, ResolvedOptions } from './options.js';
+import { warningOfNewCluster, warnOfWaitingToJoin } from './startup-warnings.js';
+import { createMemberConnector, createTransport } from './transport.js';
+
+export type EmbeddedNode = RaftNode<Uint8Array, KvResult, KvQuery, KvAnswer>;
+
+/** A running node and its service, without any client. */
+export interface Member {
+  readonly node: EmbeddedNode;
+  /** Serves the requests of local clients. */
+  readonly handler: CallHandler;
+  /** Makes a local client an administrator. */
+  readonly localToken: string;
+  /** Transfers leadership and stops the node. Call it once, after closing the clients. */
+  stop(): Promise<void>;
+}
+
+/** How long `stop` waits for a leadership transfer. */
+const maxTransferMs = 2000;
+
+/** Starts this instance's node. If that fails, nothing is left running. */
+export async function startMember(options: JoinOptions, resolved: ResolvedOptions): Promise<Member> {
+  const { id, clusterId, directory, network, clusterTokens, logger } = resolved;
+  const { join, clientTokens, electionTimeoutMs } = options;
+  // Peers and clients share a port, so a cluster token would protect nothing if clients could connect without one.
+  const isOpen = clusterTokens === undefined && clientTokens === undefined;
+  const localToken = randomUUID();
+  const tokens = isOpen ? undefined : tokenLookup(clientTokens ?? {}, localToken);
+
+  // Most of the memory belongs to the application.
+  const limitBytes = options.maxMemoryBytes ?? Math.floor(totalMemoryBytes() / 4);
+  const memory = new KvMemory({ limitBytes, logger, remedy: 'the maxMemoryBytes option' });
+  const members = network && createMemberConnector(resolved);
+
+  let handler!: CallHandler;
+  let failure: RaftError | undefined;
+  const node: EmbeddedNode = await startNode({
+    id,
+    clusterId,
+    transport: createTransport(options, resolved, tokens),
+    storage: fileStorage({ directory, logger }),
+    stateMachine: new KvStateMachine({ memory }),
+    service(served) {
+      served.on('fatal', ({ error }) => (failure = error));
+      return (handler = kvService(served, { tokens, logger, memory }));
+    },
+    logger: network === undefined ? logger : warningOfNewCluster(logger),
+    ...(join !== true && { bootstrap: network?.peers ?? { [id]: localAddress } }),
+    ...(electionTimeoutMs !== undefined && { electionTimeoutMs }),
+  }).catch((error: unknown) => {
+    throw explainIdentity(error);
+  });
+  if (failure !== undefined) {
+    // Wait until the directory and the port are released. The node has logged any error in doing so.
+    await node.stop().catch(() => 'the failure is the cause');
+    throw failure;
+  }
+  if (join === true && node.status().lastIndex === 0) warnOfWaitingToJoin(resolved);
+
+  const stopLearningMemory = members && learnMemory(node, members, memory);
+  node.on('fatal', () => stopLearningMemory?.());
+  const stop = async (): Promise<void> => {
+    await transferLeadership(node, logger);
+    stopLearningMemory?.();
+    await node.stop();
+  };
+  return { node, handler, localToken, stop };
+}
+
+/** Adds the most likely cause to the storage backend's error for a directory that belongs to another node. */
+function explainIdentity(error: unknown): unknown {
+  if (!(error instanceof StorageError) || error.code !== 'RAFT_STORAGE_IDENTITY') return error;
+  const advice =
+    `A directory that was created without peers belongs to cluster ${singleNodeClusterId} and cannot be used with ` +
+    "peers, and a member's directory cannot be used without peers. The data was not changed";
+  return new StorageError(error.code, `${error.message}. ${advice}`, { cause: error });
+}
+
+/** Spares the other members an election timeout without a leader. */
+async function transferLeadership(node: EmbeddedNode, logger: Logger): Promise<void> {
+  const { role, membership } = node.status();
+  if (role !== 'leader' || membership.voters.length < 2) return;
+  try {
+    await node.transferLeadership(undefined, { timeoutMs: maxTransferMs });
+  } catch (error) {
+    // This is expected when all instances stop together. Any that remain elect a leader.
+    logger('info', 'leadership transfer failed', { event: 'transfer_failed', error });
+  }
+}
