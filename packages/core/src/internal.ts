@@ -25,3 +25,6 @@ export { checkSettingName } from './node/options/settings.js';
 export { escapeControls } from './escape-controls.js';
 export { OutOfOrderError } from './node/sessions/order.js';
 export type { OrderedPosition } from './node/sessions/order.js';
+export { checkedChunk } from './node/snapshots/framing.js';
+export { STATE_TOKEN } from './node/start/machine-lease.js';
+export { firstVersion, MAX_SECOND_VERSION, secondVersion, versionPair } from './version-pairs.js';
