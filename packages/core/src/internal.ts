@@ -2,6 +2,8 @@
 export { guard, guardLogger, isThenable, logFailure, onRejection, requireSync } from './callbacks.js';
 export { instrumentsOf } from './observe/instruments.js';
 export type { Instruments, MachineMetric } from './observe/instruments.js';
+export { describeMembers } from './observe/members.js';
+export type { LeaderContacts, MemberReport } from './observe/members.js';
 export { realTime } from './real-time.js';
 export { shellWord } from './shell-word.js';
 export {

@@ -17,7 +17,9 @@ export interface ServerStatus {
   readonly snapshotIndex: LogIndex;
   readonly membership: NodeStatus['membership'];
   /** The leader's view of its followers; empty on other nodes. */
-  readonly peers: readonly Pick<PeerStatus, 'id' | 'matchIndex' | 'nextIndex' | 'state'>[];
+  readonly peers: readonly (Pick<PeerStatus, 'id' | 'matchIndex' | 'nextIndex' | 'state'> & {
+    readonly lastContactMs?: number | undefined;
+  })[];
   /** Version of the server's software. */
   readonly version: string;
   /** The disk is full: the node accepts no entries. */

@@ -9358,6 +9358,9 @@ export namespace kv {
             /** PeerStatus state. */
             state: string;
 
+            /** PeerStatus lastContactMs. */
+            lastContactMs?: (number|null);
+
             /**
              * Encodes the specified PeerStatus message. Does not implicitly {@link kv.v1.PeerStatus.verify|verify} messages.
              * @param message PeerStatus message or plain object to encode
@@ -9393,6 +9396,9 @@ export namespace kv {
 
                 /** PeerStatus state */
                 state?: (string|null);
+
+                /** PeerStatus lastContactMs */
+                lastContactMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

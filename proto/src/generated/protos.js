@@ -14136,6 +14136,15 @@ export const kv = $root.kv = (() => {
             PeerStatus.prototype.matchIndex = 0;
             PeerStatus.prototype.nextIndex = 0;
             PeerStatus.prototype.state = "";
+            PeerStatus.prototype.lastContactMs = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(PeerStatus.prototype, "_lastContactMs", {
+                get: $util.oneOfGetter($oneOfFields = ["lastContactMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             PeerStatus.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -14152,6 +14161,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(24).uint64(message.nextIndex);
                 if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== "")
                     writer.uint32(34).string(message.state);
+                if (message.lastContactMs != null && $Object.hasOwnProperty.call(message, "lastContactMs"))
+                    writer.uint32(41).double(message.lastContactMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14219,6 +14230,13 @@ export const kv = $root.kv = (() => {
                                 message.state = value;
                             else
                                 delete message.state;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 1)
+                                break;
+                            message.lastContactMs = reader.double();
+                            message._lastContactMs = "lastContactMs";
                             continue;
                         }
                     }

@@ -5,7 +5,8 @@ import { membershipFrom, membershipToProto } from './membership.js';
 export function statusToProto(status: ServerStatus): kvV1.StatusResponse.$Properties {
   const membership = membershipToProto(status.membership);
   const { memoryLimitBytes = 0, leaderId = '', votedFor = '', peers, terms = [], sent = [] } = status;
-  const lists = { peers: [...peers], terms: [...terms], sent: [...sent] };
+  const progress = peers.map((peer) => ({ ...peer, lastContactMs: peer.lastContactMs ?? null }));
+  const lists = { peers: progress, terms: [...terms], sent: [...sent] };
   return { ...status, ...lists, leaderId, votedFor, membership, memoryLimitBytes };
 }
 
@@ -41,6 +42,8 @@ export function statusFrom(properties: kvV1.StatusResponse.$Properties): ServerS
   };
 }
 
-function peerFrom({ id, matchIndex, nextIndex, state }: kvV1.PeerStatus): ServerStatus['peers'][number] {
-  return { id, matchIndex, nextIndex, state: state as ServerStatus['peers'][number]['state'] };
+function peerFrom(peer: kvV1.PeerStatus): ServerStatus['peers'][number] {
+  const { id, matchIndex, nextIndex, lastContactMs } = peer;
+  const state = peer.state as ServerStatus['peers'][number]['state'];
+  return { id, matchIndex, nextIndex, state, ...(typeof lastContactMs === 'number' && { lastContactMs }) };
 }

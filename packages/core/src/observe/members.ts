@@ -1,0 +1,34 @@
+import type { NodeStatus } from '../node/api.js';
+
+/** One member of a cluster, as `/status` and `raft-client status` list it. */
+export interface MemberReport {
+  readonly id: string;
+  readonly address: string;
+  readonly role: 'leader' | 'voter' | 'learner';
+  /** Milliseconds since the leader last heard from the member: 0 for the leader itself, and null if unknown. */
+  readonly lastContactMs: number | null;
+}
+
+/** The part of the leader's status that only the leader has. */
+export interface LeaderContacts {
+  readonly id: string;
+  readonly peers: readonly { readonly id: string; readonly lastContactMs?: number | undefined }[];
+}
+
+/** Lists the voters, then the learners. A voter that is being replaced counts as a voter until the change completes. */
+export function describeMembers(
+  { membership, leaderId }: Pick<NodeStatus, 'membership' | 'leaderId'>,
+  leader: LeaderContacts | undefined,
+): MemberReport[] {
+  const voters = new Set([...membership.voters, ...membership.outgoing]);
+  const contacts = new Map(leader?.peers.map(({ id, lastContactMs }) => [id, lastContactMs]));
+  return [...new Set([...voters, ...membership.learners])].map((id) => {
+    const contactMs = id === leader?.id ? 0 : contacts.get(id);
+    return {
+      id,
+      address: membership.addresses[id] ?? '',
+      role: id === leaderId ? 'leader' : voters.has(id) ? 'voter' : 'learner',
+      lastContactMs: contactMs === undefined ? null : Math.round(contactMs),
+    };
+  });
+}
