@@ -3,3 +3,4 @@
 /** @internal */
 export type { StoreAnswer, StoreQuery, StoreResult } from './types.js';
 export { totalMemoryBytes } from './state-machine/memory.js';
+export { extendedKvService } from './server/service.js';

@@ -6,6 +6,7 @@ import { checkKeyBytes, checkStartKey, resolveLimits } from '../limits.js';
 import type { StoreAnswer, KvSelection } from '../types.js';
 import { BodyTag } from '../wire/command.js';
 import { type Body, bodyBytes, changesBody, encodeBody } from '../wire/response.js';
+import type { KvExtension } from './extension.js';
 import { LockWaits } from './lock-waits.js';
 import type { StoreNode } from './node.js';
 import type { KvServiceOptions } from './options.js';
@@ -23,6 +24,7 @@ const nextRevision = { type: 'changes', from: 0 } as const;
 export function kvRoutes(
   node: StoreNode,
   options: KvServiceOptions,
+  extension?: KvExtension,
 ): { context: ServiceContext; routes: Routes; batch: Route } {
   checkObject('options', options);
   const { memory } = options;
@@ -39,7 +41,7 @@ export function kvRoutes(
   const reads = new KvReads(node, context, limits);
   const watches = new Watches(node, maxWatches);
   const lockWaits = new LockWaits(node, maxWatches);
-  const writes = writeRoutes(node, context, limits, memory);
+  const writes = writeRoutes(node, context, limits, memory, extension);
 
   async function watch(body: Uint8Array, { timeoutMs, signal, call, caller }: RouteOptions): Promise<Body> {
     const request = decodeMessage(kvV1.WatchRequest, body, 'watch request');
@@ -82,6 +84,7 @@ export function kvRoutes(
   const routes: Routes = {
     ...clusterRoutes(context),
     ...writes.routes,
+    ...extension?.routes(context),
     get: readRoute(BodyTag.get, (body, request) => reads.get(body, request)),
     list: { ...readRoute(BodyTag.list, (body, request) => reads.list(body, request)), bytesOf: bodyBytes },
     watch: { ...readRoute(BodyTag.watch, watch), abort: (controller) => watches.cancel(controller) },

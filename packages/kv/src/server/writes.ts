@@ -14,6 +14,7 @@ import {
   checkRevokeLease,
   checkTransaction,
 } from './commands.js';
+import type { EncodedResult, KvExtension } from './extension.js';
 import type { StoreNode } from './node.js';
 import type { KvServiceOptions } from './options.js';
 
@@ -26,6 +27,7 @@ export function writeRoutes(
   context: ServiceContext,
   limits: KvLimits,
   memory: KvServiceOptions['memory'],
+  extension?: KvExtension,
 ): ReturnType<typeof commandRoutes> {
   // The body with its tag is a serialized Command, which goes into the log as it is.
   const verbatim = (tag: number): CommandType<Uint8Array> => ({
@@ -42,7 +44,7 @@ export function writeRoutes(
       batch.add(bytes, growthBytes);
     },
   });
-  return commandRoutes<Uint8Array, StoreResult, StoreResult>(context, {
+  return commandRoutes<Uint8Array, StoreResult, StoreResult | EncodedResult>(context, {
     node,
     memory,
     types: {
@@ -54,8 +56,10 @@ export function writeRoutes(
       // Otherwise a burst of writes would cost every client its leases and locks.
       renewLeases: { ...reencoded(BodyTag.renewLeases, checkRenewLeases), isUrgent: true },
       revokeLease: reencoded(BodyTag.revokeLease, checkRevokeLease),
+      ...extension?.commands,
     },
-    detach: detached,
+    // The commands of an extension are not bytes.
+    detach: (command) => (command instanceof Uint8Array ? detached(command) : command),
     repliesOf: (results) => results,
     encode: encodeAccepted,
     bytesOf: resultBytes,
@@ -63,14 +67,16 @@ export function writeRoutes(
   });
 }
 
-/** Only these two responses may contain stored values. */
-function resultBytes(result: StoreResult): number {
+/** Only these responses may contain stored values. */
+function resultBytes(result: StoreResult | EncodedResult): number {
+  if (result.type === 'response') return result.response.length;
   if (result.type === 'compareAndSet') return result.swapped ? 0 : (result.current?.value.length ?? 0);
   return result.type === 'transaction' ? bodyBytes(resultBody(result)) : 0;
 }
 
 /** Throws the error of a rejected command, so that a unary method reports it as a gRPC status. */
-function encodeAccepted(result: StoreResult): Uint8Array {
+function encodeAccepted(result: StoreResult | EncodedResult): Uint8Array {
+  if (result.type === 'response') return result.response;
   if (result.type !== 'rejected') return encodeResult(result);
   const { code, message } = result;
   throw code === 'RAFT_LEASE_NOT_FOUND' ? new LeaseNotFoundError(message) : new InvalidArgumentError(message);

@@ -10,18 +10,21 @@ type WireValue = Uint8Array | null | undefined;
  */
 export class ValueFormat {
   readonly #codec: Codec<unknown> | undefined;
+  /** Whether undefined is sent as an absent field. A codec asks for this with `omitsUndefined`. */
+  readonly #omitsUndefined: boolean;
   readonly #what: string;
   readonly #codecName: string;
 
   constructor(codecs: StateMachineCodecs, codecName: keyof StateMachineCodecs, what: string) {
     this.#codec = codecs[codecName];
+    this.#omitsUndefined = this.#codec === undefined || 'omitsUndefined' in this.#codec;
     this.#codecName = codecName;
     this.#what = what;
   }
 
   /** Throws {@link InvalidArgumentError}. */
   encode(value: unknown): Uint8Array | null {
-    if (this.#codec === undefined && value === undefined) return null;
+    if (this.#omitsUndefined && value === undefined) return null;
     let bytes = value;
     try {
       if (this.#codec !== undefined) bytes = this.#codec.encode(value);
@@ -37,8 +40,9 @@ export class ValueFormat {
 
   /** Throws {@link InvalidArgumentError}. */
   decode(bytes: WireValue): unknown {
-    if (this.#codec === undefined) return bytes ? detached(bytes) : undefined;
+    if (!bytes && this.#omitsUndefined) return undefined;
     if (!bytes) throw new InvalidArgumentError(`cannot decode the ${this.#what}: the sender has no ${this.#codecName}`);
+    if (this.#codec === undefined) return detached(bytes);
     try {
       return this.#codec.decode(detached(bytes));
     } catch (error) {

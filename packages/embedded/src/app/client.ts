@@ -1,0 +1,29 @@
+import type { Connector, Logger, NodeId } from '@raft/core';
+import { connect } from '@raft/service';
+import type { Client } from '@raft/service';
+import { localAddress } from '../local-connector.js';
+import { codecsOf } from './formats.js';
+import { instanceOf } from './instance.js';
+import type { AppStateMachine } from './types.js';
+
+type AnyClient = Client<unknown, unknown, unknown, unknown>;
+
+export interface LocalApp {
+  /** `cluster.app`. Its methods can be destructured. */
+  readonly app: Pick<AnyClient, 'propose' | 'read'>;
+  /** Dispose of it before the node stops, or close it if the node has failed. */
+  readonly client: AnyClient;
+}
+
+/** Builds `cluster.app` on any connector to the node. It uses only the codecs of `stateMachine`. */
+export function localApp(
+  stateMachine: AppStateMachine,
+  id: NodeId,
+  connector: Connector,
+  token: string,
+  logger: Logger,
+): LocalApp {
+  const codecs = codecsOf(instanceOf(stateMachine));
+  const client = connect({ stateMachine: codecs, peers: { [id]: localAddress }, connector, token, refreshMs: 0, logger });
+  return { app: { propose: client.propose.bind(client), read: client.read.bind(client) }, client };
+}

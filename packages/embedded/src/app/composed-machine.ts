@@ -1,0 +1,205 @@
+import { CommandRejectedError, InvalidArgumentError } from '@raft/core';
+import type { Applied, AttachContext, Codec, CommandVersions, LogIndex, RaftError, StateMachine } from '@raft/core';
+import { checkInteger, firstVersion, isThenable, MAX_SECOND_VERSION, secondVersion, STATE_TOKEN, versionPair } from '@raft/core/internal';
+import type { KvQuery, KvResult, KvStateMachine } from '@raft/kv';
+import { encodeError, encodeResponse, resultLost, valueFormats } from '@raft/service/internal';
+import { codecsOf, startsWith } from './formats.js';
+import type { AppMachine } from './instance.js';
+import { digestOf, splitSnapshot, writeSnapshot } from './snapshot.js';
+
+/** A command or query of the application. Those of the store are not wrapped. */
+export class AppCall {
+  readonly value: unknown;
+
+  constructor(value: unknown) {
+    this.value = value;
+  }
+}
+
+/** `response` is the serialized Response for the client. A result from the session table has no `value`. */
+interface AppResult {
+  readonly type: 'response';
+  readonly response: Uint8Array;
+  readonly value?: unknown;
+}
+
+type Command = Uint8Array | AppCall;
+type Result = KvResult | AppResult;
+
+/** Precedes the application's commands in the log and its results in the session table. 0 is not a field number. */
+const mark = Uint8Array.of(0, 1);
+
+/** The state machines that a node has changed. The node itself rejects them unless it has a snapshot to restore. */
+const changed = new WeakSet<object>();
+
+/**
+ * Runs the key-value store and the application's state machine on one log.
+ *
+ * Its command version is a pair, which the cluster adopts only once every member has the application's state machine.
+ * Until then, the node rejects the application's commands, and this class behaves exactly like the store alone, in its
+ * results, snapshots and digests. Afterward, a node without the state machine cannot start or join.
+ */
+export class ComposedMachine implements StateMachine<Command, Result, KvQuery | AppCall> {
+  readonly [STATE_TOKEN]: object;
+  readonly formats: ReturnType<typeof valueFormats>;
+  readonly commandVersions: CommandVersions<Command>;
+  readonly #store: KvStateMachine;
+  readonly #app: AppMachine;
+  /** The version that the application was last told about. Negative until the cluster has adopted a pair. */
+  #appVersion = -1;
+
+  constructor(store: KvStateMachine, app: AppMachine) {
+    this.#store = store;
+    this.#app = app;
+    this[STATE_TOKEN] = (app as { [STATE_TOKEN]?: object })[STATE_TOKEN] ?? app;
+    this.formats = valueFormats(codecsOf(app));
+    this.commandVersions = {
+      latest: versionPair(store.commandVersions.latest, app.commandVersions?.latest ?? 0),
+      of(command) {
+        if (!(command instanceof AppCall)) return store.commandVersions.of(command);
+        const version = app.commandVersions === undefined ? 0 : app.commandVersions.of(command.value);
+        checkInteger('result of commandVersions.of', version, 0, MAX_SECOND_VERSION);
+        return versionPair(0, version);
+      },
+    };
+  }
+
+  get #isEnabled(): boolean {
+    return this.#appVersion >= 0;
+  }
+
+  readonly codec: Codec<Command> = {
+    encode: (command) => {
+      if (command instanceof AppCall) {
+        const bytes = this.formats.command.encode(command.value);
+        if (bytes !== null) return marked(bytes);
+      } else if (command instanceof Uint8Array && !startsWith(command, mark)) return command;
+      throw new InvalidArgumentError('invalid command: cluster.node takes commands of the key-value store, and cluster.app those of your state machine');
+    },
+    decode: (bytes) => {
+      if (!this.#isEnabled || !startsWith(bytes, mark)) return bytes;
+      const own = bytes.subarray(mark.length);
+      return new AppCall(this.#app.codec === undefined ? own : this.#app.codec.decode(own));
+    },
+  };
+
+  readonly resultCodec: Codec<Result> = {
+    encode: (result) => (result.type === 'response' ? marked(result.response) : this.#store.resultCodec.encode(result)),
+    decode: (bytes) =>
+      startsWith(bytes, mark)
+        ? { type: 'response', response: bytes.subarray(mark.length) }
+        : this.#store.resultCodec.decode(bytes),
+  };
+
+  /** The two states are independent, so each state machine gets its commands in one call. */
+  apply(entries: readonly Applied<Command>[]): readonly Result[] | Promise<readonly Result[]> {
+    const own: Applied<unknown>[] = [];
+    for (const { index, term, command } of entries) {
+      if (command instanceof AppCall) own.push({ index, term, command: command.value });
+    }
+    if (own.length === 0) return this.#store.apply(entries as Applied<Uint8Array>[]);
+    const finish = (values: readonly unknown[]): Result[] => {
+      if (values.length !== own.length) {
+        throw new Error(`the state machine returned ${values.length} results for ${own.length} commands`);
+      }
+      const others = entries.filter(({ command }) => !(command instanceof AppCall));
+      const results = this.#store.apply(others as Applied<Uint8Array>[]);
+      let [nextValue, nextResult] = [0, 0];
+      return entries.map(({ command, index }) =>
+        command instanceof AppCall ? this.#resultOf(values[nextValue++], index) : results[nextResult++]!,
+      );
+    };
+    changed.add(this[STATE_TOKEN]);
+    const values = this.#app.apply(own);
+    return isThenable(values) ? Promise.resolve(values).then(finish) : finish(values as unknown[]);
+  }
+
+  #resultOf(value: unknown, index: LogIndex): AppResult {
+    if (value instanceof CommandRejectedError) return { type: 'response', response: encodeError(value), value };
+    try {
+      const response = encodeResponse({ propose: { result: this.formats.result.encode(value), index } });
+      return { type: 'response', response, value };
+    } catch (error) {
+      return { type: 'response', response: encodeError(resultLost(error as RaftError)), value };
+    }
+  }
+
+  query(query: KvQuery | AppCall): unknown {
+    return query instanceof AppCall ? this.#app.query(query.value) : this.#store.query(query);
+  }
+
+  snapshot(): AsyncIterable<Uint8Array> {
+    return this.#isEnabled ? writeSnapshot(this.#app, this.#store) : this.#store.snapshot();
+  }
+
+  /** The node looks this up for each check, and hashes the snapshot if it is undefined, as for the store alone. */
+  get digest(): () => Promise<string> {
+    return (this.#isEnabled ? () => digestOf(this.#app, this.#store) : undefined)!;
+  }
+
+  async restore(chunks: AsyncIterable<Uint8Array>, index?: LogIndex): Promise<void> {
+    const { app, store } = await splitSnapshot(chunks);
+    if (app !== undefined) {
+      changed.add(this[STATE_TOKEN]);
+      await this.#app.restore(app, index);
+    } else if (changed.has(this[STATE_TOKEN])) {
+      throw new InvalidArgumentError(
+        'the stateMachine was already used by another node, so log entries would be applied twice; create a new one for each start',
+      );
+    }
+    await this.#store.restore(store);
+    this.#appVersion = app === undefined ? -1 : 0;
+  }
+
+  upgraded(version: number): void {
+    this.#store.upgraded(firstVersion(version));
+    const appVersion = secondVersion(version);
+    if (appVersion <= this.#appVersion) return;
+    this.#appVersion = appVersion;
+    // Return the result, so that the node sees a rejected promise.
+    return appVersion === 0 ? undefined : this.#app.upgraded?.(appVersion);
+  }
+
+  recovered(index: LogIndex): void {
+    this.#store.recovered(index);
+    // Until it is enabled, snapshots omit the application's state, so a change would reach no other member.
+    return this.#isEnabled ? this.#app.recovered?.(index) : undefined;
+  }
+
+  attach(context: AttachContext): () => void {
+    const { node } = context;
+    const appNode: AttachContext['node'] = {
+      id: node.id,
+      status: () => node.status(),
+      on: node.on.bind(node),
+      async propose(command, options) {
+        const { value } = (await node.propose(new AppCall(command), options)) as AppResult;
+        if (value instanceof CommandRejectedError) throw value;
+        return value;
+      },
+    };
+    const detachStore = this.#store.attach(context);
+    const detachBoth = (detachApp: unknown) => (): unknown => {
+      detachStore();
+      return typeof detachApp === 'function' ? detachApp() : undefined;
+    };
+    const fail = (error: unknown): never => {
+      detachStore();
+      throw error;
+    };
+    try {
+      const attached: unknown = this.#app.attach?.({ ...context, node: appNode });
+      // The node also accepts an async `attach`, although the interface does not.
+      return isThenable(attached) ? (Promise.resolve(attached).then(detachBoth, fail) as never) : detachBoth(attached);
+    } catch (error) {
+      return fail(error);
+    }
+  }
+}
+
+function marked(bytes: Uint8Array): Uint8Array {
+  const all = new Uint8Array(mark.length + bytes.length);
+  all.set(mark);
+  all.set(bytes, mark.length);
+  return all;
+}

@@ -1,0 +1,28 @@
+import type { CallHandler, StateMachine } from '@raft/core';
+import type { KvAnswer, KvNode, KvQuery, KvResult, KvServiceOptions, KvStateMachine } from '@raft/kv';
+import { extendedKvService } from '@raft/kv/internal';
+import { proposeType, readRoute } from '@raft/service/internal';
+import { AppCall, ComposedMachine } from './composed-machine.js';
+import { instanceOf } from './instance.js';
+import type { AppStateMachine } from './types.js';
+
+/** What a node runs. It has the store's types, because `cluster.node` takes only the store's commands and queries. */
+export interface Hosted {
+  readonly stateMachine: StateMachine<Uint8Array, KvResult, KvQuery, KvAnswer>;
+  readonly serve: (node: KvNode, options: KvServiceOptions) => CallHandler;
+}
+
+/** Adds the application's state machine to the store and its service. Throws {@link InvalidArgumentError}. */
+export function hostApp(store: KvStateMachine, option: AppStateMachine): Hosted {
+  const machine = new ComposedMachine(store, instanceOf(option));
+  const { formats } = machine;
+  const wrap = (value: unknown): never => new AppCall(value) as never;
+  return {
+    stateMachine: machine as unknown as Hosted['stateMachine'],
+    serve: (node, options) =>
+      extendedKvService(node, options, {
+        commands: { propose: proposeType(formats.command, wrap) },
+        routes: (context) => ({ read: readRoute(context, formats, (query, limits) => node.read(wrap(query), limits)) }),
+      }),
+  };
+}

@@ -1,0 +1,28 @@
+import { InvalidArgumentError } from '@raft/core';
+import type { StateMachine } from '@raft/core';
+import { checkInteger, checkObject, checkType, MAX_SECOND_VERSION } from '@raft/core/internal';
+import type { AppStateMachine } from './types.js';
+
+export type AppMachine = StateMachine<unknown>;
+
+/** Resolves the `stateMachine` option. Throws {@link InvalidArgumentError}. */
+export function instanceOf(option: AppStateMachine): AppMachine {
+  const machine = (typeof option === 'function' ? option() : option) as AppMachine;
+  checkObject('stateMachine', machine);
+  // The store needs snapshots, so the application's state machine cannot do without them.
+  for (const name of ['apply', 'query', 'snapshot', 'restore'] as const) {
+    checkType(`stateMachine.${name}`, Reflect.get(machine, name), 'function');
+  }
+  if (machine.appliedIndex !== undefined) {
+    throw new InvalidArgumentError(
+      'joinCluster does not support a stateMachine with appliedIndex, because every start replays the log for the key-value store; keep its state in memory, or run it with startNode',
+    );
+  }
+  const { commandVersions } = machine;
+  if (commandVersions !== undefined) {
+    checkObject('stateMachine.commandVersions', commandVersions);
+    checkInteger('stateMachine.commandVersions.latest', commandVersions.latest, 0, MAX_SECOND_VERSION);
+    checkType('stateMachine.commandVersions.of', Reflect.get(commandVersions, 'of'), 'function');
+  }
+  return machine;
+}

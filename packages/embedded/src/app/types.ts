@@ -1,0 +1,24 @@
+import type { FunctionsStateMachine, StateMachine } from '@raft/core';
+import type { Client, FunctionsClient } from '@raft/service';
+
+// oxlint-disable-next-line typescript/no-explicit-any -- Commands are both arguments and results, so only `any` fits all.
+type AnyStateMachine = Pick<StateMachine<any, any, any, any>, 'apply' | 'query' | 'snapshot' | 'restore'>;
+
+/** A state machine, or a function that creates one, such as the result of `defineStateMachine`. */
+export type AppStateMachine = AnyStateMachine | (() => AnyStateMachine);
+
+/** `cluster.app`, with the command and query types of `Machine`. */
+export type App<Machine> = Machine extends () => infer Instance
+  ? App<Instance>
+  : 'functions' extends keyof Machine
+    ? Machine extends FunctionsStateMachine<infer Commands, infer Queries>
+      ? Pick<FunctionsClient<Commands, Queries>, 'propose' | 'read'>
+      : never
+    : Machine extends {
+          apply(entries: readonly { command: infer Command; index: number; term: number }[]): infer Results;
+          query(query: infer Query): infer Answer;
+        }
+      ? Pick<Client<Command, ItemOf<Awaited<Results>>, Query, Awaited<Answer>>, 'propose' | 'read'>
+      : never;
+
+type ItemOf<List> = List extends readonly (infer Item)[] ? Item : never;

@@ -1,0 +1,181 @@
+import { defineStateMachine } from '@raft/core';
+import type { Applied, AttachContext } from '@raft/core';
+import { connect } from '@raft/service';
+import { tcpConnector } from '@raft/transport-tcp';
+import { describe, expect, expectTypeOf, it, onTestFinished } from 'vitest';
+import { joinCluster } from '../src/index.js';
+import type { Cluster, JoinOptions } from '../src/index.js';
+import { freePeers, start, temporaryDirectory } from './support.js';
+
+const bank = defineStateMachine({
+  initial: {} as Record<string, number>,
+  commands: {
+    deposit(state, name: string, amount: number) {
+      if (amount < 0) throw new Error('negative amount');
+      return (state[name] = (state[name] ?? 0) + amount);
+    },
+    close: (state, name: string) => delete state[name],
+  },
+  queries: { balance: (state, name: string) => state[name] ?? 0 },
+});
+
+/** Asynchronous, and without codecs. */
+class Journal {
+  text = '';
+  versions: number[] = [];
+  context: AttachContext | undefined;
+  commandVersions = { latest: 0, of: () => 0 };
+
+  async apply(entries: readonly Applied<Uint8Array>[]): Promise<number[]> {
+    await new Promise(setImmediate);
+    return entries.map(({ command }) => (this.text += Buffer.from(command).toString()).length);
+  }
+  query(from: number | undefined): string {
+    return this.text.slice(from);
+  }
+  async *snapshot(): AsyncGenerator<Uint8Array> {
+    yield Buffer.from(this.text);
+  }
+  async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    this.text = '';
+    for await (const chunk of chunks) this.text += Buffer.from(chunk).toString();
+  }
+  upgraded(version: number): void {
+    this.versions.push(version);
+  }
+  attach(context: AttachContext): () => void {
+    this.context = context;
+    return () => (this.context = undefined);
+  }
+}
+
+const patient = { timeoutMs: 20_000 };
+const quiet = { logger() {}, electionTimeoutMs: { min: 300, max: 600 } };
+
+async function startBank(options: Partial<JoinOptions>, stateMachine = bank) {
+  const directory = options.directory ?? (await temporaryDirectory());
+  const cluster = await joinCluster({ ...quiet, ...options, directory, stateMachine });
+  onTestFinished(cluster.close);
+  return cluster;
+}
+
+async function threeMembers() {
+  const peers = await freePeers(3);
+  return Promise.all(Object.keys(peers).map(async (id) => ({ ...quiet, id, peers, directory: await temporaryDirectory() })));
+}
+
+async function expectAgreement({ node }: Cluster, members: number): Promise<void> {
+  const result = await node.check(patient);
+  expect(result.members).toHaveLength(members);
+  expect(result).toMatchObject({ verdict: 'agree' });
+}
+
+describe('joinCluster({ stateMachine })', () => {
+  it('keeps both states through a snapshot and a restart, and refuses to start without it', async () => {
+    const directory = await temporaryDirectory();
+    const first = await startBank({ directory });
+    expectTypeOf(await first.app.propose(['deposit', 'ada', 1])).toEqualTypeOf<number>();
+    await first.kv.set('a', '1');
+    await first.node.snapshot();
+    expect(await first.app.propose(['deposit', 'ada', 2])).toBe(3);
+    await expect(first.app.propose(['deposit', 'ada', -1])).rejects.toMatchObject({
+      code: 'RAFT_COMMAND_REJECTED',
+      message: expect.stringContaining('negative amount'),
+    });
+    await expect(first.app.propose(['steal'] as never)).rejects.toMatchObject({ code: 'RAFT_INVALID_ARGUMENT' });
+    await expect(first.node.propose(Uint8Array.of(0, 1, 2))).rejects.toMatchObject({ code: 'RAFT_INVALID_ARGUMENT' });
+    await first.close();
+    await expect(first.app.read(['balance', 'ada'])).rejects.toMatchObject({ code: 'RAFT_ABORTED' });
+
+    await expect(start({ directory })).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
+    const { app, kv } = await startBank({ directory });
+    expect(await app.read(['balance', 'ada'])).toBe(3);
+    expect(await kv.get('a')).toBeDefined();
+  });
+
+  it('runs an asynchronous state machine without codecs, with its hooks', async () => {
+    const journal = Object.assign(new Journal(), { commandVersions: { latest: 2, of: () => 2 } });
+    const cluster = await joinCluster({ ...quiet, directory: await temporaryDirectory(), stateMachine: journal });
+    onTestFinished(cluster.close);
+    const { app, kv } = cluster;
+    await Promise.all([app.propose(Buffer.from('a')), kv.set('k', '')]);
+    const mixed = [app.propose(Buffer.from('b')), kv.delete('k'), app.propose(Buffer.from('c'))];
+    expect(await Promise.all(mixed)).toMatchObject([2, { existed: true }, 3]);
+    expect(await journal.context!.node.propose(Buffer.from('d'))).toBe(4);
+    expect([await app.read(undefined), await app.read(2)]).toEqual(['abcd', 'cd']);
+    expectTypeOf(app.read).returns.resolves.toEqualTypeOf<string>();
+    expect(journal.versions).toEqual([2]);
+    await cluster.close();
+    expect(journal.context).toBeUndefined();
+  });
+
+  it('rejects a persistent, incomplete or used state machine', async () => {
+    const directory = await temporaryDirectory();
+    const persistent = { ...bank(), appliedIndex: () => 0 };
+    await expect(start({ stateMachine: persistent })).rejects.toThrow('appliedIndex');
+    await expect(start({ stateMachine: { apply() {} } as never })).rejects.toThrow('stateMachine.query');
+
+    const plain = await start({ directory });
+    await plain.kv.set('a', '1');
+    await plain.node.snapshot();
+    await plain.close();
+    const used = bank();
+    const first = await startBank({ directory }, () => used);
+    await first.app.propose(['deposit', 'ada', 1]);
+    await first.close();
+    await expect(start({ stateMachine: used })).rejects.toThrow('already used');
+    await expect(start({ directory, stateMachine: used })).rejects.toThrow('already used');
+  });
+
+  it('is added in a rolling deploy, and then sent to a new member in a snapshot', async () => {
+    const members = await threeMembers();
+    const old = await Promise.all(members.map((member) => start(member)));
+    await old[0]!.kv.set('a', '1', patient);
+    const redeploy = (at: number) => old[at]!.close().then(() => startBank(members[at]!));
+    const one = await redeploy(0);
+    await expect(one.app.propose(['deposit', 'ada', 1], patient)).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
+    await expectAgreement(one, 3);
+
+    // Until the last member has it, a member can go back.
+    await one.node.snapshot();
+    await one.close();
+    old[0] = await start(members[0]);
+    const all = [await redeploy(0), await redeploy(1), await redeploy(2)] as const;
+    await expect.poll(() => all[0].node.status().commandVersion, { timeout: 20_000 }).toBeGreaterThan(1);
+    expect(await all[0].app.propose(['deposit', 'ada', 5], patient)).toBe(5);
+
+    for (const { node, app } of all) {
+      await app.read(['balance', 'ada'], patient);
+      node.configure({ snapshotKeepEntries: 0 });
+      await node.snapshot();
+    }
+    const address = (await freePeers(4))['4']!;
+    const added = await startBank({ id: '4', peers: { ...members[0]!.peers, 4: address }, join: true });
+    await all[0].node.changeMembership({ add: { 4: address } }, patient);
+    expect(await added.app.read(['balance', 'ada'], patient)).toBe(5);
+    expect(added.node.status().firstIndex).toBeGreaterThan(1);
+    await expectAgreement(added, 4);
+
+    const remote = connect({ stateMachine: bank, peers: members[0]!.peers, connector: tcpConnector({ clusterId: 'raft' }) });
+    onTestFinished(() => remote.close());
+    expect(await remote.propose(['deposit', 'ada', 1], patient)).toBe(6);
+  });
+
+  it("applies a follower's commands once across a failover, and gates the application's versions", async () => {
+    const members = await threeMembers();
+    const next = () => ({ ...bank(), commandVersions: { latest: 1, of: ([name]: [string]) => (name === 'close' ? 1 : 0) } });
+    const all = await Promise.all(members.map((member, at) => startBank(member, at === 0 ? next : bank)));
+    await all[0]!.app.propose(['deposit', 'bob', 1], patient);
+    await expect(all[0]!.app.propose(['close', 'bob'], patient)).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
+
+    const leader = all.find(({ node }) => node.status().role === 'leader')!;
+    const follower = all.find((cluster) => cluster !== leader)!;
+    await follower.app.propose(['deposit', 'bob', 1], patient);
+    // Stop the leader as soon as it has committed a command, before the follower learns the outcome.
+    await leader.app.read(['balance', 'bob'], patient);
+    const unsubscribe = leader.node.on('applied', () => (unsubscribe(), void leader.node.stop()));
+    const balances = Array.from({ length: 50 }, () => follower.app.propose(['deposit', 'ada', 1], patient));
+    expect(await Promise.all(balances)).toEqual(Array.from({ length: 50 }, (_, at) => at + 1));
+    expect(await follower.app.read(['balance', 'ada'], patient)).toBe(50);
+  });
+});

@@ -1,0 +1,80 @@
+import { InvalidArgumentError, RaftError, type ReadOptions } from '@raft/core';
+import { decodeMessage, kvV1 } from '@raft/proto';
+import { readLevelFrom } from '../wire/read-level.js';
+import { encodeResponse, type ResponseBody } from '../wire/response.js';
+import { invalid, type ValueFormat } from '../wire/values.js';
+import type { CommandType } from './commands.js';
+import type { ServiceContext } from './context.js';
+import type { Route } from './route.js';
+
+/**
+ * Maximum nesting depth of a client command. Encoders are recursive and overflow the stack at a depth of a few
+ * thousand, which varies between calls. Without this limit, a command near that depth could pass validation and then
+ * stop a node that encodes it again as a result.
+ */
+const maxDepth = 500;
+
+/** The `propose` request. `wrap` turns a valid command into the one that the node takes. */
+export function proposeType<Command>(format: ValueFormat, wrap: (command: unknown) => Command): CommandType<Command> {
+  return {
+    tag: 0xaa,
+    check(request, bodyStart, batch) {
+      const { command } = decodeMessage(kvV1.ProposeRequest, request.subarray(bodyStart), 'propose request');
+      batch.add(wrap(validCommand(command, format)), 0);
+    },
+  };
+}
+
+/** The `read` request. */
+export function readRoute(
+  context: ServiceContext,
+  formats: Record<'query' | 'answer', ValueFormat>,
+  read: (query: unknown, options: ReadOptions) => Promise<unknown>,
+): Route<ResponseBody> {
+  return {
+    tag: 0xb2,
+    role: 'read',
+    kind: 'read',
+    encode: encodeResponse,
+    bytesOf: (body) => body.read?.answer?.length ?? 0,
+    perform(body, request) {
+      const decoded = decodeMessage(kvV1.ReadRequest, body, 'read request');
+      const query = formats.query.decode(decoded.query);
+      const level = readLevelFrom(decoded.level);
+      if (!request.forward) context.role.checkHasLeader(level);
+      return context
+        .read(level, request, (readOptions) => read(query, readOptions))
+        .then(
+          (answer) => ({ read: { answer: formats.answer.encode(answer) } }),
+          (error: unknown) => {
+            // The node's own errors are RaftErrors, so the query threw this one, and would do so on every other server.
+            throw error instanceof RaftError ? error : invalid('the query failed', error);
+          },
+        );
+    },
+  };
+}
+
+/**
+ * Decodes and validates a client command, or throws {@link InvalidArgumentError}. A log entry that cannot be decoded or
+ * that names an unknown command would stop every node, even after a restart. The command must therefore pass the
+ * codec's `encode`, where state machines validate it, and the bytes to be logged must decode successfully.
+ */
+function validCommand(bytes: Uint8Array | null | undefined, format: ValueFormat): unknown {
+  if (!bytes) throw new InvalidArgumentError('the propose request has no command');
+  const command = format.decode(bytes);
+  // A short command cannot be nested deeply.
+  if (bytes.length > maxDepth) checkDepth(command, 0, new Set());
+  const logged = format.encode(command);
+  // The bytes differ only if the client encodes differently from this node.
+  if (logged?.length !== bytes.length || logged.some((byte, at) => byte !== bytes[at])) format.decode(logged);
+  return command;
+}
+
+function checkDepth(value: unknown, depth: number, seen: Set<object>): void {
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value) || seen.has(value)) return;
+  if (depth === maxDepth) throw new InvalidArgumentError(`the command is nested more than ${maxDepth} levels deep`);
+  seen.add(value);
+  const children: Iterable<unknown> = value instanceof Map || value instanceof Set ? value : Object.values(value);
+  for (const child of children) checkDepth(child, depth + 1, seen);
+}
