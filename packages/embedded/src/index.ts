@@ -3,6 +3,7 @@
 export { joinCluster } from './join-cluster.js';
 export type { Cluster } from './join-cluster.js';
 export type { EmbeddedNode } from './member.js';
+export type { App, AppStateMachine } from './app/types.js';
 export type { ClientTokens } from './client-tokens.js';
 export type { JoinOptions } from './options.js';
 export type { JobContext } from '@raft/core';

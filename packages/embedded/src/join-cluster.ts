@@ -2,6 +2,7 @@ import { NodeStoppedError } from '@raft/core';
 import type { JobContext, Logger, RaftError, Timer } from '@raft/core';
 import { guard, logFailure, realTime } from '@raft/core/internal';
 import type { KvClient } from '@raft/kv';
+import type { App, AppStateMachine } from './app/types.js';
 import { completingCommands } from './client-commands.js';
 import { localKv } from './local-clients.js';
 import { localConnector } from './local-connector.js';
@@ -34,18 +35,26 @@ export interface Cluster {
  * Throws {@link InvalidArgumentError}, {@link StorageError}, {@link TransportError} or, if the node fails while it
  * starts, {@link NodeStoppedError}, and leaves nothing running.
  */
+export function joinCluster<Machine extends AppStateMachine>(
+  options: JoinOptions & { readonly stateMachine: Machine },
+): Promise<Cluster & { readonly app: App<Machine> }>;
+export function joinCluster(options: JoinOptions): Promise<Cluster>;
 export async function joinCluster(options: JoinOptions): Promise<Cluster> {
   const given = resolveOptions(options);
   const resolved = { ...given, logger: completingCommands(given) };
   const { logger } = resolved;
   const { closeGraceMs = 5000, onFatal = rethrow } = options;
+  const appClient =
+    options.stateMachine === undefined ? undefined : (await import('./app/client.js')).appClient(options.stateMachine);
   const member = await startMember(options, resolved);
   const { node } = member;
   const kv = localKv(node.id, localConnector(member.handler), member.localToken, logger);
+  const own = appClient?.(node.id, localConnector(member.handler), member.localToken, logger);
   node.on('fatal', ({ error }) => {
     // Call the handler after this listener, but before the application sees the client's calls fail.
     realTime.queueMicrotask(() => reportFatal(error, onFatal, logger));
     kv.close();
+    own?.client.close();
   });
 
   const jobs = new Set<() => Promise<void>>();
@@ -62,13 +71,13 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
     try {
       // Jobs may use the client while they clean up, and the client needs the node to release its locks.
       await Promise.all([stopJobs([...jobs], closeGraceMs, logger), kv.drain({ graceMs: closeGraceMs })]);
-      await kv[Symbol.asyncDispose]();
+      await Promise.all([kv[Symbol.asyncDispose](), own?.client[Symbol.asyncDispose]()]);
     } finally {
       await member.stop();
     }
   };
   const close = (): Promise<void> => (closing ??= shutDown());
-  return { kv, node, whileLeader, close, [Symbol.asyncDispose]: close };
+  return { kv, ...(own && { app: own.app }), node, whileLeader, close, [Symbol.asyncDispose]: close };
 }
 
 function rethrow(error: unknown): never {

@@ -42,6 +42,12 @@ export async function startMember(options: JoinOptions, resolved: ResolvedOption
   const memory = new KvMemory({ limitBytes, logger, remedy: 'the maxMemoryBytes option' });
   const members = network && createMemberConnector(resolved);
 
+  const store = new KvStateMachine({ memory });
+  const { stateMachine, serve } =
+    options.stateMachine === undefined
+      ? { stateMachine: store, serve: kvService }
+      : (await import('./app/host.js')).hostApp(store, options.stateMachine);
+
   let handler!: CallHandler;
   let failure: RaftError | undefined;
   const node: EmbeddedNode = await startNode({
@@ -49,10 +55,10 @@ export async function startMember(options: JoinOptions, resolved: ResolvedOption
     clusterId,
     transport: createTransport(options, resolved, tokens),
     storage: fileStorage({ directory, logger }),
-    stateMachine: new KvStateMachine({ memory }),
+    stateMachine,
     service(served) {
       served.on('fatal', ({ error }) => (failure = error));
-      return (handler = kvService(served, { tokens, logger, memory }));
+      return (handler = serve(served, { tokens, logger, memory }));
     },
     logger: network === undefined ? logger : warningOfNewCluster(logger),
     ...(join !== true && { bootstrap: network?.peers ?? { [id]: localAddress } }),

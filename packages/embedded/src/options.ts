@@ -13,6 +13,7 @@ import {
   wrongNumber,
 } from '@raft/core/internal';
 import type { TcpTransportOptions } from '@raft/transport-tcp';
+import type { AppStateMachine } from './app/types.js';
 import { parseTokens } from './client-tokens.js';
 import type { ClientTokens } from './client-tokens.js';
 import { expandDirectory } from './directory.js';
@@ -54,6 +55,11 @@ export interface JoinOptions {
    * `RAFT_MEMORY_FULL`. Default: a quarter of the container's memory, or of the machine's outside a container.
    */
   readonly maxMemoryBytes?: number | undefined;
+  /**
+   * Your own state machine, or a function that creates it, to replicate next to the key-value store. Use it through
+   * `cluster.app`. Once every member has started with it, none can start without it.
+   */
+  readonly stateMachine?: AppStateMachine | undefined;
   /** Default: warnings and errors go to stderr. */
   readonly logger?: Logger | undefined;
   /**
@@ -76,6 +82,7 @@ const optionNames: Readonly<Record<keyof JoinOptions, true>> = {
   electionTimeoutMs: true,
   closeGraceMs: true,
   maxMemoryBytes: true,
+  stateMachine: true,
   logger: true,
   onFatal: true,
 };

@@ -61,13 +61,15 @@ async function startBank(options: Partial<JoinOptions>, stateMachine = bank) {
 
 async function threeMembers() {
   const peers = await freePeers(3);
-  return Promise.all(Object.keys(peers).map(async (id) => ({ ...quiet, id, peers, directory: await temporaryDirectory() })));
+  return Promise.all(
+    Object.keys(peers).map(async (id) => ({ ...quiet, id, peers, directory: await temporaryDirectory() })),
+  );
 }
 
 async function expectAgreement({ node }: Cluster, members: number): Promise<void> {
   const result = await node.check(patient);
   expect(result.members).toHaveLength(members);
-  expect(result).toMatchObject({ verdict: 'agree' });
+  expect(result).toMatchObject({ ok: true });
 }
 
 describe('joinCluster({ stateMachine })', () => {
@@ -133,7 +135,9 @@ describe('joinCluster({ stateMachine })', () => {
     await old[0]!.kv.set('a', '1', patient);
     const redeploy = (at: number) => old[at]!.close().then(() => startBank(members[at]!));
     const one = await redeploy(0);
-    await expect(one.app.propose(['deposit', 'ada', 1], patient)).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
+    await expect(one.app.propose(['deposit', 'ada', 1], patient)).rejects.toMatchObject({
+      code: 'RAFT_COMMAND_VERSION',
+    });
     await expectAgreement(one, 3);
 
     // Until the last member has it, a member can go back.
@@ -146,27 +150,36 @@ describe('joinCluster({ stateMachine })', () => {
 
     for (const { node, app } of all) {
       await app.read(['balance', 'ada'], patient);
-      node.configure({ snapshotKeepEntries: 0 });
+      node.configure({ retainedEntries: 0 });
       await node.snapshot();
     }
     const address = (await freePeers(4))['4']!;
     const added = await startBank({ id: '4', peers: { ...members[0]!.peers, 4: address }, join: true });
-    await all[0].node.changeMembership({ add: { 4: address } }, patient);
+    await all[0].node.changeMembership({ add: ['4'], addresses: { 4: address } }, patient);
     expect(await added.app.read(['balance', 'ada'], patient)).toBe(5);
     expect(added.node.status().firstIndex).toBeGreaterThan(1);
     await expectAgreement(added, 4);
 
-    const remote = connect({ stateMachine: bank, peers: members[0]!.peers, connector: tcpConnector({ clusterId: 'raft' }) });
+    const remote = connect({
+      stateMachine: bank,
+      peers: members[0]!.peers,
+      connector: tcpConnector({ clusterId: 'raft' }),
+    });
     onTestFinished(() => remote.close());
     expect(await remote.propose(['deposit', 'ada', 1], patient)).toBe(6);
   });
 
   it("applies a follower's commands once across a failover, and gates the application's versions", async () => {
     const members = await threeMembers();
-    const next = () => ({ ...bank(), commandVersions: { latest: 1, of: ([name]: [string]) => (name === 'close' ? 1 : 0) } });
+    const next = () => ({
+      ...bank(),
+      commandVersions: { latest: 1, of: ([name]: [string]) => (name === 'close' ? 1 : 0) },
+    });
     const all = await Promise.all(members.map((member, at) => startBank(member, at === 0 ? next : bank)));
     await all[0]!.app.propose(['deposit', 'bob', 1], patient);
-    await expect(all[0]!.app.propose(['close', 'bob'], patient)).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
+    await expect(all[0]!.app.propose(['close', 'bob'], patient)).rejects.toMatchObject({
+      code: 'RAFT_COMMAND_VERSION',
+    });
 
     const leader = all.find(({ node }) => node.status().role === 'leader')!;
     const follower = all.find((cluster) => cluster !== leader)!;

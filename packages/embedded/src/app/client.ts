@@ -15,15 +15,23 @@ export interface LocalApp {
   readonly client: AnyClient;
 }
 
-/** Builds `cluster.app` on any connector to the node. It uses only the codecs of `stateMachine`. */
-export function localApp(
+/**
+ * Validates `stateMachine`, and returns a function that builds `cluster.app` on any connector to the node. Only the
+ * codecs of `stateMachine` are used.
+ */
+export function appClient(
   stateMachine: AppStateMachine,
-  id: NodeId,
-  connector: Connector,
-  token: string,
-  logger: Logger,
-): LocalApp {
+): (id: NodeId, connector: Connector, token: string, logger: Logger) => LocalApp {
   const codecs = codecsOf(instanceOf(stateMachine));
-  const client = connect({ stateMachine: codecs, peers: { [id]: localAddress }, connector, token, refreshMs: 0, logger });
-  return { app: { propose: client.propose.bind(client), read: client.read.bind(client) }, client };
+  return (id, connector, token, logger) => {
+    const client = connect({
+      stateMachine: codecs,
+      peers: { [id]: localAddress },
+      connector,
+      token,
+      refreshMs: 0,
+      logger,
+    });
+    return { app: { propose: client.propose.bind(client), read: client.read.bind(client) }, client };
+  };
 }

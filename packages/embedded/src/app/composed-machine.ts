@@ -1,6 +1,14 @@
 import { CommandRejectedError, InvalidArgumentError } from '@raft/core';
 import type { Applied, AttachContext, Codec, CommandVersions, LogIndex, RaftError, StateMachine } from '@raft/core';
-import { checkInteger, firstVersion, isThenable, MAX_SECOND_VERSION, secondVersion, STATE_TOKEN, versionPair } from '@raft/core/internal';
+import {
+  checkInteger,
+  firstVersion,
+  isThenable,
+  MAX_SECOND_VERSION,
+  secondVersion,
+  STATE_TOKEN,
+  versionPair,
+} from '@raft/core/internal';
 import type { KvQuery, KvResult, KvStateMachine } from '@raft/kv';
 import { encodeError, encodeResponse, resultLost, valueFormats } from '@raft/service/internal';
 import { codecsOf, startsWith } from './formats.js';
@@ -40,18 +48,20 @@ const changed = new WeakSet<object>();
  * results, snapshots and digests. Afterward, a node without the state machine cannot start or join.
  */
 export class ComposedMachine implements StateMachine<Command, Result, KvQuery | AppCall> {
-  readonly [STATE_TOKEN]: object;
   readonly formats: ReturnType<typeof valueFormats>;
   readonly commandVersions: CommandVersions<Command>;
   readonly #store: KvStateMachine;
   readonly #app: AppMachine;
+  /** Identifies the application's state, so that the node detects an instance that is used twice. */
+  readonly #token: object;
   /** The version that the application was last told about. Negative until the cluster has adopted a pair. */
   #appVersion = -1;
 
   constructor(store: KvStateMachine, app: AppMachine) {
     this.#store = store;
     this.#app = app;
-    this[STATE_TOKEN] = (app as { [STATE_TOKEN]?: object })[STATE_TOKEN] ?? app;
+    this.#token = (app as { [STATE_TOKEN]?: object })[STATE_TOKEN] ?? app;
+    Object.assign(this, { [STATE_TOKEN]: this.#token });
     this.formats = valueFormats(codecsOf(app));
     this.commandVersions = {
       latest: versionPair(store.commandVersions.latest, app.commandVersions?.latest ?? 0),
@@ -74,7 +84,9 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
         const bytes = this.formats.command.encode(command.value);
         if (bytes !== null) return marked(bytes);
       } else if (command instanceof Uint8Array && !startsWith(command, mark)) return command;
-      throw new InvalidArgumentError('invalid command: cluster.node takes commands of the key-value store, and cluster.app those of your state machine');
+      throw new InvalidArgumentError(
+        'invalid command: cluster.node takes commands of the key-value store, and cluster.app those of your state machine',
+      );
     },
     decode: (bytes) => {
       if (!this.#isEnabled || !startsWith(bytes, mark)) return bytes;
@@ -109,7 +121,7 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
         command instanceof AppCall ? this.#resultOf(values[nextValue++], index) : results[nextResult++]!,
       );
     };
-    changed.add(this[STATE_TOKEN]);
+    changed.add(this.#token);
     const values = this.#app.apply(own);
     return isThenable(values) ? Promise.resolve(values).then(finish) : finish(values as unknown[]);
   }
@@ -140,9 +152,9 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
   async restore(chunks: AsyncIterable<Uint8Array>, index?: LogIndex): Promise<void> {
     const { app, store } = await splitSnapshot(chunks);
     if (app !== undefined) {
-      changed.add(this[STATE_TOKEN]);
+      changed.add(this.#token);
       await this.#app.restore(app, index);
-    } else if (changed.has(this[STATE_TOKEN])) {
+    } else if (changed.has(this.#token)) {
       throw new InvalidArgumentError(
         'the stateMachine was already used by another node, so log entries would be applied twice; create a new one for each start',
       );

@@ -38,7 +38,12 @@ export function nodeService(node: ServedNode, options: ServiceOptions = {}): Cal
   }
 
   const { routes, batch } = commandRoutes(context, {
- node, types: { propose: proposeType(formats.command, (command) => command as never) }, repliesOf, encode: encodeResponse, bytesOf: (body) => body.propose?.result?.length ?? 0 });
+    node,
+    types: { propose: proposeType(formats.command, (command) => command as never) },
+    repliesOf,
+    encode: encodeResponse,
+    bytesOf: (body) => body.propose?.result?.length ?? 0,
+  });
   return callHandler(context, {
     ...clusterRoutes(context),
     ...routes,
@@ -46,4 +51,3 @@ export function nodeService(node: ServedNode, options: ServiceOptions = {}): Cal
     read: readRoute(context, formats, (query, readOptions) => node.read(query as never, readOptions)),
   });
 }
-
