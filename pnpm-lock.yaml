@@ -237,15 +237,24 @@ importers:
       '@raft/kv':
         specifier: workspace:^
         version: link:../kv
+      '@raft/net':
+        specifier: workspace:^
+        version: link:../net
       '@raft/proto':
         specifier: workspace:^
         version: link:../../proto
       '@raft/service':
         specifier: workspace:^
         version: link:../service
+      '@raft/storage-common':
+        specifier: workspace:^
+        version: link:../storage-common
       '@raft/storage-file':
         specifier: workspace:^
         version: link:../storage-file
+      '@raft/storage-memory':
+        specifier: workspace:^
+        version: link:../storage-memory
       '@raft/transport-tcp':
         specifier: workspace:^
         version: link:../transport-tcp

@@ -25,7 +25,7 @@ const allowed: readonly (readonly [folder: RegExp, imports: RegExp])[] = [
   [/^packages\/storage-/, /^(packages\/(core|storage-common)|proto)$/],
   [/^packages\/(transport-|cli$)/, /^(packages\/(core|net)|proto)$/],
   [/^packages\/(kv|monitor)$/, /^(packages\/(core|service)|proto)$/],
-  [/^packages\/embedded$/, /^(packages\/(core|service|kv|storage-file|transport-tcp)|proto)$/],
+  [/^packages\/embedded$/, /^(packages\/(core|net|service|kv|storage-(common|file|memory)|transport-tcp)|proto)$/],
   [/^packages\/testkit$/, /^(packages\/(core|service|kv)|proto)$/],
   [/^apps\/cluster$/, /^apps\/server$/],
   [/^apps\//, /^(packages\/|proto$)/],

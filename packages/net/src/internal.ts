@@ -1,6 +1,10 @@
 /** @internal Shared with the other packages of this project. Not covered by the compatibility guarantee. */
 export { memberOptions, networkConnector } from './client/connector.js';
 export { Requests } from './client/requests.js';
+export { createDiscovery } from './discovery/discovery.js';
+export { defaultListen, findOwnAddress } from './discovery/own-address.js';
+export { parseDiscover } from './discovery/source.js';
+export { tlsForDiscovery } from './discovery/tls.js';
 export { FramedTransport } from './framed-transport.js';
 export { callOverheadBytes, resolveLimits, targetEnvelopeBytes } from './limits.js';
 export type { Limits } from './limits.js';

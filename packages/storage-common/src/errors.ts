@@ -13,13 +13,24 @@ export class CorruptionError extends StorageError {
   }
 }
 
+/** A `RAFT_STORAGE_IDENTITY` error that names the directory's owner. */
+export class IdentityError extends StorageError {
+  readonly owner: StorageIdentity;
+
+  constructor(message: string, { clusterId, nodeId, groupId }: StorageIdentity) {
+    super('RAFT_STORAGE_IDENTITY', message);
+    this.name = 'StorageError';
+    this.owner = { clusterId, nodeId, groupId };
+  }
+}
+
 /** Throws {@link StorageError} `RAFT_STORAGE_IDENTITY` if the directory belongs to another cluster, node or group. */
 export function checkIdentity(directory: string, found: StorageIdentity, wanted: StorageIdentity): void {
   for (const name of ['cluster', 'node', 'group'] as const) {
     const key = `${name}Id` as const;
     if (found[key] === wanted[key]) continue;
     const message = `${directory} belongs to ${name} ${found[key]}, not to ${name} ${wanted[key]}; use a separate directory for each ${name}`;
-    throw new StorageError('RAFT_STORAGE_IDENTITY', message);
+    throw new IdentityError(message, found);
   }
 }
 

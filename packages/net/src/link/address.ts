@@ -32,6 +32,6 @@ export function advertised(advertise: Address | undefined, listening: Address): 
   return [advertise ?? listening, listening].find((address) => isReachable(parseAddress(address))) ?? '';
 }
 
-function isReachable({ host, port }: HostPort): boolean {
+export function isReachable({ host, port }: HostPort): boolean {
   return port > 0 && !wildcards.has(host);
 }

@@ -103,7 +103,7 @@ export class HostLookup {
   }
 }
 
-const hosts = new HostLookup({
+export const hosts: HostLookup = new HostLookup({
   // Use the same options as Node.js sockets do.
   system: (name) => lookup(name, { all: true, hints: ADDRCONFIG }),
   servers: resolveWithoutThread,

@@ -11,18 +11,35 @@ const hostsFile =
  * then the name servers with each search domain.
  */
 export async function resolveWithoutThread(name: string): Promise<readonly LookupAddress[]> {
-  const listed = linesOf(hostsFile)
-    .filter((words) => words.includes(name.toLowerCase(), 1))
-    .map(([address = '']) => ({ address, family: isIP(address) }))
-    .filter(({ family }) => family !== 0);
+  const listed = listedInHostsFile(name);
   if (listed.length > 0) return listed;
-  const [, ...domains] = linesOf('/etc/resolv.conf').findLast(([key]) => key === 'search') ?? [];
-  const searched = domains.map((domain) => `${name}.${domain}`);
-  for (const candidate of name.includes('.') ? [name, ...searched] : [...searched, name]) {
+  for (const candidate of searchedNames(name)) {
     const found = await queryNameServers(candidate);
     if (found !== undefined) return found;
   }
   throw new Error(`cannot resolve ${name}: host not found`);
+}
+
+export function listedInHostsFile(name: string): readonly LookupAddress[] {
+  return linesOf(hostsFile)
+    .filter((words) => words.includes(name.toLowerCase(), 1))
+    .map(([address = '']) => ({ address, family: isIP(address) }))
+    .filter(({ family }) => family !== 0);
+}
+
+/** Returns the names to query, in the order that resolv.conf(5) specifies. */
+export function searchedNames(name: string, config: readonly string[][] = linesOf('/etc/resolv.conf')): string[] {
+  if (name.endsWith('.')) return [name];
+  const [, ...domains] = config.findLast(([key]) => key === 'search' || key === 'domain') ?? [];
+  const searched = domains.filter((domain) => domain !== '.').map((domain) => `${name}.${domain}`);
+  const ndots = config.flat().findLast((word) => /^ndots:\d+$/.test(word)) ?? 'ndots:1';
+  return name.split('.').length > Number(ndots.slice('ndots:'.length)) ? [name, ...searched] : [...searched, name];
+}
+
+/** Whether a lookup failed because the name has no such records. */
+export function isMissingName(error: unknown): boolean {
+  const { code } = error as NodeJS.ErrnoException;
+  return code === 'ENOTFOUND' || code === 'ENODATA';
 }
 
 /** Returns undefined if the name does not exist. Rejects if the name servers do not respond. */
@@ -32,8 +49,7 @@ async function queryNameServers(name: string): Promise<LookupAddress[] | undefin
     resolver.resolve4(name).then((addresses) => addresses.map((address) => ({ address, family: 4 }))),
     resolver.resolve6(name).then((addresses) => addresses.map((address) => ({ address, family: 6 }))),
   ]).catch((error: AggregateError) => {
-    const errors = error.errors as NodeJS.ErrnoException[];
-    if (errors.every(({ code }) => code === 'ENOTFOUND' || code === 'ENODATA')) return undefined;
+    if (error.errors.every(isMissingName)) return undefined;
     throw error;
   });
 }

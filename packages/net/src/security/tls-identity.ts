@@ -5,8 +5,8 @@ import { InvalidArgumentError } from '@raft/core';
 import type { Logger } from '@raft/core';
 import { guardLogger } from '@raft/core/internal';
 import { readUsages } from './certificate-usages.js';
-import { validateCertificate } from './tls.js';
-import type { CertificateNames, TlsConfig } from './tls.js';
+import { otherServerNames, validateCertificate } from './tls.js';
+import type { CertificateNames, NamedTls, TlsConfig } from './tls.js';
 
 /** The certificates and key, and the secure context created from them. */
 export interface TlsMaterial {
@@ -22,7 +22,7 @@ type ServerCheck = typeof checkServerIdentity;
 export class TlsIdentity {
   /** Whether inbound connections need a certificate. If not, the transport must require tokens. */
   readonly requiresCertificate: boolean;
-  readonly #tls: TlsConfig;
+  readonly #tls: NamedTls;
   readonly #required: readonly (keyof Pem)[];
   readonly #logger: Logger;
   #pem: Pem;
@@ -88,7 +88,9 @@ export class TlsIdentity {
   serverCheck(nodeId: string): ServerCheck {
     return (host, certificate) => {
       const rejection = nodeId === '' ? undefined : this.validateNode(certificate, nodeId);
-      return rejection === undefined ? checkServerIdentity(host, certificate) : new Error(rejection);
+      if (rejection !== undefined) return new Error(rejection);
+      const isNamed = this.#tls[otherServerNames]?.some((name) => checkServerIdentity(name, certificate) === undefined);
+      return isNamed === true ? undefined : checkServerIdentity(host, certificate);
     };
   }
 

@@ -32,6 +32,13 @@ export interface TlsConfig {
   readonly optional?: boolean;
 }
 
+export const otherServerNames: unique symbol = Symbol('otherServerNames');
+
+export interface NamedTls extends TlsConfig {
+  /** Names that a server's certificate may have in place of the host that was dialed. */
+  readonly [otherServerNames]?: readonly string[];
+}
+
 /** Mutual TLS: each side proves its identity with a certificate. */
 export interface MutualTls extends TlsConfig {
   readonly ca: string | Uint8Array;
