@@ -1,5 +1,6 @@
 import { decodeConfiguration, EntryType } from '@raft/core';
 import type { Configuration, RecoverPlan, RepairPlan, SnapshotMeta, StorageInspector, StoreIdentity } from '@raft/core';
+import { secondVersion } from '@raft/core/internal';
 import { shellQuote, startCommand } from '@raft/cli/internal';
 import { exitCodes, UsageError } from '../usage-error.js';
 import { describeRange, onlyGroup } from './inspect.js';
@@ -61,15 +62,20 @@ async function membersOf(
   snapshot: SnapshotMeta | undefined,
   { peers }: StorageOptions,
 ): Promise<Configuration> {
-  const none = { outgoing: [], learners: [], stores: {}, returning: [] };
+  let latest = snapshot?.configuration;
+  let commandVersion = latest?.commandVersion ?? 0;
+  for await (const { type, data } of inspector.entries()) {
+    if (type !== EntryType.configuration) continue;
+    latest = decodeConfiguration(data);
+    commandVersion = Math.max(commandVersion, latest.commandVersion ?? 0);
+  }
+  // Earlier releases check only the last entry's version, and would otherwise drop the application's state machine.
+  const version = secondVersion(commandVersion) < 0 ? {} : { commandVersion };
+  const none = { outgoing: [], learners: [], stores: {}, returning: [], ...version };
   if (peers !== undefined) {
     if (!peers.has(nodeId))
       throw new UsageError(`--peers must include node ${nodeId}, because the data directory belongs to that node`);
     return { ...none, voters: [...peers.keys()].toSorted(), addresses: Object.fromEntries(peers) };
-  }
-  let latest = snapshot?.configuration;
-  for await (const { type, data } of inspector.entries()) {
-    if (type === EntryType.configuration) latest = decodeConfiguration(data);
   }
   const address = latest?.addresses[nodeId];
   return { ...none, voters: [nodeId], addresses: address === undefined ? {} : { [nodeId]: address } };
