@@ -3,9 +3,9 @@ import type { JobContext, Logger, RaftError, Timer } from '@raft/core';
 import { guard, logFailure, realTime } from '@raft/core/internal';
 import type { KvClient } from '@raft/kv';
 import type { App, AppStateMachine } from './app/types.js';
+import { ownBackend } from './backend.js';
 import { completingCommands } from './client-commands.js';
 import { localKv } from './local-clients.js';
-import { localConnector } from './local-connector.js';
 import { startMember } from './member.js';
 import type { EmbeddedNode } from './member.js';
 import { resolveOptions } from './options.js';
@@ -39,18 +39,18 @@ export function joinCluster<Machine extends AppStateMachine>(
   options: JoinOptions & { readonly stateMachine: Machine },
 ): Promise<Cluster & { readonly app: App<Machine> }>;
 export function joinCluster(options: JoinOptions): Promise<Cluster>;
-export async function joinCluster(options: JoinOptions): Promise<Cluster> {
+export async function joinCluster(options: JoinOptions): Promise<Omit<Cluster, 'node'>> {
   const given = resolveOptions(options);
   const resolved = { ...given, logger: completingCommands(given) };
   const { logger } = resolved;
   const { closeGraceMs = 5000, onFatal = rethrow } = options;
   const appClient =
     options.stateMachine === undefined ? undefined : (await import('./app/client.js')).appClient(options.stateMachine);
-  const member = await startMember(options, resolved);
-  const { node } = member;
-  const kv = localKv(node.id, localConnector(member.handler), member.localToken, logger);
-  const own = appClient?.(node.id, localConnector(member.handler), member.localToken, logger);
-  node.on('fatal', ({ error }) => {
+  const backend = ownBackend(await startMember(options, resolved));
+  const { id, node, connector, token } = backend;
+  const kv = localKv(id, connector, token, logger);
+  const own = appClient?.(id, connector, token, logger);
+  backend.onFatal((error) => {
     // Call the handler after this listener, but before the application sees the client's calls fail.
     realTime.queueMicrotask(() => reportFatal(error, onFatal, logger));
     kv.close();
@@ -62,22 +62,24 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
   const whileLeader: Cluster['whileLeader'] = (...args) => {
     if (closing !== undefined) throw new NodeStoppedError('cannot start a job: the cluster was closed');
     // Pass on all arguments, so that the node rejects any that it does not take.
-    const stopJob = node.whileLeader(...args);
+    const stopJob = backend.whileLeader(...args);
     const stop = (): Promise<void> => stopJob().finally(() => jobs.delete(stop));
     jobs.add(stop);
     return stop;
   };
   const shutDown = async (): Promise<void> => {
+    const announced = backend.beginClose?.();
     try {
       // Jobs may use the client while they clean up, and the client needs the node to release its locks.
       await Promise.all([stopJobs([...jobs], closeGraceMs, logger), kv.drain({ graceMs: closeGraceMs })]);
       await Promise.all([kv[Symbol.asyncDispose](), own?.client[Symbol.asyncDispose]()]);
     } finally {
-      await member.stop();
+      await announced;
+      await backend.stop();
     }
   };
   const close = (): Promise<void> => (closing ??= shutDown());
-  return { kv, ...(own && { app: own.app }), node, whileLeader, close, [Symbol.asyncDispose]: close };
+  return { kv, ...(own && { app: own.app }), ...(node && { node }), whileLeader, close, [Symbol.asyncDispose]: close };
 }
 
 function rethrow(error: unknown): never {

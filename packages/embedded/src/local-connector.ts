@@ -1,5 +1,5 @@
 import { ChannelError } from '@raft/core';
-import type { Address, CallHandler, Clock, Connector } from '@raft/core';
+import type { Address, CallHandler, Channel, Clock, Connector } from '@raft/core';
 import { kvV1 } from '@raft/proto';
 import { LocalChannel } from './local-channel.js';
 
@@ -14,9 +14,14 @@ const forwardField = kvV1.Request.encode({ forward: true }).finish();
 
 /** Connects a client to the service in the same process. A follower forwards the client's writes to the leader. */
 export function localConnector(handler: CallHandler, clock?: Clock): Connector {
+  return forwardingConnector((token) => new LocalChannel(handler, token, clock));
+}
+
+/** Like {@link localConnector}, for any channel to this instance's node. */
+export function forwardingConnector(open: (token: string | undefined) => Channel): Connector {
   return {
     connect(address, { token } = {}) {
-      const channel = new LocalChannel(handler, token, clock);
+      const channel = open(token);
       return {
         request(payload, options) {
           if (address === localAddress) return channel.request(Buffer.concat([payload, forwardField]), options);

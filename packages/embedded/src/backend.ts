@@ -1,0 +1,31 @@
+import type { Connector, NodeId, RaftError } from '@raft/core';
+import { localConnector } from './local-connector.js';
+import type { EmbeddedNode, Member } from './member.js';
+
+/** How the cluster object reaches its member, which runs in another process if `shared` is set. */
+export interface Backend {
+  readonly id: NodeId;
+  /** Undefined with `shared`. */
+  readonly node?: EmbeddedNode;
+  readonly connector: Connector;
+  readonly token: string;
+  readonly whileLeader: EmbeddedNode['whileLeader'];
+  onFatal(listener: (error: RaftError) => void): void;
+  /** Called when `close` begins, while the clients still need the node. Never rejects. */
+  beginClose?(): Promise<void>;
+  /** Call it once, after closing the clients. */
+  stop(): Promise<void>;
+}
+
+export function ownBackend(member: Member): Backend {
+  const { node } = member;
+  return {
+    id: node.id,
+    node,
+    connector: localConnector(member.handler),
+    token: member.localToken,
+    whileLeader: (...args) => node.whileLeader(...args),
+    onFatal: (listener) => void node.on('fatal', ({ error }) => listener(error)),
+    stop: () => member.stop(),
+  };
+}
