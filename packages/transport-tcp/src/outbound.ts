@@ -13,8 +13,7 @@ export class TcpOutbound extends Outbound {
   readonly #socket: Socket;
   readonly #connection: Connection;
 
-  constructor(options: DialOptions) {
-    const socket = openSocket(options);
+  constructor(options: DialOptions, socket: Socket = openSocket(options)) {
     super(options, options.hello.kind === 'peer');
     let speaksHttp2 = false;
     socket.once('data', (chunk: Uint8Array) => (speaksHttp2 = isHttp2(chunk)));
