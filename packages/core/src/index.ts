@@ -13,6 +13,7 @@ export { startNode } from './functions/start-node.js';
 export type { FunctionsNode, FunctionsSession, StartNodeOptions, TransportOptions } from './functions/start-node.js';
 export { createNode } from './node/start/create-node.js';
 export type {
+  AutopilotStatus,
   CallOptions,
   CheckResult,
   KeepSessionOptions,
@@ -21,6 +22,7 @@ export type {
   MembershipChange,
   MembershipOptions,
   MembershipPreview,
+  MemberStatus,
   NodeEvents,
   NodeFor,
   NodeStatus,

@@ -1,4 +1,7 @@
 /** @internal Building blocks for the @raft/kv service and client. Not covered by compatibility guarantees. */
+export { generateNodeId, resolveAutopilotSettings } from './autopilot/api.js';
+export type { Autopilot, AutopilotOptions, AutopilotSettings, StartAutopilot } from './autopilot/api.js';
+export { loadAutopilot } from './autopilot/load.js';
 export { protoCommand } from './client/batch.js';
 export type { Command } from './client/batch.js';
 export { ClusterClient } from './client/cluster-client.js';

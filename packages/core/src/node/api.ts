@@ -400,6 +400,35 @@ export interface NodeStatus {
   readonly awaitsReadmission?: boolean | undefined;
   /** The other members as the leader sees them; empty on other nodes. */
   readonly peers: readonly PeerStatus[];
+  /** The state of automatic membership. Absent unless the node was started with discovery. */
+  readonly autopilot?: AutopilotStatus | undefined;
+}
+
+export interface AutopilotStatus {
+  /**
+   * - `discovering`: it has found no cluster;
+   * - `forming`: it has agreed to form a new cluster;
+   * - `joining`: it is waiting to be added, to catch up or to be promoted;
+   * - `member`: it has joined;
+   * - `stopping`: it is handing over.
+   */
+  readonly phase: 'discovering' | 'forming' | 'joining' | 'member' | 'stopping';
+  /** What this node is waiting for, if anything. */
+  readonly waitingFor?: string | undefined;
+  readonly targetVoters: number;
+  /** The number of other clusters that discovery has recently found. Anything but 0 needs an operator. */
+  readonly otherClusters: number;
+  /** Every member, as last reported by the leader. */
+  readonly members: readonly MemberStatus[];
+}
+
+export interface MemberStatus {
+  readonly id: NodeId;
+  readonly role: 'leader' | 'voter' | 'learner';
+  /** Milliseconds since the leader last heard from the member, as far as this node knows. Absent if it has not. */
+  readonly lastContactMs?: number | undefined;
+  /** The member has announced that it is stopping or has stopped. */
+  readonly stopping: boolean;
 }
 
 export interface PeerStatus {
@@ -420,6 +449,8 @@ export interface PeerStatus {
   readonly snapshotBytes?: number | undefined;
   /** The highest command version that the peer supports; 0 until it responds. */
   readonly commandVersion?: number | undefined;
+  /** Milliseconds since the peer last responded; undefined until it has responded to this leader. */
+  readonly lastContactMs?: number | undefined;
 }
 
 export interface NodeEvents {

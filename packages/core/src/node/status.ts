@@ -48,7 +48,7 @@ export function statusOf(source: Source): NodeStatus {
     diskFull: incidents.isDiskFull,
     removed: incidents.isRemoved,
     awaitsReadmission: raft !== undefined && (options.readmitWiped ? raft.awaitsReadmission : raft.hasLostVote),
-    peers: isRunning ? peersOf(raft, snapshots) : [],
+    peers: isRunning ? peersOf(raft, snapshots, options.clock.now()) : [],
   };
 }
 
@@ -62,9 +62,12 @@ export function roleOf(raft: Raft | undefined, id: NodeId): Role {
   return raft.role === 'follower' && raft.configuration.learners.includes(id) ? 'learner' : raft.role;
 }
 
-function peersOf(raft: Raft | undefined, snapshots: Snapshots | undefined): PeerStatus[] {
+function peersOf(raft: Raft | undefined, snapshots: Snapshots | undefined, now: number): PeerStatus[] {
   return [...(raft?.progress ?? [])].map(
-    ([id, { matchIndex, nextIndex, state, inflightMessages, inflightBytes, commandVersion }]) => ({
+    ([
+      id,
+      { matchIndex, nextIndex, state, inflightMessages, inflightBytes, commandVersion, hasAnswered, contactAt },
+    ]) => ({
       id,
       matchIndex,
       nextIndex,
@@ -73,6 +76,7 @@ function peersOf(raft: Raft | undefined, snapshots: Snapshots | undefined): Peer
       inflightBytes,
       snapshotBytes: snapshots?.sentBytes(id),
       commandVersion,
+      lastContactMs: hasAnswered ? Math.max(0, Math.round(now - contactAt)) : undefined,
     }),
   );
 }

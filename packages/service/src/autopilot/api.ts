@@ -1,0 +1,83 @@
+import type { Address, CallOptions, Connector, Logger, NodeId, Random } from '@raft/core';
+import { checkInteger } from '@raft/core/internal';
+
+export interface AutopilotSettings {
+  /** The target number of voters. Further members are learners. Default 3. */
+  readonly voters?: number | undefined;
+  /** How many instances must be discovered to form a new cluster. With 0, this instance never forms one. Default 3. */
+  readonly bootstrapExpect?: number | undefined;
+  /** Milliseconds of silence after which the leader removes a member. Default 60000. */
+  readonly removeAfterMs?: number | undefined;
+}
+
+export interface AutopilotOptions extends AutopilotSettings {
+  /**
+   * A running node from `createNode` or `startNode`, without `bootstrap`. Its transport must serve a service for this
+   * node, such as `kvService` or `nodeService`. The autopilot uses the node's clock and scales its intervals with the
+   * node's election timeout.
+   *
+   * The node's id must live exactly as long as its data: call {@link generateNodeId} whenever the storage is new, and
+   * otherwise use the stored id. That is the host's only duty. A running node never needs a new id or empty storage,
+   * because a removed member joins again with the data that it has. Data from another cluster is reported and left alone.
+   */
+  readonly node: object;
+  /** The address at which other instances reach this one. */
+  readonly address: Address;
+  /** Connects to other instances as a member, with this node's id and the cluster's credentials. */
+  readonly connector: Connector;
+  /** Returns the addresses of the instances, with or without this one. It may fail, hang or be out of date. */
+  readonly discover: () => Promise<readonly Address[]>;
+  /** The data ends with the process, so this instance always gives up its membership when it stops. */
+  readonly ephemeral: boolean;
+  /** Default: the node's logger. */
+  readonly logger?: Logger | undefined;
+  /** Default `Math.random`. */
+  readonly random?: Random | undefined;
+}
+
+export interface HandoverOptions {
+  /** Also gives up the membership. An ephemeral instance always does. Default false. */
+  readonly leave?: boolean | undefined;
+  /** Default: ten times the maximum election timeout. */
+  readonly timeoutMs?: number | undefined;
+}
+
+/** Forms, joins, resizes and leaves a cluster. Its state is in `node.status().autopilot`. It ends when the node stops. */
+export interface Autopilot {
+  /**
+   * Resolves once this node is a member, has caught up with a leader, and votes if the cluster needs its vote. Waits
+   * indefinitely by default. Throws {@link TimeoutError}, which says what the node is waiting for, {@link AbortedError}
+   * or {@link NodeStoppedError}.
+   */
+  ready(options?: CallOptions): Promise<void>;
+  /**
+   * Hands over this node's leadership and vote, and tells the other members that it is stopping. Call it after the last
+   * write through this node, and then stop the node. Never rejects: if the handover fails, it logs the reason. Later
+   * calls return the same promise.
+   */
+  handOver(options?: HandoverOptions): Promise<void>;
+}
+
+/** Starts the autopilot. Call it as soon as the node has started. Throws {@link InvalidArgumentError}. */
+export type StartAutopilot = (options: AutopilotOptions) => Autopilot;
+
+/** Applies the defaults. Throws {@link InvalidArgumentError}, so a host can call it before it starts anything. */
+export function resolveAutopilotSettings(settings: AutopilotSettings): Record<keyof AutopilotSettings, number> {
+  const { voters = 3, bootstrapExpect = 3, removeAfterMs = 60_000 } = settings;
+  checkInteger('voters', voters, 1);
+  checkInteger('bootstrapExpect', bootstrapExpect, 0);
+  checkInteger('removeAfterMs', removeAfterMs, 1);
+  return { voters, bootstrapExpect, removeAfterMs };
+}
+
+/** Returns an id for a node with new storage. Leaders recognize the format, and know that such a member can rejoin. */
+export function generateNodeId(random?: Random): NodeId {
+  const bytes = new Uint8Array(6);
+  if (random === undefined) crypto.getRandomValues(bytes);
+  else for (const index of bytes.keys()) bytes[index] = random() * 256;
+  return `node-${Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')}`;
+}
+
+export function isGeneratedId(id: NodeId): boolean {
+  return /^node-[0-9a-f]{12}$/.test(id);
+}
