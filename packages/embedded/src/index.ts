@@ -1,5 +1,7 @@
 // member.ts composes a node from the other packages. `cluster.kv` reaches that node through local-connector.ts.
 
+export { connectCluster } from './connect-cluster.js';
+export type { ClusterConnection, ConnectOptions } from './connect-cluster.js';
 export { joinCluster } from './join-cluster.js';
 export type { Cluster } from './join-cluster.js';
 export type { EmbeddedNode } from './member.js';
@@ -7,3 +9,4 @@ export type { App, AppStateMachine } from './app/types.js';
 export type { ClientTokens } from './client-tokens.js';
 export type { JoinOptions } from './options.js';
 export type { JobContext } from '@raft/core';
+export type { Discover } from '@raft/net';

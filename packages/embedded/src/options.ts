@@ -167,7 +167,7 @@ function isAddress(address: unknown): address is Address {
   return Number(port) <= 65_535;
 }
 
-function parsePeers(given: NonNullable<JoinOptions['peers']>): Record<NodeId, Address> {
+export function parsePeers(given: NonNullable<JoinOptions['peers']>): Record<NodeId, Address> {
   const invalid = (reason: string): Error =>
     new InvalidArgumentError(`invalid peers: ${reason}; expected a list such as "1=a:7001,2=b:7001,3=c:7001"`);
   if (typeof given !== 'string' && (typeof given !== 'object' || given === null || Array.isArray(given))) {
@@ -196,7 +196,7 @@ function parsePeers(given: NonNullable<JoinOptions['peers']>): Record<NodeId, Ad
   return Object.fromEntries(peers);
 }
 
-const logToStderr: Logger = (level, message, fields) => {
+export const logToStderr: Logger = (level, message, fields) => {
   if (level !== 'warn' && level !== 'error') return;
   const error = fields?.['error'];
   // Messages can contain text from the network. Indenting the error keeps its lines from passing for log entries.

@@ -4,6 +4,12 @@ import { InvalidArgumentError } from '@raft/core';
 /** A client's seed servers, as addresses or addresses by node id. */
 export type Peers = readonly Address[] | Readonly<Record<NodeId, Address>>;
 
+/** A connector that can find servers by other means than the membership, such as DNS. */
+export interface SeedingConnector extends Connector {
+  /** Returns the latest addresses, which replace `peers`, and starts looking for newer ones. Called on each failover. */
+  seeds(): readonly Address[];
+}
+
 /** The leader as a follower knows it. */
 export interface LeaderHint {
   readonly leaderId: NodeId | undefined;
@@ -18,10 +24,13 @@ const maxHintedChannels = 8;
  * use.
  */
 export class Servers {
-  readonly #connector: Connector;
+  readonly #connector: Connector & Partial<SeedingConnector>;
   readonly #token: string | undefined;
   readonly #configuredById: ReadonlyMap<NodeId, Address>;
-  readonly #configured: readonly Address[];
+  #configured: readonly Address[];
+  /** From a {@link SeedingConnector}. They may be stale, so they count as untried until they respond. */
+  #seeds: readonly Address[] = [];
+  #members: readonly Address[] = [];
   readonly #channels = new Map<Address, Channel>();
   #byId: ReadonlyMap<NodeId, Address>;
   #addresses: readonly Address[];
@@ -78,13 +87,12 @@ export class Servers {
   learn({ index, addresses }: Pick<Membership, 'index' | 'addresses'>): void {
     if (index <= this.#learnedIndex) return;
     this.#learnedIndex = index;
-    const members = Object.values(addresses);
+    const members = (this.#members = Object.values(addresses));
     for (const address of this.#reached) if (!members.includes(address)) this.#reached.delete(address);
     const current = this.#addresses[this.#position];
     this.#byId = new Map([...Object.entries(addresses), ...this.#configuredById]);
-    this.#addresses = [
-      ...new Set([...this.#configured.filter((address) => members.includes(address)), ...members, ...this.#configured]),
-    ];
+    const given = [...this.#configured, ...this.#seeds];
+    this.#addresses = [...new Set([...given.filter((address) => members.includes(address)), ...members, ...given])];
     this.#position = Math.max(0, this.#addresses.indexOf(current ?? ''));
   }
 
@@ -109,6 +117,7 @@ export class Servers {
    */
   switchFrom(address: Address, hint?: LeaderHint): void {
     if (this.#target !== address) return;
+    this.#updateSeeds();
     const last = this.#hintedLeader;
     // An older server does not forward requests: it names the same unreachable leader again.
     const hinted = this.#relay === address ? undefined : this.#hinted(hint);
@@ -140,6 +149,18 @@ export class Servers {
   close(): void {
     for (const channel of this.#channels.values()) channel.close();
     this.#channels.clear();
+  }
+
+  /** New addresses are tried first, because after a deploy every known one may take a timeout to fail. */
+  #updateSeeds(): void {
+    const seeds = this.#connector.seeds?.();
+    if (seeds === undefined || seeds.join() === this.#seeds.join()) return;
+    const added = seeds.filter((address) => !this.#addresses.includes(address));
+    this.#configured = [];
+    this.#seeds = seeds;
+    this.#addresses = [...new Set([...added, ...seeds, ...this.#members])];
+    this.#position = this.#addresses.length - 1;
+    for (const address of this.#reached) if (!this.#addresses.includes(address)) this.#reached.delete(address);
   }
 
   #closeOldestHinted(): void {
