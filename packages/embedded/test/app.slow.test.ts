@@ -1,6 +1,7 @@
 import { defineStateMachine } from '@raft/core';
 import type { Applied, AttachContext } from '@raft/core';
 import { connect } from '@raft/service';
+import { inspectFileStorage } from '@raft/storage-file';
 import { tcpConnector } from '@raft/transport-tcp';
 import { describe, expect, expectTypeOf, it, onTestFinished } from 'vitest';
 import { joinCluster } from '../src/index.js';
@@ -93,6 +94,22 @@ describe('joinCluster({ stateMachine })', () => {
     const { app, kv } = await startBank({ directory });
     expect(await app.read(['balance', 'ada'])).toBe(3);
     expect(await kv.get('a')).toBeDefined();
+  });
+
+  it('survives storage recover, and a start without it afterward', async () => {
+    const peers = await freePeers(1);
+    const member = { id: '1', peers, directory: await temporaryDirectory() };
+    const first = await startBank(member);
+    await first.app.propose(['deposit', 'ada', 1], patient);
+    await first.close();
+    const inspector = await inspectFileStorage({ directory: member.directory });
+    const configuration = { voters: ['1'], outgoing: [], learners: [], stores: {}, returning: [], addresses: peers };
+    const copyTo = `${await temporaryDirectory()}/backup`;
+    await inspector.recover({ apply: true, copyTo, clusterId: 'new', configuration }).finally(() => inspector.close());
+
+    await expect(start({ ...member, clusterId: 'new' })).rejects.toThrow('runs only the key-value store');
+    const { app } = await startBank({ ...member, clusterId: 'new' });
+    expect(await app.propose(['deposit', 'ada', 1], patient)).toBe(2);
   });
 
   it('runs an asynchronous state machine without codecs, with its hooks', async () => {

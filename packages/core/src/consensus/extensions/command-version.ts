@@ -1,5 +1,6 @@
 import type { AppendEntries, MemberVersion, RequestVote, RequestVoteResponse } from '../../messages.js';
 import type { Configuration, NodeId } from '../../types.js';
+import { commonVersion, supportsVersion } from '../../version-pairs.js';
 import { membersOf } from '../configuration.js';
 import type { Progress } from '../progress.js';
 import type { Follower, Leader, RaftState } from '../state.js';
@@ -31,7 +32,7 @@ function versionOf(state: RaftState, id: NodeId): number | undefined {
 /** The highest command version that every member is known to support. */
 function commonCommandVersion(state: Leader): number {
   let common = state.options.commandVersion ?? 0;
-  for (const id of membersOf(state.configuration)) common = Math.min(common, versionOf(state, id) ?? 0);
+  for (const id of membersOf(state.configuration)) common = commonVersion(common, versionOf(state, id) ?? 0);
   return common;
 }
 
@@ -42,7 +43,9 @@ export function withCommonCommandVersion(state: Leader): Configuration {
   // This runs on every leader flush, so the common case returns after one comparison.
   if ((state.options.commandVersion ?? 0) <= inUse) return configuration;
   const commandVersion = commonCommandVersion(state);
-  return commandVersion > inUse ? { ...configuration, commandVersion } : configuration;
+  return commandVersion > inUse && supportsVersion(commandVersion, inUse)
+    ? { ...configuration, commandVersion }
+    : configuration;
 }
 
 /** Whether the log has only the bootstrap configuration and the empty entries of leaders, at most one per term. */

@@ -2,6 +2,7 @@ import { requireSync } from '../../callbacks.js';
 import type { Raft } from '../../consensus/raft.js';
 import { CommandVersionError, InvalidArgumentError } from '../../errors.js';
 import type { Configuration, NodeId } from '../../types.js';
+import { describeVersion, secondVersion, supportsVersion } from '../../version-pairs.js';
 
 /** Versions the application's commands, to support rolling upgrades. */
 export interface CommandVersions<Command> {
@@ -23,18 +24,21 @@ export function commandVersionOf<Command>(command: Command, versions: CommandVer
       `commandVersions.of must return a non-negative integer (versions start at 0), not ${version}`,
     );
   }
-  if (version <= versions.latest) return version;
+  if (supportsVersion(versions.latest, version)) return version;
   throw new CommandVersionError(
-    `the command has version ${version}, but this node only supports up to version ${versions.latest}; upgrade it, or raise its commandVersions.latest`,
+    `the command has version ${describeVersion(version)}, but this node only supports up to version ${describeVersion(versions.latest)}; upgrade it, or raise its commandVersions.latest`,
   );
 }
 
 /** The error for a command that some member may not support. It names the members that hold the version back. */
 export function versionNotEnabledError(version: number, raft: VersionStatus): CommandVersionError {
   return new CommandVersionError(
-    `the command has version ${version}, but the cluster is still at version ${raft.commandVersion}: ${causesOf(version, raft).join('; ')}`,
+    `the command has version ${describeVersion(version)}, but the cluster is still at version ${describeVersion(raft.commandVersion)}: ${causesOf(version, raft).join('; ')}`,
   );
 }
+
+const lacksStateMachine = (supported: number, needed: number): boolean =>
+  secondVersion(supported) < 0 && secondVersion(needed) >= 0;
 
 type VersionStatus = Pick<Raft, 'commandVersion' | 'leaderId' | 'memberVersions'>;
 
@@ -48,8 +52,12 @@ function causesOf(version: number, { leaderId, memberVersions }: VersionStatus):
   for (const [id, supported] of memberVersions) {
     if (supported === undefined) {
       causes.push(`the leader has not heard from node ${id}, so its version is unknown (start it, or remove it)`);
-    } else if (supported < version) {
-      causes.push(`node ${id} supports only version ${supported} (upgrade it, or remove its command version limit)`);
+    } else if (lacksStateMachine(supported, version)) {
+      causes.push(`node ${id} runs without the stateMachine option`);
+    } else if (!supportsVersion(supported, version)) {
+      causes.push(
+        `node ${id} supports only version ${describeVersion(supported)} (upgrade it, or remove its command version limit)`,
+      );
     }
   }
   return causes.length > 0 ? causes : ['all members support it, and it is about to be enabled; try again shortly'];
@@ -60,8 +68,13 @@ export function validateMemberVersion(
   { id, commandVersion = 0 }: { readonly id: NodeId; readonly commandVersion?: number | undefined },
   { commandVersion: inUse = 0 }: Pick<Configuration, 'commandVersion'>,
 ): CommandVersionError | undefined {
-  if (commandVersion >= inUse) return undefined;
+  if (supportsVersion(commandVersion, inUse)) return undefined;
+  if (lacksStateMachine(commandVersion, inUse)) {
+    return new CommandVersionError(
+      `node ${id} runs only the key-value store, but its cluster also has an application's state machine; start it with joinCluster and the same stateMachine option as the other members`,
+    );
+  }
   return new CommandVersionError(
-    `node ${id} supports commands up to version ${commandVersion}, but its cluster uses version ${inUse}; upgrade it to the same application version as the other members`,
+    `node ${id} supports commands up to version ${describeVersion(commandVersion)}, but its cluster uses version ${describeVersion(inUse)}; upgrade it to the same application version as the other members`,
   );
 }

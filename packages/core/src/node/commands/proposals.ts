@@ -9,6 +9,7 @@ import {
 import type { NotLeaderError, RaftError } from '../../errors.js';
 import type { ProposeResponse } from '../../messages.js';
 import type { Entry, LogIndex, Term } from '../../types.js';
+import { coveringVersion, supportsVersion } from '../../version-pairs.js';
 import type { ProposeOptions } from '../api.js';
 import { diskFullError } from '../calls/errors.js';
 import type { Expiry, PendingCalls } from '../calls/pending-calls.js';
@@ -78,8 +79,7 @@ export class Proposals {
     const proposal = new Proposal(payload, ++this.#serial, options, proposer);
     proposal.call = this.#calls.add(proposal, options, (why) => this.#expired(proposal, why), data.length);
     if (invalid !== undefined) for (const [position, error] of invalid) proposal.fail(position, position + 1, error);
-    if (versions !== undefined)
-      this.#uncheckedVersion = versions.reduce((a, b) => Math.max(a, b), this.#uncheckedVersion);
+    if (versions !== undefined) this.#uncheckedVersion = versions.reduce(coveringVersion, this.#uncheckedVersion);
     if (!proposal.hasEnded) this.#queue.add(proposal, bytes);
   }
 
@@ -109,13 +109,13 @@ export class Proposals {
   #checkVersions(raft: Raft): boolean {
     if (this.#uncheckedVersion === 0) return true;
     const inUse = raft.commandVersion;
-    if (this.#uncheckedVersion > inUse) {
+    if (!supportsVersion(inUse, this.#uncheckedVersion)) {
       const isKnown = raft.isCommandVersionKnown;
       for (const proposal of this.#queue.list()) {
         const { versions = [] } = proposal;
         for (let position = proposal.next; position < versions.length; position++) {
           const version = versions[position] as number;
-          if (version <= inUse) continue;
+          if (supportsVersion(inUse, version)) continue;
           if (!isKnown) return false;
           proposal.fail(position, position + 1, versionNotEnabledError(version, raft));
         }

@@ -31,7 +31,8 @@ export async function prepareStartup(storage: Storage, opened: Restored, options
   for (const repair of opened.repairs) options.logger('warn', repair);
   const restored = await dropConflictingLog(storage, opened);
   const configurations = configurationsOf(restored);
-  const tooOld = validateMemberVersion(options, configurations.at(-1)?.configuration ?? {});
+  // The entry of a recovery has no version of its own, and inherits that of the previous configuration.
+  const tooOld = validateMemberVersion(options, new ConfigurationLog(configurations).latest.configuration);
   if (tooOld !== undefined) throw tooOld;
   const { snapshot, hardState } = restored;
   const snapshotIndex = snapshot?.index ?? 0;
