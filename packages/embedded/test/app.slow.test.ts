@@ -1,9 +1,10 @@
-import { defineStateMachine } from '@raft/core';
-import type { Applied, AttachContext } from '@raft/core';
+import { ChannelError, defineStateMachine } from '@raft/core';
+import type { Applied, AttachContext, Connector } from '@raft/core';
 import { connect } from '@raft/service';
 import { inspectFileStorage } from '@raft/storage-file';
 import { tcpConnector } from '@raft/transport-tcp';
 import { describe, expect, expectTypeOf, it, onTestFinished } from 'vitest';
+import { appClient } from '../src/app/client.js';
 import { joinCluster } from '../src/index.js';
 import type { Cluster, JoinOptions } from '../src/index.js';
 import { freePeers, start, temporaryDirectory } from './support.js';
@@ -207,5 +208,38 @@ describe('joinCluster({ stateMachine })', () => {
     const balances = Array.from({ length: 50 }, () => follower.app.propose(['deposit', 'ada', 1], patient));
     expect(await Promise.all(balances)).toEqual(Array.from({ length: 50 }, (_, at) => at + 1));
     expect(await follower.app.read(['balance', 'ada'], patient)).toBe(50);
+  });
+
+  it('applies a command once through a connector that loses the response with the leader', async () => {
+    const members = await threeMembers();
+    const all = await Promise.all(members.map((member) => startBank(member)));
+    await all[0]!.app.propose(['deposit', 'ada', 1], patient);
+    const leader = all.find(({ node }) => node.status().role === 'leader')!;
+    const follower = all.find((cluster) => cluster !== leader)!;
+    let host = leader;
+    let losesResponse = false;
+    const connector: Connector = {
+      connect(address, options) {
+        const target = address === 'local' ? members[0]!.peers[host.node.id]! : address;
+        const channel = tcpConnector({ clusterId: 'raft' }).connect(target, options);
+        const request = channel.request.bind(channel);
+        channel.request = async (...args) => {
+          const response = await request(...args);
+          if (!losesResponse) return response;
+          losesResponse = false;
+          host = follower;
+          await leader.node.stop();
+          throw new ChannelError('RAFT_CHANNEL_LOST', 'the host has exited', 'maybe');
+        };
+        return channel;
+      },
+    };
+    const { app, client } = appClient(bank)(leader.node.id, connector, 'an-unchecked-token', quiet.logger);
+    onTestFinished(() => client.close());
+    await app.propose(['deposit', 'ada', 1], patient);
+    losesResponse = true;
+    expect(await app.propose(['deposit', 'ada', 1], patient)).toBe(3);
+    expect(host).toBe(follower);
+    expect(await follower.app.read(['balance', 'ada'], patient)).toBe(3);
   });
 });
