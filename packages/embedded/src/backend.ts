@@ -13,8 +13,9 @@ export interface Backend {
   onFatal(listener: (error: RaftError) => void): void;
   /** Called when `close` begins, while the clients still need the node. Never rejects. */
   beginClose?(): Promise<void>;
+  ready(timeoutMs: number, signal: AbortSignal | undefined): Promise<void>;
   /** Call it once, after closing the clients. */
-  stop(): Promise<void>;
+  stop(leave: boolean): Promise<void>;
 }
 
 export function ownBackend(member: Member): Backend {
@@ -26,6 +27,7 @@ export function ownBackend(member: Member): Backend {
     token: member.localToken,
     whileLeader: (...args) => node.whileLeader(...args),
     onFatal: (listener) => void node.on('fatal', ({ error }) => listener(error)),
-    stop: () => member.stop(),
+    ready: (timeoutMs, signal) => member.ready({ timeoutMs, signal }),
+    stop: (leave) => member.stop({ leave }),
   };
 }

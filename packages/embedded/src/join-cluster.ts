@@ -1,6 +1,16 @@
-import { NodeStoppedError } from '@raft/core';
-import type { JobContext, Logger, RaftError, Timer } from '@raft/core';
-import { guard, logFailure, realTime } from '@raft/core/internal';
+import { InvalidArgumentError, NodeStoppedError } from '@raft/core';
+import type { CallOptions, JobContext, Logger, RaftError, Timer } from '@raft/core';
+import {
+  callOptionNames,
+  checkCallOptions,
+  checkOptional,
+  checkOptions,
+  checkTimeout,
+  guard,
+  logFailure,
+  MAX_TIMER_MS,
+  realTime,
+} from '@raft/core/internal';
 import type { KvClient } from '@raft/kv';
 import type { App, AppStateMachine } from './app/types.js';
 import { ownBackend } from './backend.js';
@@ -11,6 +21,11 @@ import type { EmbeddedNode } from './member.js';
 import { resolveOptions } from './options.js';
 import type { JoinOptions } from './options.js';
 
+export interface CloseOptions {
+  /** With `discover`: also gives up the membership, as an ephemeral instance always does. Default false. */
+  readonly leave?: boolean | undefined;
+}
+
 /** This instance's membership in a cluster. Its members can be destructured. */
 export interface Cluster {
   /** Keys, leases, locks and `once`. It calls the node in this process, which forwards writes to the leader. */
@@ -20,16 +35,21 @@ export interface Cluster {
   /** Runs `job` whenever this instance is the leader. Returns a function that stops it. See `RaftNode.whileLeader`. */
   readonly whileLeader: (job: (context: JobContext) => unknown) => () => Promise<void>;
   /**
-   * Aborts the `whileLeader` jobs and gives all jobs `closeGraceMs` to finish. Then releases this instance's locks and
-   * leases, transfers leadership and stops the node. Afterward, nothing keeps the process alive. The instance remains a
-   * member and can restart. Safe to call twice.
+   * Resolves once this instance is a member and has caught up with a leader. Waits without a limit by default. Throws
+   * {@link TimeoutError}, which says what the instance is waiting for, {@link AbortedError} or {@link NodeStoppedError}.
    */
-  readonly close: () => Promise<void>;
+  readonly ready: (options?: CallOptions) => Promise<void>;
+  /**
+   * Aborts the `whileLeader` jobs and gives all jobs `closeGraceMs` to finish. Then releases this instance's locks and
+   * leases, hands over leadership and, with `discover`, its vote, and stops the node. Afterward, nothing keeps the
+   * process alive. An instance with a directory remains a member and can restart. Later calls wait for the first.
+   */
+  readonly close: { (): Promise<void>; (options: CloseOptions): Promise<void> };
   [Symbol.asyncDispose](): Promise<void>;
 }
 
 /**
- * Starts this instance's node, with file storage, TCP and the key-value store. Resolves without waiting for the other
+ * Starts this instance's node, with storage, TCP and the key-value store. Resolves without waiting for the other
  * instances: calls wait for a leader until they time out.
  *
  * Throws {@link InvalidArgumentError}, {@link StorageError}, {@link TransportError} or, if the node fails while it
@@ -67,7 +87,14 @@ export async function joinCluster(options: JoinOptions): Promise<Omit<Cluster, '
     jobs.add(stop);
     return stop;
   };
-  const shutDown = async (): Promise<void> => {
+  const ready = async (limits: CallOptions = {}): Promise<void> => {
+    const { timeoutMs = MAX_TIMER_MS, signal } = checkCallOptions(limits);
+    checkOptions('ready', { ...limits, signal }, callOptionNames);
+    checkTimeout(timeoutMs);
+    if (closing !== undefined) throw new NodeStoppedError('not ready: the cluster was closed');
+    await backend.ready(timeoutMs, signal);
+  };
+  const shutDown = async (leave: boolean): Promise<void> => {
     const announced = backend.beginClose?.();
     try {
       // Jobs may use the client while they clean up, and the client needs the node to release its locks.
@@ -75,11 +102,29 @@ export async function joinCluster(options: JoinOptions): Promise<Omit<Cluster, '
       await Promise.all([kv[Symbol.asyncDispose](), own?.client[Symbol.asyncDispose]()]);
     } finally {
       await announced;
-      await backend.stop();
+      await backend.stop(leave);
     }
   };
-  const close = (): Promise<void> => (closing ??= shutDown());
-  return { kv, ...(own && { app: own.app }), ...(node && { node }), whileLeader, close, [Symbol.asyncDispose]: close };
+  const close = async (how?: CloseOptions): Promise<void> => {
+    // Other arguments are ignored, because `close` is often used as a listener, such as for SIGTERM.
+    const leave = how?.leave ?? false;
+    checkOptional('leave', leave, 'boolean');
+    if (leave && options.peers !== undefined) {
+      throw new InvalidArgumentError(
+        'leave requires discover; with peers, use node.changeMembership to remove a member',
+      );
+    }
+    return (closing ??= shutDown(leave));
+  };
+  return {
+    kv,
+    ...(own && { app: own.app }),
+    ...(node && { node }),
+    whileLeader,
+    ready,
+    close,
+    [Symbol.asyncDispose]: close,
+  };
 }
 
 function rethrow(error: unknown): never {

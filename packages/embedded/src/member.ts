@@ -4,8 +4,14 @@ import type { CallHandler, Logger, RaftError, RaftNode } from '@raft/core';
 import { KvMemory, kvService, KvStateMachine, learnMemory } from '@raft/kv';
 import type { KvAnswer, KvQuery, KvResult } from '@raft/kv';
 import { totalMemoryBytes } from '@raft/kv/internal';
+import { createDiscovery } from '@raft/net/internal';
+import { loadAutopilot } from '@raft/service/internal';
 import { fileStorage } from '@raft/storage-file';
+import { memoryStorage } from '@raft/storage-memory';
+import { caughtUp } from './caught-up.js';
+import type { ReadyLimits } from './caught-up.js';
 import { tokenLookup } from './client-tokens.js';
+import { identify } from './discovered.js';
 import { localAddress } from './local-connector.js';
 import { singleNodeClusterId } from './options.js';
 import type { JoinOptions, ResolvedOptions } from './options.js';
@@ -21,16 +27,24 @@ export interface Member {
   readonly handler: CallHandler;
   /** Makes a local client an administrator. */
   readonly localToken: string;
-  /** Transfers leadership and stops the node. Call it once, after closing the clients. */
-  stop(): Promise<void>;
+  ready(limits: ReadyLimits): Promise<void>;
+  /** Hands over leadership, and the vote with `discover`, and stops the node. Call it once, after closing the clients. */
+  stop(options?: StopOptions): Promise<void>;
+}
+
+export interface StopOptions {
+  /** Gives up the membership too. */
+  readonly leave?: boolean | undefined;
+  /** Keeps the vote, because another process is about to start the same node. */
+  readonly restarting?: boolean | undefined;
 }
 
 /** How long `stop` waits for a leadership transfer. */
 const maxTransferMs = 2000;
 
 /** Starts this instance's node. If that fails, nothing is left running. */
-export async function startMember(options: JoinOptions, resolved: ResolvedOptions): Promise<Member> {
-  const { id, clusterId, directory, network, clusterTokens, logger } = resolved;
+export async function startMember(options: JoinOptions, given: ResolvedOptions): Promise<Member> {
+  const { clusterId, directory, discovery, clusterTokens, logger } = given;
   const { join, clientTokens, electionTimeoutMs } = options;
   // Peers and clients share a port, so a cluster token would protect nothing if clients could connect without one.
   const isOpen = clusterTokens === undefined && clientTokens === undefined;
@@ -40,7 +54,6 @@ export async function startMember(options: JoinOptions, resolved: ResolvedOption
   // Most of the memory belongs to the application.
   const limitBytes = options.maxMemoryBytes ?? Math.floor(totalMemoryBytes() / 4);
   const memory = new KvMemory({ limitBytes, logger, remedy: 'the maxMemoryBytes option' });
-  const members = network && createMemberConnector(resolved);
 
   const store = new KvStateMachine({ memory });
   const { stateMachine, serve } =
@@ -48,24 +61,28 @@ export async function startMember(options: JoinOptions, resolved: ResolvedOption
       ? { stateMachine: store, serve: kvService }
       : (await import('./app/host.js')).hostApp(store, options.stateMachine);
 
+  const storage = directory === undefined ? memoryStorage() : fileStorage({ directory, logger });
+  const startAutopilot = discovery && (await loadAutopilot());
+  const resolved = discovery === undefined ? given : await identify(given, discovery, storage).catch(explainIdentity);
+  const { id, network } = resolved;
+  const members = network && createMemberConnector(resolved);
+
   let handler!: CallHandler;
   let failure: RaftError | undefined;
   const node: EmbeddedNode = await startNode({
     id,
     clusterId,
     transport: createTransport(options, resolved, tokens),
-    storage: fileStorage({ directory, logger }),
+    storage,
     stateMachine,
     service(served) {
       served.on('fatal', ({ error }) => (failure = error));
       return (handler = serve(served, { tokens, logger, memory }));
     },
     logger: network === undefined ? logger : warningOfNewCluster(logger),
-    ...(join !== true && { bootstrap: network?.peers ?? { [id]: localAddress } }),
+    ...(join !== true && discovery === undefined && { bootstrap: network?.peers ?? { [id]: localAddress } }),
     ...(electionTimeoutMs !== undefined && { electionTimeoutMs }),
-  }).catch((error: unknown) => {
-    throw explainIdentity(error);
-  });
+  }).catch(explainIdentity);
   if (failure !== undefined) {
     // Wait until the directory and the port are released. The node has logged any error in doing so.
     await node.stop().catch(() => 'the failure is the cause');
@@ -73,23 +90,42 @@ export async function startMember(options: JoinOptions, resolved: ResolvedOption
   }
   if (join === true && node.status().lastIndex === 0) warnOfWaitingToJoin(resolved);
 
+  const stopped = new AbortController();
+  const autopilot =
+    discovery &&
+    startAutopilot!({
+      ...discovery.settings,
+      node,
+      address: network!.address,
+      connector: members!,
+      discover: createDiscovery(discovery.source, { listen: discovery.listen, signal: stopped.signal }),
+      ephemeral: directory === undefined,
+    });
   const stopLearningMemory = members && learnMemory(node, members, memory);
-  node.on('fatal', () => stopLearningMemory?.());
-  const stop = async (): Promise<void> => {
-    await transferLeadership(node, logger);
+  const endBackgroundWork = (): void => {
     stopLearningMemory?.();
-    await node.stop();
+    stopped.abort();
   };
-  return { node, handler, localToken, stop };
+  node.on('fatal', endBackgroundWork);
+  const stop = async ({ leave, restarting }: StopOptions = {}): Promise<void> => {
+    if (autopilot !== undefined && restarting !== true) await autopilot.handOver({ leave });
+    else await transferLeadership(node, logger);
+    // Stop the node first, so that the autopilot does not report the canceled lookup.
+    const stopping = node.stop();
+    endBackgroundWork();
+    await stopping;
+  };
+  const ready = (limits: ReadyLimits): Promise<void> => autopilot?.ready(limits) ?? caughtUp(node, limits);
+  return { node, handler, localToken, ready, stop };
 }
 
 /** Adds the most likely cause to the storage backend's error for a directory that belongs to another node. */
-function explainIdentity(error: unknown): unknown {
-  if (!(error instanceof StorageError) || error.code !== 'RAFT_STORAGE_IDENTITY') return error;
+function explainIdentity(error: unknown): never {
+  if (!(error instanceof StorageError) || error.code !== 'RAFT_STORAGE_IDENTITY') throw error;
   const advice =
     `A directory that was created without peers belongs to cluster ${singleNodeClusterId} and cannot be used with ` +
-    "peers, and a member's directory cannot be used without peers. The data was not changed";
-  return new StorageError(error.code, `${error.message}. ${advice}`, { cause: error });
+    "peers or discover, and a member's directory cannot be used without peers or discover. The data was not changed";
+  throw new StorageError(error.code, `${error.message}. ${advice}`, { cause: error });
 }
 
 /** Spares the other members an election timeout without a leader. */

@@ -12,6 +12,10 @@ import {
   MAX_TIMER_MS,
   wrongNumber,
 } from '@raft/core/internal';
+import { parseAddress } from '@raft/net';
+import type { Discover } from '@raft/net';
+import { defaultListen, isReachable, parseDiscover, tlsForDiscovery } from '@raft/net/internal';
+import { generateNodeId, resolveAutopilotSettings } from '@raft/service/internal';
 import type { TcpTransportOptions } from '@raft/transport-tcp';
 import type { AppStateMachine } from './app/types.js';
 import { parseTokens } from './client-tokens.js';
@@ -19,7 +23,20 @@ import type { ClientTokens } from './client-tokens.js';
 import { expandDirectory } from './directory.js';
 
 export interface JoinOptions {
-  /** This instance's key in `peers`. A number is converted to a string. Optional without `peers`. */
+  /**
+   * Where to look for the other instances, which then form, resize and repair the cluster automatically: a DNS name such
+   * as `'app.internal:7001'`, a list of addresses, or a function that returns one. Use either this or `peers`.
+   */
+  readonly discover?: Discover | undefined;
+  /** With `discover`: the target number of voters. Further instances are learners. Default 3. */
+  readonly voters?: number | undefined;
+  /** With `discover`: how many instances are needed to form a new cluster. With 0, none is formed. Default 3. */
+  readonly bootstrapExpect?: number | undefined;
+  /** With `discover`: milliseconds of silence after which a member is removed. Default 60000. */
+  readonly removeAfterMs?: number | undefined;
+  /** With `discover`: the `host:port` at which the others reach this instance. Default: derived from `listen`. */
+  readonly advertise?: Address | undefined;
+  /** This instance's key in `peers`. A number is converted to a string. With `discover`, ids are generated. */
   readonly id?: NodeId | number | undefined;
   /**
    * All members, including this one, as `'1=a:7001,2=b:7001,3=c:7001'` or as addresses by id. Must be the same on every
@@ -27,10 +44,15 @@ export interface JoinOptions {
    */
   readonly peers?: string | Readonly<Record<NodeId, Address>> | undefined;
   /** Where this instance stores its log and snapshots. It is created if necessary, and must survive restarts. A leading `~` is the home directory. */
-  readonly directory: string;
+  readonly directory?: string | undefined;
+  /**
+   * Keeps the data in memory instead of a `directory`. With `discover`, it survives as long as a majority of the voters
+   * does. Alone, this is a node for unit tests, without files or ports. Not allowed with `peers`. Default false.
+   */
+  readonly ephemeral?: boolean | undefined;
   /** Waits to be added to a running cluster, instead of forming a new one with `peers`. Default false. */
   readonly join?: boolean | undefined;
-  /** The `host:port` to listen on. Default: this instance's address in `peers`. */
+  /** The `host:port` to listen on. Default: this instance's address in `peers`, or the port in `discover` on all interfaces. */
   readonly listen?: Address | undefined;
   /** Nodes with different cluster ids reject each other. Default `raft`, as in `raft-client`. */
   readonly clusterId?: string | undefined;
@@ -70,9 +92,15 @@ export interface JoinOptions {
 }
 
 const optionNames: Readonly<Record<keyof JoinOptions, true>> = {
+  discover: true,
+  voters: true,
+  bootstrapExpect: true,
+  removeAfterMs: true,
+  advertise: true,
   id: true,
   peers: true,
   directory: true,
+  ephemeral: true,
   join: true,
   listen: true,
   clusterId: true,
@@ -94,13 +122,25 @@ const optionNames: Readonly<Record<keyof JoinOptions, true>> = {
  */
 export const singleNodeClusterId = 'single-node';
 
+export interface DiscoveryOptions {
+  readonly source: Discover;
+  readonly listen: Address;
+  readonly advertise: Address | undefined;
+  /** The `id` option, which must match the directory. */
+  readonly expectedId: NodeId | undefined;
+  readonly settings: ReturnType<typeof resolveAutopilotSettings>;
+}
+
 export interface ResolvedOptions {
+  /** With `discovery`, a directory that already has an id overrides this one. */
   readonly id: NodeId;
   readonly clusterId: string;
-  readonly directory: string;
+  /** Undefined with `ephemeral`. */
+  readonly directory: string | undefined;
+  readonly discovery: DiscoveryOptions | undefined;
   readonly listen: Address | undefined;
   readonly tls: TcpTransportOptions['tls'] | undefined;
-  /** Undefined for a single node. */
+  /** Undefined for a single node. With `discovery`, it is set when the member starts. */
   readonly network: { readonly peers: Readonly<Record<NodeId, Address>>; readonly address: Address } | undefined;
   readonly clusterTokens: readonly string[] | undefined;
   readonly logger: Logger;
@@ -114,16 +154,12 @@ export function resolveOptions(options: JoinOptions): ResolvedOptions {
   const id = typeof options.id === 'number' ? String(options.id) : options.id;
   const tls = options.tls === false ? undefined : options.tls;
   const clusterTokens = clusterToken === undefined ? undefined : parseTokens('clusterToken', clusterToken);
-  const common = { directory: expandDirectory(options.directory, logger), listen, tls, clusterTokens, logger };
-  if (options.peers === undefined) {
+  const directory = options.directory === undefined ? undefined : expandDirectory(options.directory, logger);
+  const common = { directory, listen, tls, clusterTokens, logger, discovery: undefined, network: undefined };
+  const { discover } = options;
+  if (options.peers === undefined && discover === undefined) {
     if (options.join === true) throw new InvalidArgumentError('cannot join a cluster without peers');
-    return { ...common, id: id ?? '1', clusterId: singleNodeClusterId, network: undefined };
-  }
-  const peers = parsePeers(options.peers);
-  const address = id !== undefined && Object.hasOwn(peers, id) ? peers[id] : undefined;
-  if (typeof id !== 'string' || address === undefined) {
-    const ids = Object.keys(peers).map((known) => JSON.stringify(known));
-    throw new InvalidArgumentError(`invalid id ${JSON.stringify(id)}: must be one of peers (${ids.join(', ')})`);
+    return { ...common, id: id ?? '1', clusterId: singleNodeClusterId };
   }
   if (clusterId === singleNodeClusterId) {
     throw new InvalidArgumentError(`invalid clusterId "${clusterId}": reserved for nodes without peers`);
@@ -139,17 +175,71 @@ export function resolveOptions(options: JoinOptions): ResolvedOptions {
   if (options.clientTokens !== undefined && clusterTokens === undefined && tls === undefined) {
     throw new InvalidArgumentError('clientTokens requires clusterToken or tls: otherwise anyone can connect as a peer');
   }
+  if (discover !== undefined) {
+    const discovery = resolveDiscovery(options, discover, id);
+    return { ...common, id: generateNodeId(), clusterId, discovery, tls: tls && tlsForDiscovery(tls, discover) };
+  }
+  const peers = parsePeers(options.peers!);
+  const address = id !== undefined && Object.hasOwn(peers, id) ? peers[id] : undefined;
+  if (typeof id !== 'string' || address === undefined) {
+    const ids = Object.keys(peers).map((known) => JSON.stringify(known));
+    throw new InvalidArgumentError(`invalid id ${JSON.stringify(id)}: must be one of peers (${ids.join(', ')})`);
+  }
   return { ...common, id, clusterId, network: { peers, address } };
+}
+
+function resolveDiscovery(options: JoinOptions, source: Discover, expectedId: NodeId | undefined): DiscoveryOptions {
+  const conflict = (option: string, reason: string): Error =>
+    new InvalidArgumentError(`cannot use ${option} with discover: ${reason}`);
+  if (options.peers !== undefined) throw conflict('peers', 'remove peers and id; a directory keeps its id and data');
+  if (options.join === true) throw conflict('join', 'use bootstrapExpect: 0 to never form a new cluster');
+  if (expectedId !== undefined && options.ephemeral === true) throw conflict('id', 'ids are generated');
+  if (options.tls && options.tls.verifyNodeIds === true) {
+    throw conflict('tls.verifyNodeIds', 'ids are generated, so no certificate contains them');
+  }
+  parseDiscover(source);
+  const { listen = defaultListen(source), advertise } = options;
+  if (parseAddress(listen).port === 0) throw conflict('port 0 in listen', 'the other instances must know the port');
+  if (advertise !== undefined && !(isAddress(advertise) && isReachable(parseAddress(advertise)))) {
+    throw new InvalidArgumentError('invalid advertise: must be a host:port that the other instances can connect to');
+  }
+  return { source, listen, advertise, expectedId, settings: resolveAutopilotSettings(options) };
 }
 
 /** A lower limit is probably given in the wrong unit. */
 const minMemoryBytes = 8 * 1024 * 1024;
 
+const discoveryOptionNames = ['voters', 'bootstrapExpect', 'removeAfterMs', 'advertise'] as const;
+
+function checkStorage({ directory, ephemeral, peers }: JoinOptions): void {
+  checkOptional('ephemeral', ephemeral, 'boolean');
+  if (ephemeral !== true) {
+    if (directory === undefined) {
+      throw new InvalidArgumentError(
+        'invalid directory: must be a string, got undefined; without a disk, set ephemeral: true',
+      );
+    }
+    checkType('directory', directory, 'string');
+    if (directory === '') throw new InvalidArgumentError('invalid directory: must not be empty');
+  } else if (directory !== undefined) {
+    throw new InvalidArgumentError('cannot use directory with ephemeral: the data is either on disk or in memory');
+  } else if (peers !== undefined) {
+    throw new InvalidArgumentError(
+      'cannot use peers with ephemeral: an instance that restarts without its data needs a new id; list the addresses in discover instead',
+    );
+  }
+}
+
 function checkShape(options: JoinOptions): void {
   checkOptions('joinCluster', options, Object.keys(optionNames));
-  const { id, directory, closeGraceMs = 0, maxMemoryBytes = minMemoryBytes } = options;
-  checkType('directory', directory, 'string');
-  if (directory === '') throw new InvalidArgumentError('invalid directory: must not be empty');
+  const { id, closeGraceMs = 0, maxMemoryBytes = minMemoryBytes } = options;
+  checkStorage(options);
+  // `discover: undefined` is accepted, so that the same call starts a single node where its variable is not set.
+  if (options.discover === undefined && (!('discover' in options) || options.peers !== undefined)) {
+    const unused = discoveryOptionNames.find((name) => options[name] !== undefined);
+    if (unused !== undefined) throw new InvalidArgumentError(`${unused} requires discover`);
+  }
+  resolveAutopilotSettings(options);
   if (typeof (id ?? '') !== 'string' && !Number.isSafeInteger(id))
     throw wrongNumber('id', 'a string or an integer', id);
   checkInteger('closeGraceMs', closeGraceMs, 0, MAX_TIMER_MS);

@@ -32,7 +32,8 @@ export function createTransport(
   if (network === undefined) {
     // If the variable that holds `peers` is unset in a deployment, every instance leads a separate cluster.
     if (options.id !== undefined || process.env['NODE_ENV'] === 'production') {
-      const message = 'peers is not set, so jobs and locks are not coordinated with any other instance';
+      const message =
+        'peers is not set (nor is discover), so jobs and locks are not coordinated with any other instance';
       logger('warn', message, { event: 'single_node' });
     }
     return noNetwork;

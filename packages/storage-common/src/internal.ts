@@ -1,7 +1,7 @@
 /** @internal Shared by the disk storage backends. Not covered by compatibility guarantees. */
 export { checkConsistency } from './consistency.js';
 export { checkIdentity, CorruptionError, existingCopyError, unfinishedChangeError } from './errors.js';
-export { generateNodeId, storedNodeId } from './node-id.js';
+export { storedNodeId } from './node-id.js';
 export { planRecovery, repairFirstError } from './recovery-plan.js';
 export { chooseRepair, hardStateAfterLoss, newStoreIdStep } from './repair-plan.js';
 export type { RepairAction } from './repair-plan.js';

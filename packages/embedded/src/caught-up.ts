@@ -1,0 +1,33 @@
+import { NotLeaderError, OverloadedError, TimeoutError } from '@raft/core';
+import type { RaftNode } from '@raft/core';
+import { realTime } from '@raft/core/internal';
+
+export interface ReadyLimits {
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+const maxAttemptMs = 5000;
+const retryMs = 20;
+
+/** Implements `ready` for fixed members: waits until the node has applied everything that a leader has committed. */
+export async function caughtUp(
+  node: Pick<RaftNode<never, unknown, never, unknown>, 'barrier'>,
+  { timeoutMs, signal }: ReadyLimits,
+): Promise<void> {
+  const deadline = realTime.now() + timeoutMs;
+  for (;;) {
+    try {
+      const leftMs = Math.max(1, deadline - realTime.now());
+      return await node.barrier({ timeoutMs: Math.min(leftMs, maxAttemptMs), signal });
+    } catch (cause) {
+      if (!(cause instanceof TimeoutError || cause instanceof NotLeaderError || cause instanceof OverloadedError))
+        throw cause;
+      if (realTime.now() + retryMs >= deadline) {
+        const reason = 'this instance has not caught up with a leader; is a majority of the cluster running?';
+        throw new TimeoutError(`not ready after ${timeoutMs} ms: ${reason}`, { reason, cause });
+      }
+    }
+    await new Promise<void>((resolve) => void realTime.setTimeout(resolve, retryMs));
+  }
+}
