@@ -1,7 +1,7 @@
 import { RaftError } from '@raft/core';
 import type { KvStatus } from '@raft/kv';
 import { expect, test } from 'vitest';
-import { fetchStatuses, statusTable, explainNoLeader } from '../src/commands/status.js';
+import { fetchStatuses, statusJson, statusTable, explainNoLeader } from '../src/commands/status.js';
 
 const membership = { index: 1, voters: ['1'], learners: [], outgoing: [], addresses: {} };
 const status: KvStatus = {
@@ -77,4 +77,44 @@ test('does not query a former member that only an outdated server remembers', as
   ]);
   const client = { status: async (at: string) => statuses.get(at) ?? Promise.reject(new Error('unreachable')) };
   expect((await fetchStatuses(['a:1', 'b:1'], client)).map(({ address }) => address)).toEqual(['a:1', 'b:1', 'new:1']);
+});
+
+test("shows each member's role and last contact when asked on a follower, with the voters first", async () => {
+  const addresses = { c: 'c:1', a: 'a:1', b: 'b:1' };
+  const shared = {
+    ...status,
+    leaderId: 'b',
+    membership: { ...membership, voters: ['a', 'b'], learners: ['c'], addresses },
+  };
+  const peer = { matchIndex: 9, nextIndex: 10, state: 'replicate' } as const;
+  const peers = [
+    { ...peer, id: 'a', lastContactMs: 40.4 },
+    { ...peer, id: 'c', lastContactMs: 12_300 },
+  ];
+  const statuses = new Map<string, KvStatus>([
+    ['a:1', { ...shared, id: 'a' }],
+    ['b:1', { ...shared, id: 'b', role: 'leader', peers }],
+  ]);
+  const client = { status: async (at: string) => statuses.get(at) ?? Promise.reject(new Error('timed out')) };
+  const responses = await fetchStatuses(['a:1'], client);
+  expect(statusTable(responses).split('\n').slice(1)).toEqual([
+    expect.stringMatching(/^a:1 +a +follower .* last contact 40 ms ago$/),
+    expect.stringMatching(/^b:1 +b +leader .*1\.0\.0$/),
+    expect.stringMatching(/^c:1 +c +unreachable +learner; last contact 12 s ago; timed out$/),
+  ]);
+  expect(statusJson(responses)).toMatchObject({
+    members: [
+      { id: 'a', address: 'a:1', role: 'voter', lastContactMs: 40 },
+      { id: 'b', role: 'leader', lastContactMs: 0 },
+      { id: 'c', role: 'learner', lastContactMs: 12_300 },
+    ],
+  });
+});
+
+test('shows what automatic membership reports, even if the leader is unreachable', () => {
+  const members = [{ id: '1', role: 'voter', lastContactMs: 70, stopping: false }] as const;
+  const autopilot = { phase: 'joining', waitingFor: 'a vote', targetVoters: 3, otherClusters: 1, members } as const;
+  expect(statusTable([{ address: 'a:1', status: { ...status, autopilot } }])).toMatch(
+    / last contact 70 ms ago; joining: waiting for a vote; discovers ANOTHER CLUSTER: see its log$/,
+  );
 });

@@ -5,6 +5,8 @@ import type { Sample } from '../src/live/history.js';
 import { changes, findProblems } from '../src/live/news.js';
 import type { Say } from '../src/live/news.js';
 import type { LiveNode, LiveReport } from '../src/live/report.js';
+import { membersOf } from '../src/live/report.js';
+import { viewOf } from '../src/live/view.js';
 import { words as en } from '../src/live/words.en.js';
 import { words as zh } from '../src/live/words.zh.js';
 
@@ -68,6 +70,7 @@ describe('the dashboard reports the problem:', () => {
       '2 of 3 voters are unreachable. Writes cannot commit without a quorum. Node 2 is not responding. Node 3 is isolated from its peers.',
       { ...report({ 2: 'silent' }), local: { processes: {}, isolated: ['3'], dropped: {}, load: 0 } },
     ],
+    [en.twoClusters(), { ...report(), otherClusters: 1 }],
     ['Node 2 cannot append entries because its disk is full.', report({ 2: { diskFull: true } })],
     ['Node 2 has a slow disk: writes take 250 ms.', report({ 2: { writeMs: 250 } })],
     ['Node 2 has 5,000 committed entries left to apply.', report({ 2: { appliedIndex: 4000 } })],
@@ -133,5 +136,21 @@ it('lists members whose status is unavailable without reporting a lost leader or
   expect(findProblems({ clusterId: 'c', nodes }).map((say) => say(en))).toEqual([
     'The status of node 2 is not available: no service.',
     'The status of node 3 is not available: no service.',
+  ]);
+});
+
+it('lists every member of a large cluster with its role and last contact, and draws only the voters', () => {
+  const learners = Array.from({ length: 27 }, (_, at) => `0-${at}`);
+  const peers = [{ ...peer, id: '0-0', matchIndex: 9000, lastContactMs: 4000 }];
+  const { nodes, ...rest } = report({ 1: { ...leading, peers, membership: { ...membership, index: 2, learners } } });
+  const large = { ...rest, nodes: [...learners.map((id) => ({ id, isSilent: false, status })), ...nodes] };
+  expect(viewOf(large).nodes.map(({ id }) => id)).toEqual(['1', '2', '3']);
+  const members = membersOf(large).map(({ node, role, lastContactMs }) => [node.id, role, lastContactMs]);
+  expect(members).toHaveLength(30);
+  expect(members.slice(0, 4)).toEqual([
+    ['1', 'leader', undefined],
+    ['2', 'voter', undefined],
+    ['3', 'voter', undefined],
+    ['0-0', 'learner', 4000],
   ]);
 });

@@ -1,5 +1,5 @@
 import type { NodeId, NodeStatus, Observer, RaftNode } from '@raft/core';
-import type { Instruments } from '@raft/core/internal';
+import type { Instruments, MemberReport } from '@raft/core/internal';
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { MonitoredTls } from './readiness.js';
 
@@ -33,6 +33,8 @@ export class Metrics {
   readonly #node: ObservedNode;
   readonly #gauges: readonly (readonly [Gauge, (status: NodeStatus) => number])[];
   readonly #members: Gauge<'kind'>;
+  readonly #roles: Gauge<'member' | 'role'>;
+  readonly #contacts: Gauge<'member'>;
   readonly #lag: Gauge<'peer'>;
   readonly #inflight: Gauge<'peer'>;
   readonly #proposals: Histogram;
@@ -76,9 +78,22 @@ export class Metrics {
       ),
       gauge('disk_full', '1 if the disk is full, otherwise 0', ({ diskFull }) => Number(diskFull)),
       gauge('sync_seconds', 'Weighted moving average of synced write latency', ({ writeMs = 0 }) => writeMs / 1000),
+      gauge(
+        'other_clusters',
+        'Number of other clusters that discovery finds',
+        ({ autopilot }) => autopilot?.otherClusters ?? 0,
+      ),
       ...(tls ? [gauge('tls_certificate_expiry_timestamp_seconds', expiry, () => tls.expiresAt / 1000)] : []),
     ];
     this.#members = new Gauge({ name: 'raft_members', help: 'Members by kind', labelNames: ['kind'], registers });
+    const role = 'Always 1; the role is leader, voter or learner';
+    this.#roles = new Gauge({ name: 'raft_member_role', help: role, labelNames: ['member', 'role'], registers });
+    this.#contacts = new Gauge({
+      name: 'raft_member_last_contact_seconds',
+      help: 'Time since the leader last heard from the member',
+      labelNames: ['member'],
+      registers,
+    });
     const ofPeer = { labelNames: ['peer'] as const, registers };
     const lag = 'Number of entries by which the peer lags behind the leader (leader only)';
     this.#lag = new Gauge({ name: 'raft_peer_lag_entries', help: lag, ...ofPeer });
@@ -139,14 +154,18 @@ export class Metrics {
   }
 
   /** Resolves with the metrics in the Prometheus text format. */
-  async render(): Promise<string> {
+  async render(members: readonly MemberReport[] = []): Promise<string> {
     const status = this.#node.status();
     for (const [gauge, read] of this.#gauges) gauge.set(read(status));
     const { voters, learners } = status.membership;
     this.#members.set({ kind: 'voter' }, voters.length);
     this.#members.set({ kind: 'learner' }, learners.length);
-    this.#lag.reset();
-    this.#inflight.reset();
+    // Generated ids are never reused, so the series of removed members would otherwise accumulate.
+    for (const gauge of [this.#roles, this.#contacts, this.#lag, this.#inflight]) gauge.reset();
+    for (const { id: member, role, lastContactMs } of members) {
+      this.#roles.set({ member, role }, 1);
+      if (lastContactMs !== null) this.#contacts.set({ member }, lastContactMs / 1000);
+    }
     for (const { id, matchIndex, inflightBytes } of status.peers) {
       this.#lag.set({ peer: id }, status.lastIndex - matchIndex);
       this.#inflight.set({ peer: id }, inflightBytes);

@@ -13,6 +13,7 @@ import {
 } from '@raft/core/internal';
 import type { Tokens } from '@raft/service';
 import { memberSource } from './live/member.js';
+import { Members } from './members.js';
 import type { Metrics } from './metrics.js';
 import { Readiness } from './readiness.js';
 import type { MonitoredTls } from './readiness.js';
@@ -59,6 +60,7 @@ export function monitor(node: MonitoredNode, options: MonitorOptions = {}): Moni
   checkOptions('monitor', options, optionNames, logger, (name) => /^(token|auth)/i.test(name));
   validateOptions(options);
   const readiness = new Readiness(node, options.tls);
+  const members = new Members(instruments.host);
   // prom-client is loaded, and measurements start, at the first scrape.
   let metrics: Promise<Metrics> | undefined;
   const loadMetrics = async (): Promise<Metrics> => {
@@ -68,9 +70,10 @@ export function monitor(node: MonitoredNode, options: MonitorOptions = {}): Moni
   return createHandler(
     {
       status: () => node.status(),
+      members: async (status) => members.describe(status),
       hasStopped: () => instruments.host.hasStopped(),
       notReady: async () => readiness.check(),
-      metrics: async () => (await (metrics ??= loadMetrics())).render(),
+      metrics: async () => (await (metrics ??= loadMetrics())).render(await members.describe(node.status())),
       live: memberSource(instruments),
     },
     { ...options, tokens: options.tokens && logFailures(options.tokens, logger) },

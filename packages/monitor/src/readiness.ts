@@ -34,11 +34,15 @@ export class Readiness {
   }
 
   async #read(): Promise<string | undefined> {
-    const { state, leaderId } = this.#node.status();
+    const { state, leaderId, autopilot } = this.#node.status();
     if (state !== 'running') return 'the node is stopped';
     // Open connections outlive the certificate, so reads still succeed here although no client can connect.
     if (this.#tls !== undefined && this.#tls.optional !== true && this.#tls.expiresAt < Date.now()) {
       return `the TLS certificate or its CA expired on ${new Date(this.#tls.expiresAt).toISOString()}`;
+    }
+    // A new member serves reads before it is promoted. If it were ready then, a deploy would stop the voter that it replaces.
+    if (autopilot !== undefined && autopilot.phase !== 'member') {
+      return `the node is ${autopilot.phase}${autopilot.waitingFor === undefined ? '' : `: waiting for ${autopilot.waitingFor}`}`;
     }
     if (leaderId === undefined) return 'no leader is known';
     try {

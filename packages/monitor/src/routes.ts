@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { hostname } from 'node:os';
 import type { NodeStatus } from '@raft/core';
+import type { MemberReport } from '@raft/core/internal';
 import type { Tokens } from '@raft/service';
 import { foreignOrigin, hostOf, missingToken } from './access.js';
 import { LiveStream } from './live/stream.js';
@@ -12,6 +13,7 @@ import { describe } from './status.js';
 /** The data behind the routes. */
 export interface RouteSource {
   status(): NodeStatus;
+  members(status: NodeStatus): Promise<readonly MemberReport[]>;
   /** Unlike the status, this is false for a node that is still starting. */
   hasStopped(): boolean;
   /** Resolves with the reason why the node cannot serve reads, or undefined. */
@@ -59,7 +61,9 @@ export function createHandler(
     if (missing !== undefined) return send(response, 401, { error: missing }, { 'www-authenticate': 'Bearer' });
 
     if (path === '/') return sendPage(response);
-    if (path === '/status') return send(response, 200, describe(status, version));
+    if (path === '/status') {
+      return send(response, 200, { ...describe(status, version), members: await source.members(status) });
+    }
     if (path === '/metrics') {
       return sendText(response, 200, await source.metrics(), {
         'content-type': 'text/plain; version=0.0.4; charset=utf-8',

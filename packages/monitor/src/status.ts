@@ -1,4 +1,4 @@
-import type { NodeStatus } from '@raft/core';
+import type { AutopilotStatus, NodeStatus } from '@raft/core';
 
 /** The response of `/status`. */
 export interface StatusReport {
@@ -17,6 +17,16 @@ export interface StatusReport {
   readonly snapshotIndex: number;
   readonly membership: NodeStatus['membership'];
   readonly peers: readonly Pick<NodeStatus['peers'][number], 'id' | 'matchIndex' | 'nextIndex' | 'state'>[];
+  /** The voters, then the learners. Servers of earlier versions omit it. */
+  readonly members?: readonly {
+    readonly id: string;
+    readonly address: string;
+    readonly role: 'leader' | 'voter' | 'learner';
+    /** Milliseconds since the leader last heard from the member: 0 for the leader itself, and null if unknown. */
+    readonly lastContactMs: number | null;
+  }[];
+  /** The state of automatic membership. Absent unless the node was started with discovery. */
+  readonly autopilot?: Omit<AutopilotStatus, 'members'>;
   readonly diskFull: boolean;
   readonly healthy: boolean;
   /** Null before the first write. */
@@ -43,10 +53,15 @@ export function describe(status: NodeStatus, version: string): StatusReport {
     snapshotIndex,
     membership,
     peers: status.peers.map(({ id, matchIndex, nextIndex, state }) => ({ id, matchIndex, nextIndex, state })),
+    ...(status.autopilot && { autopilot: withoutMembers(status.autopilot) }),
     diskFull,
     healthy,
     writeMs: status.writeMs ?? null,
     removed,
     version,
   };
+}
+
+function withoutMembers({ members: _members, ...rest }: AutopilotStatus): Omit<AutopilotStatus, 'members'> {
+  return rest;
 }

@@ -10,6 +10,7 @@ import { tcpTransport } from '@raft/transport-tcp';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { monitor } from '../src/index.js';
+import type { StatusReport } from '../src/index.js';
 import type { LiveReport } from '../src/live/report.js';
 import { listen, request } from './support.js';
 
@@ -67,6 +68,31 @@ describe.each<[string, MakeTransport]>([
     await follower.stop();
     const later = await reportWhere(address, (report) => report.nodes.some(({ isSilent }) => isSilent));
     expect(later.nodes.filter(({ isSilent }) => isSilent).map(({ id }) => id)).toEqual([follower.id]);
+  });
+
+  it("reports each member's role and last contact on a follower, until the member is removed", async () => {
+    const service: Service = (node) => nodeService(node, { tokens: () => undefined });
+    const { leader, follower } = await startCluster(transport, service, await loopback());
+    const address = await listen(monitor(follower));
+    const get = async (path: string): Promise<string> => (await fetch(`http://${address}${path}`)).text();
+    const third = ['1', '2', '3'].find((id) => id !== leader.id && id !== follower.id)!;
+    const members = async () => (JSON.parse(await get('/status')) as StatusReport).members;
+    await expect
+      .poll(members, { timeout: 10_000 })
+      .toEqual(
+        expect.arrayContaining([
+          expect.objectContaining({ id: leader.id, role: 'leader', lastContactMs: 0 }),
+          expect.objectContaining({ id: third, role: 'voter', lastContactMs: expect.any(Number) as number }),
+        ]),
+      );
+    const metrics = async (): Promise<string> => get('/metrics');
+    await expect.poll(metrics, { timeout: 10_000 }).toContain(`raft_member_last_contact_seconds{member="${third}"}`);
+    expect(await metrics()).toContain(`raft_member_role{member="${third}",role="voter"} 1`);
+    await leader.changeMembership({ remove: [third] });
+    await follower.barrier();
+    expect(await metrics()).not.toContain(`member="${third}"`);
+    await leader.stop();
+    await expect.poll(members, { timeout: 10_000 }).toMatchObject([{ lastContactMs: null }, { lastContactMs: null }]);
   });
 
   it('does not report members without a service as down', async () => {

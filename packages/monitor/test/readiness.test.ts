@@ -16,3 +16,14 @@ it('is not ready until the vote of a wiped member counts, which the member learn
   isReadmitted = true;
   expect(await readiness.check()).toBeUndefined();
 });
+
+it('is ready with discovery only between joining and stopping, although reads succeed throughout', async () => {
+  const check = async (autopilot: object): Promise<string | undefined> =>
+    new Readiness({
+      status: () => ({ state: 'running', leaderId: '1', autopilot }) as NodeStatus,
+      barrier: async () => {},
+    }).check();
+  expect(await check({ phase: 'joining', waitingFor: 'a vote' })).toBe('the node is joining: waiting for a vote');
+  expect(await check({ phase: 'member' })).toBeUndefined();
+  expect(await check({ phase: 'stopping' })).toBe('the node is stopping');
+});

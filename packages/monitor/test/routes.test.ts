@@ -1,4 +1,5 @@
 import type { NodeStatus } from '@raft/core';
+import { describeMembers } from '@raft/core/internal';
 import { describe, expect, it } from 'vitest';
 import { createHandler } from '../src/routes.js';
 import type { RouteOptions } from '../src/routes.js';
@@ -29,6 +30,7 @@ const leading: NodeStatus = {
 async function serve(status: NodeStatus, options: RouteOptions = {}, notReady?: string): Promise<string> {
   const source = {
     status: () => status,
+    members: async () => describeMembers(status, status),
     hasStopped: () => status.state === 'stopped',
     notReady: async () => notReady,
     metrics: async () => 'raft_term 3\n',
@@ -61,6 +63,10 @@ describe('the status server', () => {
         snapshotIndex: 0,
         membership: { index: 1, voters: ['1', '2'], learners: [], outgoing: [], addresses: { '1': 'a:1', '2': 'b:1' } },
         peers: [{ id: '2', matchIndex: 7, nextIndex: 11, state: 'replicate' }],
+        members: [
+          { id: '1', address: 'a:1', role: 'leader', lastContactMs: 0 },
+          { id: '2', address: 'b:1', role: 'voter', lastContactMs: null },
+        ],
         healthy: true,
         writeMs: 1.5,
         diskFull: false,

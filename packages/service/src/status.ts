@@ -17,9 +17,7 @@ export interface ServerStatus {
   readonly snapshotIndex: LogIndex;
   readonly membership: NodeStatus['membership'];
   /** The leader's view of its followers; empty on other nodes. */
-  readonly peers: readonly (Pick<PeerStatus, 'id' | 'matchIndex' | 'nextIndex' | 'state'> & {
-    readonly lastContactMs?: number | undefined;
-  })[];
+  readonly peers: readonly Pick<PeerStatus, 'id' | 'matchIndex' | 'nextIndex' | 'state' | 'lastContactMs'>[];
   /** Version of the server's software. */
   readonly version: string;
   /** The disk is full: the node accepts no entries. */
@@ -46,4 +44,6 @@ export interface ServerStatus {
   readonly removed: boolean;
   /** The memory limit of the server's store in bytes, or undefined if the server does not report it. */
   readonly memoryLimitBytes?: number | undefined;
+  /** The state of automatic membership. Absent unless the server was started with discovery. */
+  readonly autopilot?: NodeStatus['autopilot'];
 }

@@ -7178,6 +7178,9 @@ export namespace kv {
             /** StatusResponse sent. */
             sent: kv.v1.SentMessages.$Properties[];
 
+            /** StatusResponse autopilot. */
+            autopilot?: (kv.v1.AutopilotStatus.$Properties|null);
+
             /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link kv.v1.StatusResponse.verify|verify} messages.
              * @param message StatusResponse message or plain object to encode
@@ -7271,12 +7274,171 @@ export namespace kv {
                 /** StatusResponse sent */
                 sent?: (kv.v1.SentMessages.$Properties[]|null);
 
+                /** StatusResponse autopilot */
+                autopilot?: (kv.v1.AutopilotStatus.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StatusResponse. */
             type $Shape = kv.v1.StatusResponse.$Properties;
+        }
+
+        /**
+         * Properties of an AutopilotStatus.
+         * @deprecated Use kv.v1.AutopilotStatus.$Properties instead.
+         */
+        interface IAutopilotStatus extends kv.v1.AutopilotStatus.$Properties {
+        }
+
+        /** Represents an AutopilotStatus. */
+        class AutopilotStatus {
+
+            /**
+             * Constructs a new AutopilotStatus.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.AutopilotStatus.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** AutopilotStatus phase. */
+            phase: string;
+
+            /** AutopilotStatus waitingFor. */
+            waitingFor: string;
+
+            /** AutopilotStatus targetVoters. */
+            targetVoters: number;
+
+            /** AutopilotStatus otherClusters. */
+            otherClusters: number;
+
+            /** AutopilotStatus members. */
+            members: kv.v1.MemberStatus.$Properties[];
+
+            /**
+             * Encodes the specified AutopilotStatus message. Does not implicitly {@link kv.v1.AutopilotStatus.verify|verify} messages.
+             * @param message AutopilotStatus message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.AutopilotStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AutopilotStatus message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.AutopilotStatus & kv.v1.AutopilotStatus.$Shape} AutopilotStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.AutopilotStatus & kv.v1.AutopilotStatus.$Shape;
+        }
+
+        namespace AutopilotStatus {
+
+            /** Properties of an AutopilotStatus. */
+            interface $Properties {
+
+                /** AutopilotStatus phase */
+                phase?: (string|null);
+
+                /** AutopilotStatus waitingFor */
+                waitingFor?: (string|null);
+
+                /** AutopilotStatus targetVoters */
+                targetVoters?: (number|null);
+
+                /** AutopilotStatus otherClusters */
+                otherClusters?: (number|null);
+
+                /** AutopilotStatus members */
+                members?: (kv.v1.MemberStatus.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an AutopilotStatus. */
+            type $Shape = kv.v1.AutopilotStatus.$Properties;
+        }
+
+        /**
+         * Properties of a MemberStatus.
+         * @deprecated Use kv.v1.MemberStatus.$Properties instead.
+         */
+        interface IMemberStatus extends kv.v1.MemberStatus.$Properties {
+        }
+
+        /** Represents a MemberStatus. */
+        class MemberStatus {
+
+            /**
+             * Constructs a new MemberStatus.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.MemberStatus.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** MemberStatus id. */
+            id: string;
+
+            /** MemberStatus role. */
+            role: string;
+
+            /** MemberStatus lastContactMs. */
+            lastContactMs?: (number|null);
+
+            /** MemberStatus stopping. */
+            stopping: boolean;
+
+            /**
+             * Encodes the specified MemberStatus message. Does not implicitly {@link kv.v1.MemberStatus.verify|verify} messages.
+             * @param message MemberStatus message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.MemberStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MemberStatus message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.MemberStatus & kv.v1.MemberStatus.$Shape} MemberStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.MemberStatus & kv.v1.MemberStatus.$Shape;
+        }
+
+        namespace MemberStatus {
+
+            /** Properties of a MemberStatus. */
+            interface $Properties {
+
+                /** MemberStatus id */
+                id?: (string|null);
+
+                /** MemberStatus role */
+                role?: (string|null);
+
+                /** MemberStatus lastContactMs */
+                lastContactMs?: (number|null);
+
+                /** MemberStatus stopping */
+                stopping?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a MemberStatus. */
+            type $Shape = kv.v1.MemberStatus.$Properties;
         }
 
         /**

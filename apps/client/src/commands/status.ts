@@ -1,4 +1,6 @@
 import { RaftError } from '@raft/core';
+import { describeMembers } from '@raft/core/internal';
+import type { MemberReport } from '@raft/core/internal';
 import type { KvClient, KvStatus } from '@raft/kv';
 import { oneLine } from '@raft/cli/internal';
 import { table } from '../output/print.js';
@@ -16,11 +18,10 @@ export async function fetchStatuses(
   const named = await Promise.all(addresses.map(async (address) => ask(address, client)));
   // A server may have another address in the membership than the one in `--peers`.
   const known = new Set(named.map((response) => ('status' in response ? response.status.id : undefined)));
-  // A server that was removed, or lags, may remember members that have left since.
-  const memberships = named.flatMap((response) => ('status' in response ? [response.status.membership] : []));
-  const latestIndex = Math.max(...memberships.map(({ index }) => index));
-  const reported = memberships
-    .flatMap(({ index, addresses: members }) => (index === latestIndex ? Object.entries(members) : []))
+  const { addresses: members = {}, learners = [] } = latestOf(named)?.membership ?? {};
+  const isLearner = (id: string): number => Number(learners.some((learner) => learner === id));
+  const reported = Object.entries(members)
+    .toSorted(([a], [b]) => isLearner(a) - isLearner(b))
     .flatMap(([id, address]) => (known.has(id) ? [] : [address]));
   const others = [...new Set(reported)].filter((address) => !addresses.includes(address));
   const more = await Promise.all(others.map(async (address) => ask(address, client)));
@@ -39,7 +40,7 @@ export async function explainNoLeader(
   client: Pick<KvClient, 'status'>,
 ): Promise<string | undefined> {
   const responses = await Promise.all(addresses.map(async (address) => ask(address, client, diagnosisTimeoutMs)));
-  const statuses = responses.flatMap((response) => ('status' in response ? [response.status] : []));
+  const statuses = statusesOf(responses);
   const members = statuses.filter(({ removed }) => !removed);
   if (members.some(({ leaderId }) => leaderId !== undefined) || statuses.length === 0) return undefined;
   const ids = statuses.map(({ id }) => id).join(', ');
@@ -62,30 +63,59 @@ async function ask(address: string, client: Pick<KvClient, 'status'>, timeoutMs?
 /** Synced writes that take longer than this are reported, in milliseconds. */
 const slowWriteMs = 100;
 
-/** Formats one row per server, in order. Errors and slow-disk warnings follow the row without widening columns. */
+/** Formats one row per server, in order. Last contact, errors and warnings follow the row without widening columns. */
 export function statusTable(responses: readonly StatusResponse[]): string {
   const head = ['ADDRESS', 'ID', 'ROLE', 'TERM', 'LEADER', 'COMMIT', 'APPLIED', 'LOG', 'SNAPSHOT', 'LAG', 'VERSION'];
-  const lags = lagsOf(responses);
-  const [first = '', ...rows] = table([head, ...responses.map((response) => row(response, lags))]);
-  const remarks = responses.map((response) => {
-    if ('error' in response) return `  ${oneLine(response.error)}`;
-    const { writeMs = 0 } = response.status;
-    return writeMs < slowWriteMs ? '' : `  slow disk: a write takes ${Math.round(writeMs)} ms`;
-  });
-  return [first, ...rows.map((line, at) => `${line}${remarks[at]}`)].join('\n');
+  const leader = leaderOf(responses);
+  const lags = new Map(leader?.peers.map(({ id, matchIndex }) => [id, leader.lastIndex - matchIndex]));
+  const members = membersOf(responses);
+  const memberOf = (response: StatusResponse): MemberReport | undefined =>
+    members.find(({ id, address }) =>
+      'status' in response ? id === response.status.id : address === response.address,
+    );
+  const [first = '', ...rows] = table([head, ...responses.map((response) => row(response, memberOf(response), lags))]);
+  const remarks = responses.map((response) => remarksOn(response, memberOf(response)).join('; '));
+  return [first, ...rows.map((line, at) => `${line}  ${remarks[at]}`.trimEnd())].join('\n');
 }
 
-/** Returns each follower's lag in entries, as reported by the leader with the highest term. */
-function lagsOf(responses: readonly StatusResponse[]): ReadonlyMap<string, number> {
-  const leaders = responses.flatMap((response) =>
-    'status' in response && response.status.role === 'leader' ? [response.status] : [],
-  );
-  const [leader] = leaders.toSorted((a, b) => b.term - a.term);
-  return new Map(leader?.peers.map(({ id, matchIndex }) => [id, leader.lastIndex - matchIndex]));
+function remarksOn(response: StatusResponse, member: MemberReport | undefined): string[] {
+  const ms = member?.role === 'leader' ? null : (member?.lastContactMs ?? null);
+  const contact = ms === null ? [] : [`last contact ${ms < 1000 ? `${ms} ms` : `${Math.round(ms / 1000)} s`} ago`];
+  if ('error' in response) return [...(member === undefined ? [] : [member.role]), ...contact, oneLine(response.error)];
+  const { writeMs = 0, autopilot } = response.status;
+  const { phase = 'member', waitingFor, otherClusters = 0 } = autopilot ?? {};
+  return [
+    ...contact,
+    ...(phase === 'member' ? [] : [waitingFor === undefined ? phase : `${phase}: waiting for ${oneLine(waitingFor)}`]),
+    ...(otherClusters === 0 ? [] : ['discovers ANOTHER CLUSTER: see its log']),
+    ...(writeMs < slowWriteMs ? [] : [`slow disk: a write takes ${Math.round(writeMs)} ms`]),
+  ];
 }
 
-function row(response: StatusResponse, lags: ReadonlyMap<string, number>): string[] {
-  if ('error' in response) return [response.address, '-', response.isRejection === true ? 'refused' : 'unreachable'];
+function statusesOf(responses: readonly StatusResponse[]): KvStatus[] {
+  return responses.flatMap((response) => ('status' in response ? [response.status] : []));
+}
+
+/** Returns the leader with the highest term. */
+function leaderOf(responses: readonly StatusResponse[]): KvStatus | undefined {
+  const leaders = statusesOf(responses).filter(({ role }) => role === 'leader');
+  return leaders.toSorted((a, b) => b.term - a.term)[0];
+}
+
+/** Returns the status with the latest membership. A server that was removed, or lags, may remember former members. */
+function latestOf(responses: readonly StatusResponse[]): KvStatus | undefined {
+  return statusesOf(responses).toSorted((a, b) => b.membership.index - a.membership.index || b.term - a.term)[0];
+}
+
+function membersOf(responses: readonly StatusResponse[]): MemberReport[] {
+  const latest = latestOf(responses);
+  const leader = leaderOf(responses);
+  return latest === undefined ? [] : describeMembers({ ...latest, leaderId: leader?.id ?? latest.leaderId }, leader);
+}
+
+function row(response: StatusResponse, member: MemberReport | undefined, lags: ReadonlyMap<string, number>): string[] {
+  if ('error' in response)
+    return [response.address, member?.id ?? '-', response.isRejection === true ? 'refused' : 'unreachable'];
   const { address, status } = response;
   return [
     ...[address, status.id, status.role, String(status.term), status.leaderId ?? '-'],
@@ -100,5 +130,6 @@ export function statusJson(responses: readonly StatusResponse[]): unknown {
       if ('error' in response) return { address: response.address, error: response.error };
       return { address: response.address, ...response.status, leaderId: response.status.leaderId ?? null };
     }),
+    members: membersOf(responses),
   };
 }

@@ -39,6 +39,8 @@ export function Live(): JSX.Element {
   const seen = useRef<Seen>({ report: undefined, history: [], news: [], flows: [] });
   const feed = useFeed((report) => void (seen.current = see(seen.current, report)));
   const { report, history, news, flows } = seen.current;
+  const view = report && viewOf(report);
+  const undrawn = (report?.nodes.length ?? 0) - (view?.nodes.length ?? 0);
   const { ui } = languages[language];
   const words = { en, zh }[language];
   const select = (selection: Selection | undefined): void =>
@@ -58,17 +60,18 @@ export function Live(): JSX.Element {
       {report !== undefined && <Figures history={history} words={words} />}
       <main>
         <section class="picture" ref={picture} aria-label={ui.ring}>
-          {report !== undefined && width > 0 && (
+          {report !== undefined && view !== undefined && width > 0 && (
             <Ring
-              view={viewOf(report)}
+              view={view}
               words={{ ...ui, down: report.local === undefined ? words.unreachable : ui.down }}
               selected={selected === undefined ? undefined : { type: 'node', id: selected }}
               onSelect={select}
               width={width}
               electionMs={1}
-              overlay={(layout) => <Marks flows={flows} layout={layout} view={viewOf(report)} />}
+              overlay={(layout) => <Marks flows={flows} layout={layout} view={view} />}
             />
           )}
+          {undrawn > 0 && <p class="hint flows">{words.undrawn(undrawn)}</p>}
           {report !== undefined && report.nodes.length > 1 && <p class="hint flows">{words.flows}</p>}
           {report !== undefined && <Controls report={report} selected={selected} ui={ui} words={words} />}
         </section>

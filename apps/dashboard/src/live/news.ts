@@ -5,6 +5,9 @@ import type { LiveWords } from './words.en.js';
 /** Renders a message in the given language. */
 export type Say = (words: LiveWords) => string;
 
+/** A longer list of members is cut off, so that one event does not fill the column. */
+const maxNamed = 9;
+
 /** Lists the events that occurred between two reports. */
 export function changes(before: LiveReport, after: LiveReport): Say[] {
   const [old, leader] = [leaderOf(before), leaderOf(after)];
@@ -26,7 +29,8 @@ export function changes(before: LiveReport, after: LiveReport): Say[] {
   const [members, next] = [membershipOf(before), membershipOf(after)];
   if (members !== undefined && next !== undefined && members.index !== next.index) {
     const { voters, outgoing, learners } = next;
-    const name = (ids: readonly string[]): string => ids.join(' ');
+    const name = (ids: readonly string[]): string =>
+      ids.length > maxNamed ? `${ids.slice(0, maxNamed).join(' ')} +${ids.length - maxNamed}` : ids.join(' ');
     if (outgoing.length > 0) news.push((say) => say.changing(name(outgoing), name(voters)));
     else news.push((say) => say.members(name(voters), name(learners)));
   }
@@ -97,6 +101,7 @@ export function findProblems(report: LiveReport): Say[] {
   // During joint consensus, both the old and the new voters need a majority.
   const stuck = [voters, outgoing].find((group) => group.length > 0 && downIn(group) * 2 >= group.length);
   const all: Say[] = [];
+  if (report.otherClusters !== undefined) all.push((say) => say.twoClusters());
   const isKnown = report.nodes.some(({ status }) => status !== undefined);
   const hasLeader = leader !== undefined || report.nodes.some((node) => reportedLeaderTerm(node, report) !== undefined);
   if (isKnown && voters.length === 0) all.push((say) => say.noCluster());

@@ -6,6 +6,8 @@ export interface LiveReport {
   /** The node that serves the page. Absent if `raft-cluster` serves it. */
   readonly self?: string;
   readonly nodes: readonly LiveNode[];
+  /** How many other clusters the serving node's discovery finds. Absent if none. */
+  readonly otherClusters?: number;
   /** Present only under `raft-cluster`, whose page can also control the cluster. */
   readonly local?: {
     readonly processes: Readonly<Record<string, 'running' | 'paused' | 'ended'>>;
@@ -55,4 +57,29 @@ export function lagOf({ id, status }: LiveNode, leader: LiveNode | undefined): n
 export function membershipOf({ nodes }: LiveReport): KvStatus['membership'] | undefined {
   const known = nodes.flatMap(({ status }) => (status === undefined ? [] : [status.membership]));
   return known.toSorted((a, b) => b.index - a.index)[0];
+}
+
+export interface Member {
+  readonly node: LiveNode;
+  readonly role: 'leader' | 'voter' | 'learner' | 'none';
+  /** Milliseconds since the leader last heard from the node. Undefined for the leader, and if unknown. */
+  readonly lastContactMs: number | undefined;
+}
+
+/** Returns every node with its role, and the learners last. The order does not change with the leader. */
+export function membersOf(report: LiveReport): Member[] {
+  const { voters = [], outgoing = [], learners = [] } = membershipOf(report) ?? {};
+  const leader = leaderOf(report);
+  const roleOf = (id: string): Member['role'] => {
+    if (id === leader?.id) return 'leader';
+    if ([...voters, ...outgoing].includes(id)) return 'voter';
+    return learners.some((learner) => learner === id) ? 'learner' : 'none';
+  };
+  return report.nodes
+    .map((node) => ({
+      node,
+      role: roleOf(node.id),
+      lastContactMs: leader?.status?.peers.find(({ id }) => id === node.id)?.lastContactMs,
+    }))
+    .toSorted((a, b) => Number(a.role === 'learner') - Number(b.role === 'learner'));
 }

@@ -1,7 +1,8 @@
 import type { JSX } from 'preact';
 import { colorOf } from '../picture/terms.js';
 import type { UiWords } from '../words/ui.en.js';
-import type { LiveNode, LiveReport } from './report.js';
+import { membersOf, membershipOf } from './report.js';
+import type { LiveReport, Member } from './report.js';
 import type { LiveWords } from './words.en.js';
 
 interface StripsProps {
@@ -10,20 +11,29 @@ interface StripsProps {
   readonly words: LiveWords;
 }
 
-/** Draws the tail of each node's log as a horizontal bar, aligned by index. */
+/** Lists each node's role and last contact, with the tail of its log as a horizontal bar, aligned by index. */
 export function Strips({ report, ui, words }: StripsProps): JSX.Element {
   const known = report.nodes.flatMap(({ status }) => (status === undefined ? [] : [status]));
   const last = Math.max(1, ...known.map(({ lastIndex }) => lastIndex));
   const shortest = Math.min(last, ...known.map(({ lastIndex, commitIndex }) => Math.min(lastIndex, commitIndex)));
   const span = Math.min(last, spanFor(last - shortest));
+  const addresses = membershipOf(report)?.addresses;
+  const idLength = Math.max(...report.nodes.map(({ id }) => id.length));
   return (
-    <div class="strips">
+    <div class="strips" style={{ '--id-length': idLength }}>
       <p class="ends" aria-hidden="true">
         <span>{words.count(last - span + 1)}</span>
         <span>{words.count(last)}</span>
       </p>
-      {report.nodes.map((node) => (
-        <Strip key={node.id} node={node} last={last} span={span} words={words} />
+      {membersOf(report).map((member) => (
+        <Strip
+          key={member.node.id}
+          member={member}
+          address={addresses?.[member.node.id]}
+          last={last}
+          span={span}
+          words={words}
+        />
       ))}
       <p class="legend">
         {(['committed applied', 'committed', '', 'compacted'] as const).map((state, place) => (
@@ -43,13 +53,15 @@ function spanFor(difference: number): number {
 }
 
 interface StripProps {
-  readonly node: LiveNode;
+  readonly member: Member;
+  readonly address: string | undefined;
   readonly last: number;
   readonly span: number;
   readonly words: LiveWords;
 }
 
-function Strip({ node: { id, status, isSilent }, last, span, words }: StripProps): JSX.Element {
+function Strip({ member, address, last, span, words }: StripProps): JSX.Element {
+  const { id, status, isSilent } = member.node;
   const { term = 0, firstIndex = 1, lastIndex = 0, commitIndex = 0, appliedIndex = 0 } = status ?? {};
   const start = last - span;
   /** The part of the strip after entry `from` and up to entry `to`. */
@@ -71,7 +83,11 @@ function Strip({ node: { id, status, isSilent }, last, span, words }: StripProps
   ] as const;
   return (
     <div class={`strip-line ${isSilent ? 'down' : ''}`} style={colorOf(term)}>
-      <b>{id}</b>
+      <b title={`${id} ${address ?? ''}`.trim()}>{id}</b>
+      <span class="member">
+        {words.roles[member.role]}
+        {member.lastContactMs !== undefined && <small>{words.lastContact(member.lastContactMs)}</small>}
+      </span>
       <div class="bar" role="img" aria-label={label} title={label}>
         <span class="compacted" style={part(0, firstIndex - 1)} />
         {runs.flatMap((run) =>

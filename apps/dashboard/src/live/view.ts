@@ -1,6 +1,9 @@
 import type { ClusterView, NodeView } from '@raft/testkit';
-import { membershipOf, reportedLeaderTerm } from './report.js';
+import { membersOf, membershipOf, reportedLeaderTerm } from './report.js';
 import type { LiveNode, LiveReport } from './report.js';
+
+/** With more nodes than this, labels overlap, so the diagram leaves out the learners. */
+const maxDrawnNodes = 9;
 
 /** Converts a report to the playground's `ClusterView`. Messages are too many to draw, so `flows.ts` groups them. */
 export function viewOf(report: LiveReport): ClusterView {
@@ -8,9 +11,13 @@ export function viewOf(report: LiveReport): ClusterView {
   const cuts = (report.local?.isolated ?? []).flatMap((one) =>
     report.nodes.flatMap(({ id }) => (id === one ? [] : [`${one}->${id}`, `${id}->${one}`])),
   );
+  const drawn =
+    report.nodes.length > maxDrawnNodes
+      ? membersOf(report).flatMap(({ node, role }) => (role === 'learner' ? [] : [node]))
+      : report.nodes;
   return {
     now: 0,
-    nodes: report.nodes.map((node) => viewNode(node, report, { voters, outgoing, learners })),
+    nodes: drawn.map((node) => viewNode(node, report, { voters, outgoing, learners })),
     messages: [],
     parked: [],
     lost: [],

@@ -20,6 +20,10 @@ export const words = {
   health: 'Cluster health',
   nothing: 'Nothing has changed since you opened the page.',
   unreachable: 'unreachable',
+  roles: { leader: 'leader', voter: 'voter', learner: 'learner', none: 'not a member' },
+  lastContact: (ms: number) => `last contact ${ms < 1000 ? '<1' : count(Math.round(ms / 1000))} s ago`,
+  undrawn: (learners: number) =>
+    `The diagram shows only the voters. The list below includes the learners (${learners}).`,
   applied: (index: number) => `applied ${count(index)}`,
   compacted: 'compacted',
   logOf: (id: string, first: number, last: number, commit: number) =>
@@ -63,6 +67,8 @@ export const words = {
 
   noMajority: (down: number, voters: number) =>
     `${down} of ${voters} voters are unreachable. Writes cannot commit without a quorum.`,
+  twoClusters: () =>
+    'Discovery finds another cluster, which grants its own locks. Stop one of the clusters; the log lists the addresses.',
   noLeader: () => 'There is no leader. Writes wait until one is elected.',
   noCluster: () => 'This node is waiting to be added to a cluster.',
   isSilent: (id: string) => `Node ${id} is not responding.`,

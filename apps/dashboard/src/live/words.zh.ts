@@ -21,6 +21,9 @@ export const words: LiveWords = {
   health: '集群健康状况',
   nothing: '打开页面以来没有变化。',
   unreachable: '不可达',
+  roles: { leader: '领导者', voter: '投票者', learner: '学习者', none: '非成员' },
+  lastContact: (ms) => `最近联系：${ms < 1000 ? '<1' : count(Math.round(ms / 1000))} 秒前`,
+  undrawn: (learners) => `图中只显示投票者。学习者（${learners} 个）见下方列表。`,
   applied: (index) => `已应用到 ${count(index)}`,
   compacted: '已压缩',
   logOf: (id, first, last, commit) => `${id} 的日志：条目 ${count(first)} 到 ${count(last)}；已提交到 ${count(commit)}`,
@@ -59,6 +62,7 @@ export const words: LiveWords = {
   members: (voters, learners) => `投票成员：${voters}${learners === '' ? '' : `；学习者：${learners}`}。`,
 
   noMajority: (down, voters) => `${voters} 个投票成员中有 ${down} 个不可达。达不到法定人数，写入无法提交。`,
+  twoClusters: () => '服务发现找到了另一个集群，它会独立授予锁。请停止其中一个集群；地址见日志。',
   noLeader: () => '目前没有领导者。写入等待选举完成。',
   noCluster: () => '此节点尚不属于任何集群：它在等待被加入。',
   isSilent: (id) => `${id} 没有应答。`,

@@ -54,7 +54,7 @@ export function Ring({ view, event, electionMs, width, selected, onSelect, words
       />
       {isJoint && (
         <text class="band-name" x={layout.width / 2} y={layout.height + 10}>
-          {words.joint(configuration.outgoing.join(' '), configuration.voters.join(' '))}
+          {words.joint(configuration.outgoing.map(shortId).join(' '), configuration.voters.map(shortId).join(' '))}
         </text>
       )}
       {view.nodes.map((node) => (
@@ -197,7 +197,8 @@ function Node({
   const role = roleOf(node, membership, words);
   // A node that has never been a member has no term to show.
   const title = node.term === 0 ? role : `${role} · ${words.term(node.term)}`;
-  const vote = node.votedFor === undefined || isLeader || node.state === 'down' ? [] : words.voted(node.votedFor);
+  const vote =
+    node.votedFor === undefined || isLeader || node.state === 'down' ? [] : words.voted(shortId(node.votedFor));
   const notes = [vote, node.disk === 'works' ? [] : words.disks[node.disk]].flat().join(' · ');
   const left =
     node.deadline === undefined || node.state !== 'up'
@@ -236,8 +237,8 @@ function Node({
         <circle class="shape" r={size} />
       )}
       {isLeader && <circle class="office" r={size + 6} />}
-      <text class="id" dy="0.35em">
-        {node.id}{' '}
+      <text class={node.id.length > 3 ? 'id long' : 'id'} dy="0.35em">
+        {shortId(node.id)}{' '}
       </text>
       <text class="role" y={isAbove ? -size - (notes === '' ? 14 : 29) : size + 24}>
         {title}{' '}
@@ -247,6 +248,11 @@ function Node({
       </text>
     </g>
   );
+}
+
+/** Keeps the end of a long id, because ids such as `worker-12` differ only there. */
+function shortId(id: string): string {
+  return id.length > 6 ? `…${id.slice(-5)}` : id;
 }
 
 function roleOf({ state, role }: NodeView, membership: Membership, words: UiWords): string {

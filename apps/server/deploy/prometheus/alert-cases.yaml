@@ -236,6 +236,19 @@ tests:
         eval_time: 10m
         exp_samples:
           - { labels: '{alertname="RaftLeaderChangesOften", job="raft", instance="a"}', value: 1 }
+  - name: two clusters discover each other, and one is stopped
+    interval: 15s
+    input_series:
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x60' }
+      - { series: 'raft_other_clusters{job="raft", instance="a"}', values: '0x10 1x20 0x30' }
+      - { series: 'raft_other_clusters{job="raft", instance="b"}', values: '0x10 1x20 stale' }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 2m, exp_samples: [] }
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="RaftTwoClusters", job="raft"}', value: 1 }
+      - { expr: *firing, eval_time: 10m, exp_samples: [] }
   - name: a certificate nears its expiry, expires and is renewed
     interval: 15s
     input_series:

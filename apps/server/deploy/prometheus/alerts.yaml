@@ -37,6 +37,11 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.job }} has no leader and cannot accept writes. Start the nodes that are down, and check their logs.'
+      - alert: RaftTwoClusters
+        expr: max by (job) (raft_other_clusters) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: 'The instances of {{ $labels.job }} form more than one cluster, and each grants its own locks. Stop all but one cluster; the logs list the addresses.'
       - alert: RaftNodeDown
         expr: up == 0 and on (job) raft:cluster:expected
         for: 1m

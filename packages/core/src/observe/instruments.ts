@@ -38,8 +38,6 @@ export class Instruments {
   readonly observer: Observer;
   /** A state machine sets these when it is attached. */
   machineMetrics: readonly MachineMetric[] = [];
-  /** Returns how many other clusters discovery currently finds. Automatic membership sets this. */
-  otherClusters: () => number = () => 0;
   readonly #proposalListeners: ((result: Promise<unknown>) => void)[] = [];
   #writeTimes: WriteTimes | undefined;
   #sentMessages: SentMessages | undefined;

@@ -15,13 +15,16 @@ export interface LeaderContacts {
   readonly peers: readonly { readonly id: string; readonly lastContactMs?: number | undefined }[];
 }
 
-/** Lists the voters, then the learners. A voter that is being replaced counts as a voter until the change completes. */
+/**
+ * Lists the voters, then the learners. A voter that is being replaced counts as a voter until the change completes.
+ * Without `leader`, the last contacts are those that automatic membership has relayed, if any.
+ */
 export function describeMembers(
-  { membership, leaderId }: Pick<NodeStatus, 'membership' | 'leaderId'>,
+  { membership, leaderId, autopilot }: Pick<NodeStatus, 'membership' | 'leaderId' | 'autopilot'>,
   leader: LeaderContacts | undefined,
 ): MemberReport[] {
   const voters = new Set([...membership.voters, ...membership.outgoing]);
-  const contacts = new Map(leader?.peers.map(({ id, lastContactMs }) => [id, lastContactMs]));
+  const contacts = new Map((leader?.peers ?? autopilot?.members)?.map(({ id, lastContactMs }) => [id, lastContactMs]));
   return [...new Set([...voters, ...membership.learners])].map((id) => {
     const contactMs = id === leader?.id ? 0 : contacts.get(id);
     return {

@@ -12,7 +12,13 @@ export function memberSource(instruments: Instruments): LiveSource {
       const { [own.id]: _own, ...others } = own.membership.addresses;
       watch ??= new ClusterWatch(host.connector());
       const nodes = [{ id: own.id, status: pick(own), isSilent: false }, ...watch.poll(others)];
-      return { clusterId: own.clusterId, self: own.id, nodes: nodes.toSorted(byId) };
+      const otherClusters = own.autopilot?.otherClusters ?? 0;
+      return {
+        clusterId: own.clusterId,
+        self: own.id,
+        nodes: nodes.toSorted(byId),
+        ...(otherClusters > 0 && { otherClusters }),
+      };
     },
     release: () => watch?.close(),
   };

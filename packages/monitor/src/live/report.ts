@@ -1,7 +1,10 @@
 import type { ServerStatus } from '@raft/service';
 
 /** The node status fields that the page displays. */
-export type LiveStatus = Omit<ServerStatus, 'id' | 'clusterId' | 'storeId' | 'version' | 'memoryLimitBytes'>;
+export type LiveStatus = Omit<
+  ServerStatus,
+  'id' | 'clusterId' | 'storeId' | 'version' | 'memoryLimitBytes' | 'autopilot'
+>;
 
 export interface LiveNode {
   readonly id: string;
@@ -21,6 +24,8 @@ export interface LiveReport {
   /** The reporting node; absent if the report comes from `raft-cluster`. */
   readonly self?: string;
   readonly nodes: readonly LiveNode[];
+  /** How many other clusters the reporting node's discovery finds; absent if none. */
+  readonly otherClusters?: number;
   /** Set only by `raft-cluster`, whose page can also control the cluster. */
   readonly local?: LocalReport;
 }

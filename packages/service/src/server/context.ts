@@ -171,6 +171,7 @@ export class ServiceContext {
       writeP99Ms: requireSync(this.options.writeP99Ms?.(), 'writeP99Ms') ?? instruments?.writeP99Ms() ?? 0,
       votedFor: rest.votedFor,
       terms: rest.terms,
+      autopilot: rest.autopilot,
       sent: requireSync(this.options.sent?.(), 'sent') ?? instruments?.sent(),
     };
   }

@@ -1,3 +1,4 @@
+import type { AutopilotStatus, MemberStatus } from '@raft/core';
 import { kvV1 } from '@raft/proto';
 import type { ServerStatus } from '../status.js';
 import { membershipFrom, membershipToProto } from './membership.js';
@@ -7,7 +8,12 @@ export function statusToProto(status: ServerStatus): kvV1.StatusResponse.$Proper
   const { memoryLimitBytes = 0, leaderId = '', votedFor = '', peers, terms = [], sent = [] } = status;
   const progress = peers.map((peer) => ({ ...peer, lastContactMs: peer.lastContactMs ?? null }));
   const lists = { peers: progress, terms: [...terms], sent: [...sent] };
-  return { ...status, ...lists, leaderId, votedFor, membership, memoryLimitBytes };
+  const autopilot = status.autopilot === undefined ? null : autopilotToProto(status.autopilot);
+  return { ...status, ...lists, leaderId, votedFor, membership, memoryLimitBytes, autopilot };
+}
+
+function autopilotToProto({ waitingFor = '', members, ...rest }: AutopilotStatus): kvV1.AutopilotStatus.$Properties {
+  return { ...rest, waitingFor, members: members.map((one) => ({ ...one, lastContactMs: one.lastContactMs ?? null })) };
 }
 
 export function statusFrom(properties: kvV1.StatusResponse.$Properties): ServerStatus {
@@ -39,6 +45,7 @@ export function statusFrom(properties: kvV1.StatusResponse.$Properties): ServerS
     ...(terms.length === 0 ? {} : { terms }),
     ...(sent.length === 0 ? {} : { sent }),
     ...(status.memoryLimitBytes === 0 ? {} : { memoryLimitBytes: status.memoryLimitBytes }),
+    ...(status.autopilot && { autopilot: autopilotFrom(new kvV1.AutopilotStatus(status.autopilot)) }),
   };
 }
 
@@ -46,4 +53,29 @@ function peerFrom(peer: kvV1.PeerStatus): ServerStatus['peers'][number] {
   const { id, matchIndex, nextIndex, lastContactMs } = peer;
   const state = peer.state as ServerStatus['peers'][number]['state'];
   return { id, matchIndex, nextIndex, state, ...(typeof lastContactMs === 'number' && { lastContactMs }) };
+}
+
+function autopilotFrom({
+  phase,
+  waitingFor,
+  targetVoters,
+  otherClusters,
+  members,
+}: kvV1.AutopilotStatus): AutopilotStatus {
+  return {
+    phase: phase as AutopilotStatus['phase'],
+    ...(waitingFor !== '' && { waitingFor }),
+    targetVoters,
+    otherClusters,
+    members: members.map((member) => memberFrom(new kvV1.MemberStatus(member))),
+  };
+}
+
+function memberFrom({ id, role, lastContactMs, stopping }: kvV1.MemberStatus): MemberStatus {
+  return {
+    id,
+    role: role as MemberStatus['role'],
+    stopping,
+    ...(typeof lastContactMs === 'number' && { lastContactMs }),
+  };
 }
