@@ -177,6 +177,15 @@ importers:
       '@raft/monitor':
         specifier: workspace:^
         version: link:../../packages/monitor
+      '@raft/net':
+        specifier: workspace:^
+        version: link:../../packages/net
+      '@raft/service':
+        specifier: workspace:^
+        version: link:../../packages/service
+      '@raft/storage-common':
+        specifier: workspace:^
+        version: link:../../packages/storage-common
       '@raft/storage-file':
         specifier: workspace:^
         version: link:../../packages/storage-file

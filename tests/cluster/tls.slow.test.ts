@@ -55,7 +55,7 @@ class Cluster {
 
   /** Starts a node, or restarts it with different flags. */
   async start(id: string, flags: readonly string[]): Promise<void> {
-    await this.#running.get(id)?.transferLeadership();
+    await this.#running.get(id)?.handOver();
     await this.#running.get(id)?.close();
     const peers = this.addresses.map((address, at) => `${at + 1}=${address}`).join(',');
     const own = ['--id', id, '--peers', peers, '--transport', this.kind];

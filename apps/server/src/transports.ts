@@ -1,6 +1,6 @@
 import type { CallHandler, Connector, Logger, Transport } from '@raft/core';
 import type { UnaryService } from '@raft/kv';
-import type { TlsFiles } from '@raft/cli';
+import type { TlsConfig } from '@raft/net';
 import type { ClusterToken } from './auth/options.js';
 import type { ConnectionLimits } from './node/limit-options.js';
 
@@ -16,7 +16,7 @@ export interface ConnectorOptions {
   readonly clusterId: string;
   /** The calling node. Absent for a client. */
   readonly member?: { readonly nodeId: string; readonly clusterToken: ClusterToken | undefined };
-  readonly tls?: TlsFiles;
+  readonly tls?: TlsConfig;
   readonly logger: Logger;
 }
 
@@ -27,7 +27,7 @@ export interface TransportOptions {
   readonly listen: string;
   /** `host:port` at which the other nodes reach this one. */
   readonly advertise: string;
-  readonly tls?: TlsFiles;
+  readonly tls?: TlsConfig;
   readonly clusterToken: ClusterToken | undefined;
   readonly limits: ConnectionLimits;
   /** Undefined if clients need no token. */
@@ -51,28 +51,20 @@ export const transports: Readonly<Record<TransportName, TransportChoice>> = {
     make: async ({ limits: { maxFrameBytes, ...shared }, ...options }) => {
       const limits = maxFrameBytes === undefined ? shared : { ...shared, maxMessageBytes: maxFrameBytes };
       return (await import('@raft/transport-grpc')).grpcTransport({
-        ...withTlsConfig(options),
+        ...options,
         limits,
         reflection: [],
       });
     },
-    connector: async (options) => (await import('@raft/transport-grpc')).grpcConnector(withTlsConfig(options)),
+    connector: async (options) => (await import('@raft/transport-grpc')).grpcConnector(options),
   },
   tcp: {
     listens: true,
-    make: async ({ services: _services, ...options }) =>
-      (await import('@raft/transport-tcp')).tcpTransport(withTlsConfig(options)),
-    connector: async (options) => (await import('@raft/transport-tcp')).tcpConnector(withTlsConfig(options)),
+    make: async ({ services: _services, ...options }) => (await import('@raft/transport-tcp')).tcpTransport(options),
+    connector: async (options) => (await import('@raft/transport-tcp')).tcpConnector(options),
   },
   inmemory: {
     listens: false,
     make: async ({ nodeId }) => (await import('@raft/transport-memory')).memoryNetwork().transport({ nodeId }),
   },
 };
-
-function withTlsConfig<Options extends { readonly tls?: TlsFiles }>({
-  tls,
-  ...options
-}: Options): Omit<Options, 'tls'> & { readonly tls?: TlsFiles['config'] } {
-  return { ...options, ...(tls && { tls: tls.config }) };
-}

@@ -16,7 +16,7 @@ export interface ClusterConnector {
 export async function connectorFor({ transport, clusterId, tls }: ClusterState): Promise<ClusterConnector> {
   const files = tls && readTlsFlags((flag) => ({ name: `--${flag}`, path: tls[flag] }));
   const certificates = files && (await openTlsFiles(files));
-  const options = { clusterId, logger: silent, ...(certificates && { tls: certificates }) };
+  const options = { clusterId, logger: silent, ...(certificates && { tls: certificates.config }) };
   const name = transportNames.find((one) => one === transport);
   const connector = name && (await transports[name].connector?.(options));
   if (connector === undefined) throw new UsageError(`cannot connect over transport ${JSON.stringify(transport)}`);

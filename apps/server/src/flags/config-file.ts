@@ -25,10 +25,10 @@ export function configurableFlags(program: Program): Flag[] {
 /** Returns a config file with the given values and their sources. The other flags are comments with their defaults. */
 export function describeConfig(program: Program, line: CommandLine): string {
   const flags = configurableFlags(program);
-  // --join overrides peers that were set elsewhere, but one file cannot have both.
-  const isJoining = flags.some((flag) => flag.name === 'join' && line.get(flag) === true);
+  // --join and --discover override peers that were set elsewhere, but one file cannot have both.
+  const overridesPeers = flags.some((flag) => ['join', 'discover'].includes(flag.name) && Boolean(line.get(flag)));
   const lines = flags.map((flag) => {
-    const given = isJoining && flag.name === 'peers' ? undefined : line.raw(flag);
+    const given = overridesPeers && flag.name === 'peers' ? undefined : line.raw(flag);
     if (given === undefined) return `# ${flag.name}: ${describeDefault(flag) ?? 'none'}`;
     // The flag stays set, so that no server starts from this file without its protection.
     const isHidden = secretFiles.has(flag.name) && !existsSync(plainValue(given));

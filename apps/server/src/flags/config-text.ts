@@ -49,7 +49,7 @@ function textOf(value: YamlValue, flag: Flag, where: string): string | undefined
     if (value.text === '' && secretFiles.has(flag.name)) throw new UsageError(`${where} is empty; set a file name`);
     return undefined;
   }
-  if (flag.name === 'peers' || flag.name === 'http-hosts') {
+  if (['peers', 'discover', 'http-hosts'].includes(flag.name)) {
     const items = value.kind === 'list' ? value.items : [value];
     const texts = items.flatMap((item) =>
       item.kind === 'map' && flag.name === 'peers'

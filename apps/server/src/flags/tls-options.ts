@@ -71,6 +71,7 @@ interface CertificateOptions extends Omit<Exposure, 'needsTls'> {
   readonly advertise: string;
   readonly peers: ReadonlyMap<string, string> | undefined;
   readonly directory: string;
+  readonly discovery?: object | undefined;
 }
 
 /** Reads the files. Returns undefined for a server without TLS. Throws {@link UsageError}. */
@@ -79,16 +80,18 @@ export async function openCertificates(options: CertificateOptions, logger: Logg
   if (tls === undefined) return undefined;
   const { clientAuth, optional } = tls;
   // With tokens, the certificate proves only the host name, which is all that a public CA certifies.
-  const purpose = clientAuth === 'token' ? { usages: ['serverAuth' as const] } : { nodeId: id };
+  // With discovery, it is issued before the ID is generated, so it proves only that its holder may be a member.
+  const member = options.discovery ? { usages: ['serverAuth', 'clientAuth'] as const } : { nodeId: id };
+  const purpose = clientAuth === 'token' ? { usages: ['serverAuth' as const] } : member;
   const files = await openTlsFiles(tls.files, { ...purpose, clientAuth, optional, strict: await isNewPeer(options) });
-  // Peers never connect to a wildcard address.
-  const { host } = parseAddress(advertise, '--advertise');
+  // Peers never connect to a wildcard address. With discovery, they also accept the names in --discover.
+  const host = options.discovery ? undefined : parseAddress(advertise, '--advertise').host;
   const isReachable = host !== '0.0.0.0' && host !== '::';
   for (const risk of files.describeRisks(isReachable ? host : undefined)) logger('warn', risk);
   if (describeExposure({ ...options, needsTls: false }) !== undefined && (await hasPublicRoot(files.ca))) {
     logger(
       'warn',
-      `ANYONE with a client certificate from a public CA can connect to ${options.listen}: --tls-ca contains a public CA. ` +
+      `ANYONE with a client certificate from a public CA can connect to ${options.listen || 'this node'}: --tls-ca contains a public CA. ` +
         'List only your own CA there, or set both --auth-tokens and --cluster-token-file',
     );
   }

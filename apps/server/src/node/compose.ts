@@ -1,13 +1,14 @@
 import { CommandVersionError, createNode, RaftError, StorageError, TransportError } from '@raft/core';
-import type { Logger, NodeStatus, RaftNode } from '@raft/core';
-import { instrumentsOf } from '@raft/core/internal';
+import type { Logger, NodeStatus, RaftNode, Storage } from '@raft/core';
 import { KvMemory, KvStateMachine, kvService, kvUnaryService, learnMemory } from '@raft/kv';
-import type { KvAnswer, KvNode, KvQuery, KvResult, KvStatus } from '@raft/kv';
+import type { KvAnswer, KvNode, KvQuery, KvResult } from '@raft/kv';
 import { totalMemoryBytes } from '@raft/kv/internal';
 import { monitor } from '@raft/monitor';
 import { hostOf, Readiness } from '@raft/monitor/internal';
+import type { Autopilot } from '@raft/service/internal';
 import { openTokenFile } from '../auth/token-file.js';
 import { prepareDirectory } from './data-directory.js';
+import type { ServerDiscovery } from './discovery.js';
 import { maxViewers } from './http-connections.js';
 import { openHttpServer } from './http-server.js';
 import type { HttpServer } from './http-server.js';
@@ -25,8 +26,8 @@ export interface RunningServer {
   status(): NodeStatus;
   /** Logs startup progress and calls `up` when startup completes. See {@link logStartup}. */
   announce(up: (waitsFor: string | undefined) => void): void;
-  /** Transfers leadership if this node is the leader. Takes at most a few seconds and never rejects. */
-  transferLeadership(): Promise<void>;
+  /** Transfers leadership and, with `--discover`, the vote. Takes at most a few seconds and never rejects. */
+  handOver(): Promise<void>;
   /** Stops the HTTP server, then the node, then the transport. */
   close(): Promise<void>;
 }
@@ -36,6 +37,8 @@ type Server = RaftNode<Uint8Array, KvResult, KvQuery, KvAnswer>;
 export interface ComposeOptions extends ServerOptions {
   readonly version: string;
   readonly logger: Logger;
+  /** Called with `--discover`, before the node starts. */
+  onIdentity?(identity: ServerDiscovery['identity']): void;
   /** Called when the node stops because of an error. */
   onFatal(error: RaftError): void;
 }
@@ -46,11 +49,15 @@ const minTokenLength = 16;
 /**
  * Creates and starts the storage backend, the transport and the node. Throws {@link UsageError} or {@link RaftError}.
  */
-export async function startServer(options: ComposeOptions): Promise<RunningServer> {
-  const certificates = await openCertificates(options, options.logger);
-  const tls = certificates === undefined ? {} : { tls: certificates };
-  if (options.storage.needsData) await prepareDirectory(options.directory, options.storageName);
-  const { id, clusterId, peers, listen, advertise, logger } = options;
+export async function startServer(given: ComposeOptions): Promise<RunningServer> {
+  const { directory, logger } = given;
+  const certificates = await openCertificates(given, logger);
+  if (given.storage.needsData) await prepareDirectory(directory, given.storageName);
+  const storage = await given.storage.make({ directory, logger });
+  const discovery = await openDiscovery(given, storage);
+  const options = { ...given, ...discovery?.identity };
+  const tls = certificates && { tls: discovery?.adaptTls(certificates.config) ?? certificates.config };
+  const { id, clusterId, peers, listen, advertise } = options;
   const { maxKeyBytes, maxValueBytes, leaseReads, version } = options;
   const clusterToken = options.clusterToken?.((message) => logger('warn', message));
   if (clusterToken?.tokens.some((token) => token.length < minTokenLength) === true) {
@@ -68,9 +75,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
   const tokenFile = options.authTokens === undefined ? undefined : await openTokenFile(options.authTokens, logger);
   const tokens = tokenFile?.tokens;
   const memory = new KvMemory({ limitBytes: memoryLimitOf(options), logger, remedy: '--max-memory MEBIBYTES' });
-  const writeP99Ms = (): number => instrumentsOf(node)?.writeP99Ms() ?? 0;
-  const sent = (): KvStatus['sent'] => instrumentsOf(node)?.sent();
-  const kv = { maxKeyBytes, maxValueBytes, leaseReads, version, logger, connector, memory, tokens, writeP99Ms, sent };
+  const kv = { maxKeyBytes, maxValueBytes, leaseReads, version, logger, connector, memory, tokens };
   const served = lateBoundNode();
   const transport = await options.transport.make({
     nodeId: id,
@@ -94,7 +99,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
     id,
     clusterId,
     transport,
-    storage: await options.storage.make({ directory: options.directory, logger }),
+    storage,
     stateMachine,
     commandVersions: { ...commandVersions, latest },
     ...(peers === undefined ? {} : { bootstrap: Object.fromEntries(peers) }),
@@ -115,6 +120,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
   // The node logs its other important events itself.
   node.on('snapshot', ({ index, source }) => logger('info', `snapshot ${source}`, { event: 'snapshot', index }));
   let http: HttpServer | undefined;
+  let autopilot: Autopilot | undefined;
   let stopLearningMemory = (): void => {};
   let stopStartupLog = (): void => {};
   const stopReloading = certificates?.watch(logger);
@@ -125,6 +131,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
     stopStartupLog();
     await http?.close();
     await node.stop();
+    discovery?.close();
     await transport.close();
   };
   try {
@@ -137,7 +144,8 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
       http = await openHttpServer(options.http, handler);
     }
     await node.start();
-    const { directory, electionTimeoutMs } = options;
+    if (connector !== undefined) autopilot = discovery?.start(node, connector);
+    const { electionTimeoutMs } = options;
     await checkSameCluster(transport, node.status(), { id, directory, peers, timeoutMs: electionTimeoutMs.min });
     if (connector !== undefined) stopLearningMemory = learnMemory(node, connector, memory);
   } catch (error) {
@@ -150,9 +158,24 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
     announce(up) {
       stopStartupLog = logStartup(node, logger, options.electionTimeoutMs.max, up);
     },
-    transferLeadership: async () => transferLeadership(node, options.electionTimeoutMs.max, logger),
+    handOver: async () =>
+      autopilot?.handOver({ timeoutMs: maxHandoverMs }) ??
+      transferLeadership(node, options.electionTimeoutMs.max, logger),
     close,
   };
+}
+
+/** Loads discovery on demand, because a server with fixed members does not need it. */
+async function openDiscovery(options: ComposeOptions, storage: Storage): Promise<ServerDiscovery | undefined> {
+  if (options.discovery === undefined) return undefined;
+  const { prepareDiscovery } = await import('./discovery.js');
+  try {
+    const discovery = await prepareDiscovery(options, options.discovery, storage, options.logger);
+    options.onIdentity?.(discovery.identity);
+    return discovery;
+  } catch (error) {
+    throw asUsageError(error, options);
+  }
 }
 
 /** Returns undefined for the default of {@link KvMemory}. */
@@ -164,6 +187,8 @@ function memoryLimitOf({ maxMemoryMiB, storage }: ServerOptions): number | undef
 
 /** Maximum time to wait for leadership transfer during shutdown. */
 const maxTransferMs = 3000;
+/** Leaves two seconds of the shutdown's time limit for stopping the node. */
+const maxHandoverMs = 6000;
 
 /** Transfers leadership before shutdown, so that failover does not have to wait for an election timeout. */
 async function transferLeadership(node: Server, electionTimeoutMs: number, logger: Logger): Promise<void> {
@@ -204,6 +229,8 @@ function lateBoundNode(): Required<KvNode> & { bind(node: Required<KvNode>): voi
     transferLeadership: (target, options) => node().transferLeadership(target, options),
     bind(node) {
       bound = node;
+      // The service finds the node's instruments, and through them automatic membership, on this object.
+      Object.setPrototypeOf(this, node);
     },
   };
 }

@@ -9,7 +9,8 @@ import { UsageError } from '../usage-error.js';
 /** Marks the data of a node that bootstrapped its cluster. Nothing else distinguishes it from a node that joined. */
 const markName = 'FOUNDED';
 
-type Options = Pick<ServerOptions, 'id' | 'clusterId' | 'peers' | 'directory'>;
+type Options = Pick<ServerOptions, 'id' | 'clusterId' | 'peers' | 'directory'> &
+  Partial<Pick<ServerOptions, 'discovery'>>;
 
 export async function hasData(directory: string): Promise<boolean> {
   // Another check reports a directory that is missing or unreadable.
@@ -21,7 +22,13 @@ export async function hasData(directory: string): Promise<boolean> {
  * node that bootstrapped a cluster, because the node would resume in that cluster instead of joining another. A node
  * that was added with `--join` may always be restarted with that flag.
  */
-export async function checkEarlierData({ id, clusterId, peers, directory }: Options): Promise<'none' | 'some'> {
+export async function checkEarlierData({
+  id,
+  clusterId,
+  peers,
+  directory,
+  discovery,
+}: Options): Promise<'none' | 'some'> {
   if (directory === '') return 'none';
   const path = join(directory, markName);
   if (!(await hasData(directory))) {
@@ -30,7 +37,7 @@ export async function checkEarlierData({ id, clusterId, peers, directory }: Opti
     return 'none';
   }
   const members = await readFile(path, 'utf8').catch(() => undefined);
-  if (peers !== undefined || members === undefined) return 'some';
+  if (peers !== undefined || discovery !== undefined || members === undefined) return 'some';
   throw new UsageError(
     `cannot use --join: ${directory} contains the data of node ${id} of cluster ${clusterId}, which was bootstrapped with --peers ${shellQuote(members.trim())}; ` +
       'use --peers to resume in that cluster, or an empty directory to join another',

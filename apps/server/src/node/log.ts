@@ -17,6 +17,8 @@ export interface Output {
 
 export interface Log {
   readonly logger: Logger;
+  /** Adds fields to all later lines. */
+  bind(fields: Readonly<Record<string, unknown>>): void;
   /** Writes a line of plain text after the log lines. */
   line(text: string): void;
   /** Resolves when everything is written, or after `timeoutMs` if stderr is not read. */
@@ -51,6 +53,7 @@ export function createLog(
   );
   return {
     logger: (at, message, fields) => log[at]({ ...fields }, withStartCommand(message)),
+    bind: (fields) => log.setBindings(fields),
     line: (text) => sink.write(`${escapeControls(oneLine(withStartCommand(text)))}\n`),
     flush: async (timeoutMs) => sink.flush(timeoutMs),
   };

@@ -25,6 +25,8 @@ import type { StorageChoice } from '../storages.js';
 import { transportNames, transports } from '../transports.js';
 import type { TransportChoice } from '../transports.js';
 import { UsageError } from '../usage-error.js';
+import { discoveryFlags, readDiscovery } from './discovery-options.js';
+import type { DiscoveryOptions } from './discovery-options.js';
 import { limitFlags, readLimits } from './limit-options.js';
 import type { ConnectionLimits } from './limit-options.js';
 import { logFormats, logLevels } from './log.js';
@@ -129,9 +131,10 @@ export const program: Program = {
   name: 'raft-server',
   usage: '--id ID --peers PEERS',
   describe:
-    'Run one node of a replicated key-value store. To add a node to a cluster: --id ID --join --listen HOST:PORT',
+    'Run one node of a replicated key-value store. To add a node to a cluster: --id ID --join --listen HOST:PORT. ' +
+    'For a cluster that forms and resizes automatically: --discover NAME:PORT',
   groups: {
-    Cluster: cluster,
+    Cluster: { ...cluster, ...discoveryFlags },
     Network: network,
     Storage: storage,
     'Elections and reads': raft,
@@ -149,10 +152,12 @@ export const program: Program = {
 };
 
 export interface ServerOptions extends AuthOptions {
+  /** With `--discover`, `id`, `listen` and `advertise` are empty unless given, until startup determines them. */
   readonly id: string;
   readonly clusterId: string;
   /** The members of a new cluster; undefined for a node that joins an existing one. */
   readonly peers: ReadonlyMap<string, string> | undefined;
+  readonly discovery: DiscoveryOptions | undefined;
   readonly transport: TransportChoice;
   readonly transportName: string;
   readonly storage: StorageChoice;
@@ -191,7 +196,8 @@ export interface ServerOptions extends AuthOptions {
 
 /** Runs all validation that needs no disk or network access. Throws {@link UsageError}. */
 export function readOptions(line: CommandLine): ServerOptions {
-  const id = line.require(cluster.id, 'the ID of this node, such as 1');
+  const discovery = readDiscovery(line);
+  const id = discovery ? (line.get(cluster.id) ?? '') : line.require(cluster.id, 'the ID of this node, such as 1');
   const values = line.read({
     clusterId: cluster.clusterId,
     ...network,
@@ -202,8 +208,9 @@ export function readOptions(line: CommandLine): ServerOptions {
     stopOnStdinEnd,
   });
   const transport = transports[values.transportName];
-  const peers = readPeers(line, id, transport);
-  const listen = values.listen ?? peers?.get(id);
+  if (discovery) checkDiscovery(line);
+  const peers = discovery ? undefined : readPeers(line, id, transport);
+  const listen = values.listen ?? (discovery ? '' : peers?.get(id));
   if (listen === undefined) {
     throw new UsageError('--join requires an address at which the cluster can reach this node; add --listen HOST:PORT');
   }
@@ -215,11 +222,12 @@ export function readOptions(line: CommandLine): ServerOptions {
     ...readAuthOptions(line),
     id,
     peers,
+    discovery,
     transport,
     storage: storages[values.storageName],
     directory: values.directory ?? '',
     listen,
-    advertise: values.advertise ?? peers?.get(id) ?? listen,
+    advertise: values.advertise ?? peers?.get(id) ?? (discovery ? '' : listen),
     tls: transport.listens ? readTls(line) : undefined,
     maxClockDrift: values.maxClockDrift / 100,
     limits: readLimits(line),
@@ -241,9 +249,7 @@ export function describeRisks({ priority, clusterTokenFile }: ServerOptions): st
 /** Returns the members of a new cluster, or undefined for a node that joins an existing one. */
 function readPeers(line: CommandLine, id: string, { listens }: TransportChoice): ServerOptions['peers'] {
   if (line.get(cluster.join)) {
-    // RAFT_PEERS may be set for raft-client, and a `--join` from outside the file overrides the peers in it.
-    const origin = line.origin(cluster.peers);
-    if (origin !== 'arguments' && (origin !== 'file' || line.origin(cluster.join) !== 'file')) return undefined;
+    if (overridesPeers(line, cluster.join)) return undefined;
     throw new UsageError(
       '--join cannot be combined with --peers: a joining node learns the membership from the cluster',
     );
@@ -255,6 +261,26 @@ function readPeers(line: CommandLine, id: string, { listens }: TransportChoice):
   throw new UsageError(
     `${line.source(cluster.id)} ${id} is not in --peers (IDs: ${known}); use a listed ID or add this node`,
   );
+}
+
+/** Rejects the flags that contradict `--discover`. */
+function checkDiscovery(line: CommandLine): void {
+  const discover = line.source(discoveryFlags.discover);
+  if (line.get(cluster.join)) {
+    throw new UsageError(
+      `${discover} cannot be combined with ${line.source(cluster.join)}; to join without ever forming a cluster, use --bootstrap-expect 0`,
+    );
+  }
+  if (overridesPeers(line, discoveryFlags.discover)) return;
+  throw new UsageError(
+    `${discover} cannot be combined with --peers; to switch a cluster to discovery, remove --peers and keep --data`,
+  );
+}
+
+/** RAFT_PEERS may be set for raft-client, and a flag from outside the config file overrides the peers in it. */
+function overridesPeers(line: CommandLine, flag: Flag): boolean {
+  const origin = line.origin(cluster.peers);
+  return origin !== 'arguments' && (origin !== 'file' || line.origin(flag) !== 'file');
 }
 
 /** Only `--http` may use port 0, because the log names the actual port. Peers must know the other port in advance. */
@@ -273,7 +299,10 @@ function checkReach({ transport, transportName, peers }: ServerOptions): void {
   );
 }
 
-function checkStorage({ storage, storageName, directory }: ServerOptions): void {
+function checkStorage({ storage, storageName, directory, discovery, id }: ServerOptions): void {
+  if (discovery && id !== '' && directory === '') {
+    throw new UsageError('--discover generates a new ID for every start without --data; remove --id');
+  }
   if (storage.needsData === (directory !== '')) return;
   throw new UsageError(
     storage.needsData

@@ -28,7 +28,12 @@ type Ending = { readonly kind: 'asked'; readonly by: string } | { readonly kind:
  */
 export async function runServer(options: ServerOptions, notes: readonly string[]): Promise<never> {
   const { id, clusterId, logLevel, logFormat } = options;
-  const log = createLog(logLevel, openStderr(), { node: id, cluster: clusterId }, logFormat);
+  const log = createLog(
+    logLevel,
+    openStderr(),
+    { ...(options.discovery === undefined && { node: id }), cluster: clusterId },
+    logFormat,
+  );
   const ending = deferred<Ending>();
   watchProcess(options, log, ending.resolve);
   for (const note of notes) log.logger('warn', note);
@@ -37,10 +42,20 @@ export async function runServer(options: ServerOptions, notes: readonly string[]
   return end(await ending.promise, starting, log);
 }
 
-async function start(options: ServerOptions, log: Log, onFatal: (error: unknown) => void): Promise<RunningServer> {
+async function start(given: ServerOptions, log: Log, onFatal: (error: unknown) => void): Promise<RunningServer> {
+  let options = given;
   const earlierData = await checkEarlierData(options);
   const logger: Logger = (level, message, fields) => log.logger(level, withClientFlags(message, options), fields);
-  const server = await startServer({ ...options, version, logger, onFatal });
+  const server = await startServer({
+    ...options,
+    version,
+    logger,
+    onFatal,
+    onIdentity(identity) {
+      options = { ...options, ...identity };
+      log.bind({ node: identity.id });
+    },
+  });
   // Not before startup, because V8 rejects the code cache of Node.js's built-in modules once a flag has changed.
   if (canGrowHeap(options.maxMemoryMiB, totalMemoryBytes())) growHeapFaster();
   announce(server, options, log);
@@ -49,7 +64,7 @@ async function start(options: ServerOptions, log: Log, onFatal: (error: unknown)
     await writeFoundedMark(options).catch((error: unknown) =>
       log.logger('warn', 'cannot write the FOUNDED marker file', { error }),
     );
-  } else {
+  } else if (options.discovery === undefined) {
     const [message, fields] = describeFlagMismatch(options, server.status()) ?? [];
     if (message !== undefined) log.logger('info', message, fields);
   }
@@ -83,6 +98,7 @@ function announce(server: RunningServer, options: ServerOptions, log: Log): void
     transport: transportName,
     storage: storageName,
     ...(transport.listens ? { listen } : {}),
+    ...(options.discovery && { advertise: options.advertise, discover: options.discovery.addresses.join() }),
     ...(tls === undefined ? {} : { tls: tls.optional ? 'optional' : 'required' }),
     ...(directory === '' ? {} : { data: directory }),
     ...(server.http === undefined ? {} : { http: server.http }),
@@ -104,7 +120,7 @@ async function end(ending: Ending, starting: Promise<RunningServer>, log: Log): 
   if (!failed) log.logger('info', `stopping: ${ending.by}`, { event: 'stopping' });
   const closing = starting.then(
     async (server) => {
-      if (!failed) await server.transferLeadership();
+      if (!failed) await server.handOver();
       await server.close();
     },
     // A failed start has closed everything itself, and its error is reported below.

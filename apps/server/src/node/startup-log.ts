@@ -36,12 +36,12 @@ export function logStartup(
       upOnce();
       return logger('info', 'ready: serving reads', { event: 'ready', afterMs: Math.round(now - start) });
     }
-    const { appliedIndex, commitIndex, leaderId, membership } = node.status();
+    const { appliedIndex, commitIndex, leaderId, membership, autopilot } = node.status();
     const isReplaying = appliedIndex < commitIndex;
     if (isReplaying) busyAt = now;
     else if (leaderId !== undefined) {
       if (now >= busyAt + maxLeaderlessMs) upOnce('a leader that confirms reads in time');
-    } else if (membership.voters.length === 0) upOnce('a cluster to add it');
+    } else if (membership.voters.length === 0) upOnce(autopilot ? 'a cluster to form or join' : 'a cluster to add it');
     else if (now >= busyAt + leaderlessMs) upOnce('a leader');
     if (isReplaying && now >= loggedAt + progressIntervalMs) {
       loggedAt = now;

@@ -1,0 +1,43 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Environment } from '@raft/cli/internal';
+import { expect, it, onTestFinished } from 'vitest';
+import { readFlags } from '../src/flags/flags.js';
+import { program, readOptions } from '../src/node/options.js';
+import type { ServerOptions } from '../src/node/options.js';
+import { UsageError } from '../src/usage-error.js';
+
+async function parse(args: string, env: Environment = {}): Promise<ServerOptions> {
+  const given = await readFlags(program, args.split(' '), env, '1.2.3');
+  if (typeof given === 'string') throw new Error(`shown: ${given}`);
+  return readOptions(given);
+}
+
+it('reads the settings from flags, the environment and a config file', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'raft-discover-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'raft.yaml');
+  writeFileSync(file, 'discover: [a:7001, b:7001]\nremove-after: 2m\n');
+  // RAFT_PEERS is meant for raft-client.
+  const env = { RAFT_CONFIG: file, RAFT_BOOTSTRAP_EXPECT: '0', RAFT_PEERS: 'a:7001' };
+  expect(await parse('--voters 5', env)).toMatchObject({
+    peers: undefined,
+    discovery: { addresses: ['a:7001', 'b:7001'], voters: 5, bootstrapExpect: 0, removeAfterMs: 120_000 },
+  });
+});
+
+it.each([
+  ['--discover a:1 --peers 1=a:1', 'remove --peers and keep --data'],
+  ['--discover a:1 --join', 'use --bootstrap-expect 0'],
+  ['--discover 1=a:1', 'takes addresses without IDs'],
+  ['--discover a', '--discover'],
+  ['--discover a:1 --id 1', 'remove --id'],
+  ['--discover a:1 --voters 0', 'invalid --voters'],
+  ['--discover a:1 --listen a:0', '--listen'],
+  ['--discover a:1 --transport inmemory', 'use grpc or tcp'],
+  ['--id 1 --peers 1=a:1 --remove-after 5m', '--remove-after requires --discover'],
+])('rejects %s', async (args, message) => {
+  await expect(parse(args)).rejects.toThrow(UsageError);
+  await expect(parse(args)).rejects.toThrow(message);
+});

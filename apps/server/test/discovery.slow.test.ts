@@ -1,0 +1,101 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { StatusReport } from '@raft/monitor';
+import { expect, it, onTestFinished } from 'vitest';
+import { run, start } from '../../../tests/process/support/programs.js';
+import type { RunningProgram } from '../../../tests/process/support/programs.js';
+import { freeBasePort } from '../../../tests/support/ports.js';
+
+const patient = { timeout: 20_000 };
+
+/** Numbered servers, each with its own port and status port. */
+async function fleet(transport: string) {
+  const base = await freeBasePort();
+  const cwd = mkdtempSync(join(tmpdir(), 'raft-discover-'));
+  const started: RunningProgram[] = [];
+  onTestFinished(async () => {
+    for (const server of started) server.kill('SIGKILL');
+    await Promise.all(started.map(async ({ ended }) => ended));
+    rmSync(cwd, { recursive: true, force: true });
+  });
+  const address = (at: number): string => `127.0.0.1:${base + at}`;
+  const get = async (at: number, path: string): Promise<Response> => fetch(`http://${address(100 + at)}${path}`);
+  const readiness = async (at: number): Promise<number> => (await get(at, '/readyz')).status;
+  return {
+    address,
+    get,
+    readiness,
+    ready: async (at: number) => expect.poll(async () => readiness(at), patient).toBe(200),
+    status: async (at: number) => (await (await get(at, '/status')).json()) as StatusReport,
+    client: async (at: number, ...args: string[]) =>
+      (await run('client', [...args, '--transport', transport, '--peers', address(at)], { cwd })).stdout,
+    serve(at: number, ...args: string[]): RunningProgram {
+      const own = ['--transport', transport, '--listen', address(at), '--http', address(100 + at)];
+      const server = start('server', [...own, ...args, '--stop-on-stdin-end'], { cwd });
+      started.push(server);
+      return server;
+    },
+  };
+}
+
+async function stop(server: RunningProgram): Promise<void> {
+  server.kill('SIGTERM');
+  expect(await server.ended).toMatchObject({ code: 0 });
+}
+
+it(
+  'forms a cluster in memory over grpc, and hands over on SIGTERM without a warning',
+  { timeout: 60_000 },
+  async () => {
+    const { address, client, get, readiness, ready, serve, status } = await fleet('grpc');
+    const flags = ['--discover', [0, 1].map(address).join(), '--bootstrap-expect', '2'];
+    const first = serve(0, ...flags);
+    await first.says(/"event":"up".*"ready":false/);
+    expect(await readiness(0)).toBe(503);
+
+    const second = serve(1, ...flags);
+    await Promise.all([ready(0), ready(1)]);
+    await client(0, 'set', 'key', 'kept');
+    const [one, two] = await Promise.all([status(0), status(1)]);
+    expect(first.output()).toContain(`"node":"${one.id}"`);
+    expect(one.membership.voters.toSorted()).toEqual([one.id, two.id].toSorted());
+    const follower = one.role === 'leader' ? 1 : 0;
+    await expect.poll(async () => client(follower, 'status'), patient).toMatch(/follower .* last contact \d+ ms ago/);
+    expect(await (await get(follower, '/metrics')).text()).toContain('raft_other_clusters 0');
+
+    // Without a handover, one of two voters would be left without a quorum.
+    await stop(follower === 0 ? second : first);
+    await client(follower, 'set', 'other', 'written');
+    expect(await client(follower, 'list')).toMatch(/kept.*written/s);
+    expect((await status(follower)).members).toMatchObject([{ role: 'leader', address: address(follower) }]);
+    expect(first.output() + second.output()).not.toMatch(/"level":"(warn|error)"/);
+  },
+);
+
+it('switches from --peers over tcp with its id and data, and then admits a new node', { timeout: 60_000 }, async () => {
+  const { address, client, ready, serve, status } = await fleet('tcp');
+  const data = ['--storage', 'simplefile', '--data', 'old'];
+  const fixed = serve(0, '--id', 'old', '--peers', `old=${address(0)}`, ...data);
+  await ready(0);
+  await client(0, 'set', 'key', 'kept');
+  await stop(fixed);
+
+  const discover = ['--discover', [0, 1].map(address).join(), '--bootstrap-expect', '0'];
+  expect(await serve(0, '--id', 'other', ...discover, ...data).ended).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('belongs to node old') as string,
+  });
+  serve(0, ...discover, ...data);
+  const level = ['--storage', 'level', '--data', 'new'];
+  const added = serve(1, ...discover, ...level);
+  await Promise.all([ready(0), ready(1)]);
+  const { id } = await status(1);
+  expect((await status(0)).members?.map((member) => member.id).toSorted()).toEqual([id, 'old']);
+
+  await stop(added);
+  serve(1, ...discover, ...level);
+  await ready(1);
+  expect(await status(1)).toMatchObject({ id });
+  expect(await client(1, 'get', 'key')).toContain('kept');
+});
