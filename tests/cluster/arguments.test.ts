@@ -50,6 +50,7 @@ const nodeOptions = {
   stateMachine: new kvPackage.KvStateMachine(),
 };
 const peers = '1=127.0.0.1:0';
+const discover = '127.0.0.1:22001';
 
 /** A part of the error message, and the arguments. */
 type Row = readonly [message: string, ...args: unknown[]];
@@ -378,8 +379,43 @@ const table: Record<string, Row[]> = {
     ['invalid listen', { id: '1', peers, listen: 'http://127.0.0.1:0' }],
     ['invalid tls: must be an object, got a boolean', { tls: true }],
     ['invalid closeGraceMs', { closeGraceMs: '5000' }],
+    ['invalid discover: must be a string', { discover: null }],
+    ['invalid discover: must not be empty', { discover: '' }],
+    ['invalid discover: "app" is not host:port', { discover: 'app' }],
+    ['invalid discover[1]: must be a host:port string, got undefined', { discover: [discover, undefined] }],
+    ['has an id', { discover: peers }],
+    ['not a URL', { discover: `tcp://user:${secret}@127.0.0.1:1` }],
+    ['invalid voters: must be an integer of at least 1, got a string', { discover, voters: '3' }],
+    ['invalid bootstrapExpect NaN', { discover, bootstrapExpect: Number.NaN }],
+    ['invalid removeAfterMs 0', { discover, removeAfterMs: 0 }],
+    ['invalid listen', { discover, listen: 7001 }],
+    ['invalid advertise', { discover, advertise: '0.0.0.0:1' }],
+    ['port 0 in listen', { discover, listen: '127.0.0.1:0' }],
+    ['listen is required when discover is a function', { discover: job }],
+    ['listen is required when discover has several ports', { discover: [discover, '127.0.0.1:2'] }],
+    ['cannot use peers with discover', { discover, id: '1', peers }],
+    ['cannot use join with discover', { discover, join: true }],
+    ['cannot use tls.verifyNodeIds with discover', { discover, tls: { verifyNodeIds: true } }],
+    ['cannot use id with discover', { discover, id: '1', ephemeral: true, directory: undefined }],
+    ['voters requires discover', { voters: 3 }],
+    ['invalid ephemeral: must be a boolean, got a string', { ephemeral: 'false' }],
+    ['cannot use directory with ephemeral', { ephemeral: true }],
+    ['cannot use peers with ephemeral', { id: '1', peers, ephemeral: true, directory: undefined }],
+  ]),
+  connectCluster: optionRows({ discover }, [
+    ['unknown option "clusterToken"', { clusterToken: secret }],
+    ['either discover or peers', { peers }],
+    ['either discover or peers', { discover: undefined }],
+    ['invalid discover', { discover: 7001 }],
+    ['invalid peers', { discover: undefined, peers: '' }],
+    ['not a URL', { discover: undefined, peers: [`tcp://user:${secret}@127.0.0.1:1`] }],
+    ['invalid token', { token: '' }],
+    ['invalid tls: must be an object, got a boolean', { tls: true }],
+    ['invalid timeoutMs', { timeoutMs: '5000' }],
   ]),
   'cluster.whileLeader': whileLeaderRows,
+  'cluster.ready': [...callRows(), ...unknownRows([], { timeout: 1 })],
+  'cluster.close': [['invalid leave: must be a boolean, got a string', { leave: 'false' }]],
 
   monitor: [
     ['cannot monitor this object', cluster],
@@ -390,7 +426,7 @@ const table: Record<string, Row[]> = {
   ],
 };
 
-const withoutArguments = `structuredCodec systemClock node.start node.stop node.status kv.close client.close cluster.close
+const withoutArguments = `structuredCodec systemClock node.start node.stop node.status kv.close client.close
   lease.isHeld lease.revoke mirror.close`;
 
 /** Building blocks for storage backends and transports, which run per message and rely on their types. */
