@@ -138,7 +138,7 @@ function newBuild(checkout) {
 }
 
 /** @param {string} entry */
-async function startInstance(entry) {
+export async function startInstance(entry) {
   const child = start(
     process.execPath,
     [workerProgram('embedded-instance'), entry],
@@ -189,7 +189,7 @@ async function startInstances(entry, parent, size) {
 const statusesOf = (instances) => Promise.all(instances.map((instance) => instance.run('status')));
 
 /** @param {Instance[]} instances */
-const leaderFirst = (instances) =>
+export const leaderFirst = (instances) =>
   waitFor('a leader', async () => {
     const at = (await statusesOf(instances)).findIndex(({ role }) => role === 'leader');
     return at >= 0 && [instances[at], ...instances.toSpliced(at, 1)];

@@ -22,6 +22,7 @@ const benchmarks = {
   overload: 'load shedding at ten times the sustainable load',
   coordination: 'lock handoffs, transactions, key expiry and live leases, compared with etcd',
   embedded: 'latency, lock handoffs and start-up of joinCluster, on the leader and on followers',
+  members: 'join time, CPU time and write latency of a discovered cluster as it grows',
   memory: 'peak memory and event-loop pauses with many keys, large values and churn',
   micro: 'the Raft core, the message codec and the log encoder in isolation',
   storage: 'append rate and recovery time of a storage backend',

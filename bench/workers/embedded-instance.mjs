@@ -1,4 +1,4 @@
-// An application instance for `pnpm bench embedded`:   node embedded-instance.mjs URL-OF-@raft/embedded
+// An application instance for `pnpm bench embedded` and `members`:   node embedded-instance.mjs URL-OF-@raft/embedded
 // It reports its import time, then runs the tasks that its parent sends, one at a time.
 const importStartedAt = performance.now();
 /** @type {typeof import('@raft/embedded')} */
@@ -18,6 +18,8 @@ let cluster;
 /** @type {import('@raft/core').JobContext} */
 let held;
 let jobs = 0;
+/** @type {string[]} */
+let discovered = [];
 
 const own = `bench/${process.pid}`;
 const limits = { timeoutMs: 5000 };
@@ -49,6 +51,22 @@ const tasks = {
       logger: (level, message) => void (level === 'error' && console.error(message)),
     });
     await cluster.kv.set(own, value, { timeoutMs: 30_000 });
+    return performance.now() - startedAt;
+  },
+
+  /** @param {string[]} addresses */
+  async discover(addresses) {
+    discovered = addresses;
+  },
+
+  /**
+   * Returns the milliseconds until the instance is ready.
+   * @param {import('@raft/embedded').JoinOptions} options
+   */
+  async joinDiscovered(options) {
+    const startedAt = performance.now();
+    cluster = await joinCluster({ ...options, discover: () => discovered });
+    await cluster.ready({ timeoutMs: 30_000 });
     return performance.now() - startedAt;
   },
 

@@ -1,0 +1,97 @@
+// Ephemeral instances run a job every second and a counter under a lock, while the platform replaces them.
+// RAFT_DEPLOYS=all runs every phase.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, test } from 'vitest';
+import { discover, expectNoLostIncrement, Platform, readCounter } from './support/platform.js';
+import type { Instance } from './support/platform.js';
+
+const isFull = process.env['RAFT_DEPLOYS'] === 'all';
+
+const stop = (instances: readonly Instance[]) => Promise.all(instances.map((instance) => instance.stop()));
+const isVoter = ({ id, status }: Instance): boolean => status!.voters.includes(id!);
+
+test('jobs and locks survive deploys, scaling and crashes', { timeout: 300_000 }, async (context) => {
+  const platform = await Platform.create(context);
+  const { instances } = platform;
+  const start = (count: number) =>
+    Promise.all(Array.from({ length: count }, () => platform.start({ discover, ephemeral: true })));
+  const votersFirst = (): Instance[] => instances.toSorted((a, b) => Number(isVoter(b)) - Number(isVoter(a)));
+  const killed: string[] = [];
+  const report: string[] = [];
+
+  async function phase(name: string, action: () => Promise<unknown>): Promise<void> {
+    const from = Date.now();
+    platform.note(name);
+    await action();
+    await platform.settle();
+    const seconds = ((Date.now() - from) / 1000).toFixed(1);
+    // Let the job run in this state.
+    if (isFull) await sleep(2000);
+    const writes = platform.events('wrote').filter(({ at }) => at >= from);
+    report.push(
+      `${name}: took ${seconds} s, longest write pause ${Math.round(Math.max(...writes.map(({ ms }) => ms)))} ms`,
+    );
+    const warnings = platform
+      .events('log')
+      .filter(({ level }) => level === 'error' || (level === 'warn' && killed.length === 0));
+    expect
+      .soft(
+        warnings.filter(({ at }) => at >= from),
+        name,
+      )
+      .toEqual([]);
+  }
+
+  await phase('start three at once', () => start(3));
+  // This client stays idle while every address changes.
+  const kv = await platform.connect();
+  await kv.set('kept', 'yes');
+
+  if (isFull) {
+    await phase('surge rolling deploy', async () => {
+      for (const old of instances.slice()) {
+        await start(1);
+        await old.stop();
+      }
+    });
+    await phase('3 to 10', () => start(7));
+    await phase('10 to 3, stopping all voters at once', () => stop(votersFirst().slice(0, 7)));
+  }
+  await phase('blue-green', async () => {
+    const blue = instances.slice();
+    await start(3);
+    await stop(blue);
+  });
+  if (isFull) {
+    await phase('3 to 2', () => instances[0]!.stop());
+    await phase('2 to 1', () => votersFirst()[0]!.stop());
+    await phase('1 to 3', () => start(2));
+  }
+  for (let kill = 1; kill <= (isFull ? 3 : 1); kill++) {
+    await phase(`kill ${kill} and replace`, async () => {
+      killed.push(instances[0]!.host);
+      await instances[0]!.stop('SIGKILL');
+      await start(1);
+    });
+  }
+
+  // A killed instance may hold a lock until its TTL ends.
+  const endedAt = Date.now();
+  const first = Math.min(...platform.events('run').map(({ second }) => second));
+  const seconds = Array.from({ length: Math.floor(endedAt / 1000) - first + 1 }, (_, index) => first + index);
+  const runsOf = (second: number) => platform.events('run').filter((run) => run.second === second);
+  const limits = { timeout: 30_000 };
+  await expect.poll(() => seconds.filter((second) => runsOf(second).length === 0), limits).toEqual([]);
+  await expect.poll(() => platform.events('incremented').at(-1)?.at, limits).toBeGreaterThan(endedAt);
+  const acknowledged = Math.max(...platform.events('incremented').map(({ value }) => value));
+  expect(await readCounter(kv)).toBeGreaterThanOrEqual(acknowledged);
+  expect(await kv.get('kept')).toBeDefined();
+  await stop(instances.slice());
+
+  const wasInterrupted = ({ host, second }: { host: string; second: number }): boolean =>
+    killed.includes(host) && !platform.events('recorded').some((each) => each.host === host && each.second === second);
+  expect(seconds.length).toBeGreaterThan(0);
+  expect(seconds.filter((second) => runsOf(second).filter((run) => !wasInterrupted(run)).length > 1)).toEqual([]);
+  expectNoLostIncrement(platform, killed.length);
+  console.log([...report, `${seconds.length} jobs, ${acknowledged} increments`].join('\n'));
+});

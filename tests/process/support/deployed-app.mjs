@@ -1,0 +1,80 @@
+// One instance of an application that uses joinCluster. It prints what it does as lines of JSON, and stops on SIGTERM.
+import dns from 'node:dns';
+import { writeSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { joinCluster } from '@raft/embedded';
+
+const { nameServer, options } = JSON.parse(process.argv[2]);
+dns.setServers([nameServer]);
+
+/** Writes synchronously, so that the line survives SIGKILL. */
+const report = (type, fields) => writeSync(1, `${JSON.stringify({ type, at: Date.now(), ...fields })}\n`);
+
+const cluster = await joinCluster({
+  ...options,
+  logger: (level, message) => level === 'debug' || report('log', { level, message }),
+});
+const { kv, node } = cluster;
+
+let isStopping = false;
+let writing;
+process.on('SIGTERM', async () => {
+  isStopping = true;
+  await writing;
+  await cluster.close();
+});
+// Exit with the test's process.
+process.stdin.on('end', () => process.exit(1)).resume();
+process.stdin.unref();
+
+setInterval(() => {
+  const { voters, learners } = node.status().membership;
+  report('status', { id: node.id, voters, learners });
+}, 100).unref();
+
+await cluster.ready();
+report('ready', { id: node.id });
+
+/** `close` rejects the calls that are still waiting for a lock. */
+const failed = (error) => isStopping || report('log', { level: 'error', message: `call failed: ${error.stack}` });
+const lock = { ttlMs: 4000 };
+
+async function repeat(pauseMs, task) {
+  for (;;) {
+    await sleep(pauseMs(), undefined, { ref: false });
+    if (isStopping) return;
+    await task()?.catch(failed);
+  }
+}
+
+void repeat(
+  () => 1000 - (Date.now() % 1000),
+  () => {
+    const second = Math.round(Date.now() / 1000);
+    kv.once(`tick/${second}`, () => report('run', { second }), lock).then(
+      ({ ran }) => ran && report('recorded', { second }),
+      failed,
+    );
+  },
+);
+
+// Only the lock makes this increment atomic.
+async function increment() {
+  const value = Number(new TextDecoder().decode((await kv.get('counter'))?.value)) + 1;
+  await kv.set('counter', String(value));
+  report('incremented', { value });
+}
+void repeat(
+  () => 100,
+  () => kv.withLock('counter', increment, lock),
+);
+
+void repeat(
+  () => 50,
+  () => {
+    const startedAt = performance.now();
+    const write = kv.set(`alive/${node.id}`, 'yes').then(() => report('wrote', { ms: performance.now() - startedAt }));
+    writing = write.catch((error) => report('log', { level: 'error', message: `write failed: ${error.stack}` }));
+    return writing;
+  },
+);
