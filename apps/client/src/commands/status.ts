@@ -120,7 +120,7 @@ function row(response: StatusResponse, member: MemberReport | undefined, lags: R
   return [
     ...[address, status.id, status.role, String(status.term), status.leaderId ?? '-'],
     ...[String(status.commitIndex), String(status.appliedIndex), `${status.firstIndex}-${status.lastIndex}`],
-    ...[String(status.snapshotIndex), String(lags.get(status.id) ?? '-'), status.version],
+    ...[String(status.snapshotIndex), String(lags.get(status.id) ?? '-'), status.version || '-'],
   ];
 }
 
