@@ -228,6 +228,7 @@ describe('joinCluster({ stateMachine })', () => {
           if (!losesResponse) return response;
           losesResponse = false;
           host = follower;
+          channel.close();
           await leader.node.stop();
           throw new ChannelError('RAFT_CHANNEL_LOST', 'the host has exited', 'maybe');
         };
