@@ -4,6 +4,7 @@ export { instrumentsOf } from './observe/instruments.js';
 export type { Instruments, MachineMetric } from './observe/instruments.js';
 export { describeMembers } from './observe/members.js';
 export type { LeaderContacts, MemberReport } from './observe/members.js';
+export { newUuid } from './consensus/extensions/cluster-uuid.js';
 export { realTime } from './real-time.js';
 export { shellWord } from './shell-word.js';
 export {
@@ -22,6 +23,7 @@ export {
 export { callOptionNames, checkCallOptions, checkOptions, isArrayCallback, noOptions } from './check-options.js';
 export type { IsUnsafe } from './check-options.js';
 export { checkChange, checkMembershipOptions } from './node/membership/validate-change.js';
+export type { MembershipControl, MembershipManager } from './node/membership/control.js';
 export { checkLevelFields } from './node/options/read-level.js';
 export { checkSettingName } from './node/options/settings.js';
 export { escapeControls } from './escape-controls.js';
@@ -30,3 +32,4 @@ export type { OrderedPosition } from './node/sessions/order.js';
 export { checkedChunk } from './node/snapshots/framing.js';
 export { STATE_TOKEN } from './node/start/machine-lease.js';
 export { firstVersion, MAX_SECOND_VERSION, secondVersion, versionPair } from './version-pairs.js';
+export { commonVersion } from './version-pairs.js';

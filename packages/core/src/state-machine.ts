@@ -146,7 +146,8 @@ export interface StateMachine<
    * Called at the first start after `storage recover`, when the surviving log has been applied. Commands that the old
    * cluster acknowledged may be lost, and the log continues after `index`, which is above every index that it used.
    * Invalidate whatever assumes an unbroken history, such as a change feed. The node then takes a snapshot and restores
-   * it, and other members receive that snapshot instead of this call. A crash may cause a second call.
+   * it, and other members receive that snapshot instead of this call. A crash may cause a second call. The founding
+   * members of a cluster that is formed by discovery also get this call, because it may replace a cluster that was lost.
    */
   recovered?(index: LogIndex): void;
   /** The default for the node option `commandVersions`. */

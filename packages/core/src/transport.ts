@@ -38,12 +38,13 @@ export interface Transport {
    * so that a new node can respond to its first leader.
    *
    * If a peer is unreachable at its address, the addresses in `others` and its advertised address are also tried. A
-   * transport may ignore `others`.
+   * transport may ignore `others`. A failed connection is not worth a warning while `isAbsent` returns true for the peer.
    */
   setPeers(
     group: GroupId,
     addresses: ReadonlyMap<NodeId, Address>,
     others?: ReadonlyMap<NodeId, readonly Address[]>,
+    isAbsent?: (peer: NodeId) => boolean,
   ): void;
   /**
    * Returns the address at which a member is connected, or undefined if that is not known. For this node itself,

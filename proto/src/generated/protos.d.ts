@@ -3359,6 +3359,9 @@ export namespace kv {
             /** Request batch. */
             batch?: (kv.v1.BatchRequest.$Properties|null);
 
+            /** Request autopilot. */
+            autopilot?: (kv.v1.InstanceReport.$Properties|null);
+
             /** Request session. */
             session?: (kv.v1.Session.$Properties|null);
 
@@ -3369,7 +3372,7 @@ export namespace kv {
             historyId?: (number|null);
 
             /** Request body. */
-            body?: ("get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check"|"getMany"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"listLeases"|"waitForLock"|"batch");
+            body?: ("get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check"|"getMany"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"listLeases"|"waitForLock"|"batch"|"autopilot");
 
             /**
              * Encodes the specified Request message. Does not implicitly {@link kv.v1.Request.verify|verify} messages.
@@ -3479,6 +3482,9 @@ export namespace kv {
                 /** Request batch */
                 batch?: (kv.v1.BatchRequest.$Properties|null);
 
+                /** Request autopilot */
+                autopilot?: (kv.v1.InstanceReport.$Properties|null);
+
                 /** Request session */
                 session?: (kv.v1.Session.$Properties|null);
 
@@ -3489,7 +3495,7 @@ export namespace kv {
                 historyId?: (number|null);
 
                 /** Request body */
-                body?: ("get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check"|"getMany"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"listLeases"|"waitForLock"|"batch");
+                body?: ("get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check"|"getMany"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"listLeases"|"waitForLock"|"batch"|"autopilot");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -3525,12 +3531,13 @@ export namespace kv {
               listLeases?: kv.v1.ListLeasesRequest.$Shape|null;
               waitForLock?: kv.v1.WaitForLockRequest.$Shape|null;
               batch?: kv.v1.BatchRequest.$Shape|null;
+              autopilot?: kv.v1.InstanceReport.$Shape|null;
               session?: kv.v1.Session.$Shape|null;
               forward?: boolean|null;
               historyId?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "get"; get: kv.v1.GetRequest.$Shape; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "set"; get?: null; set: kv.v1.SetRequest.$Shape; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "delete"; get?: null; set?: null; "delete": kv.v1.DeleteRequest.$Shape; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "compareAndSet"; get?: null; set?: null; "delete"?: null; compareAndSet: kv.v1.CompareAndSetRequest.$Shape; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "list"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list: kv.v1.ListRequest.$Shape; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "status"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status: kv.v1.StatusRequest.$Shape; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "watch"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch: kv.v1.WatchRequest.$Shape; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "openSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession: kv.v1.OpenSessionRequest.$Shape; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "keepSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession: kv.v1.KeepSessionRequest.$Shape; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "closeSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession: kv.v1.CloseSessionRequest.$Shape; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "members"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members: kv.v1.MembersRequest.$Shape; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "previewMembers"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers: kv.v1.PreviewMembersRequest.$Shape; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "changeMembers"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers: kv.v1.ChangeMembersRequest.$Shape; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "transferLeadership"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership: kv.v1.TransferLeadershipRequest.$Shape; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "snapshot"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot: kv.v1.SnapshotRequest.$Shape; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "configure"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure: kv.v1.ConfigureRequest.$Shape; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "propose"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose: kv.v1.ProposeRequest.$Shape; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "read"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read: kv.v1.ReadRequest.$Shape; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "check"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check: kv.v1.CheckRequest.$Shape; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "getMany"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany: kv.v1.GetManyRequest.$Shape; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "transaction"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction: kv.v1.TransactionRequest.$Shape; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "grantLease"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease: kv.v1.GrantLeaseRequest.$Shape; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "renewLeases"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases: kv.v1.RenewLeasesRequest.$Shape; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "revokeLease"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease: kv.v1.RevokeLeaseRequest.$Shape; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "listLeases"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases: kv.v1.ListLeasesRequest.$Shape; waitForLock?: null; batch?: null }|{ body?: "waitForLock"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock: kv.v1.WaitForLockRequest.$Shape; batch?: null }|{ body?: "batch"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch: kv.v1.BatchRequest.$Shape })
+              ({ body?: undefined; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "get"; get: kv.v1.GetRequest.$Shape; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "set"; get?: null; set: kv.v1.SetRequest.$Shape; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "delete"; get?: null; set?: null; "delete": kv.v1.DeleteRequest.$Shape; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "compareAndSet"; get?: null; set?: null; "delete"?: null; compareAndSet: kv.v1.CompareAndSetRequest.$Shape; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "list"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list: kv.v1.ListRequest.$Shape; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "status"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status: kv.v1.StatusRequest.$Shape; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "watch"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch: kv.v1.WatchRequest.$Shape; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "openSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession: kv.v1.OpenSessionRequest.$Shape; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "keepSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession: kv.v1.KeepSessionRequest.$Shape; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "closeSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession: kv.v1.CloseSessionRequest.$Shape; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "members"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members: kv.v1.MembersRequest.$Shape; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "previewMembers"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers: kv.v1.PreviewMembersRequest.$Shape; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "changeMembers"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers: kv.v1.ChangeMembersRequest.$Shape; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "transferLeadership"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership: kv.v1.TransferLeadershipRequest.$Shape; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "snapshot"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot: kv.v1.SnapshotRequest.$Shape; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "configure"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure: kv.v1.ConfigureRequest.$Shape; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "propose"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose: kv.v1.ProposeRequest.$Shape; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "read"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read: kv.v1.ReadRequest.$Shape; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "check"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check: kv.v1.CheckRequest.$Shape; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "getMany"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany: kv.v1.GetManyRequest.$Shape; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "transaction"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction: kv.v1.TransactionRequest.$Shape; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "grantLease"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease: kv.v1.GrantLeaseRequest.$Shape; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "renewLeases"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases: kv.v1.RenewLeasesRequest.$Shape; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "revokeLease"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease: kv.v1.RevokeLeaseRequest.$Shape; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "listLeases"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases: kv.v1.ListLeasesRequest.$Shape; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "waitForLock"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock: kv.v1.WaitForLockRequest.$Shape; batch?: null; autopilot?: null }|{ body?: "batch"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch: kv.v1.BatchRequest.$Shape; autopilot?: null }|{ body?: "autopilot"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot: kv.v1.InstanceReport.$Shape })
             );
         }
 
@@ -3637,8 +3644,11 @@ export namespace kv {
             /** Response batch. */
             batch?: (kv.v1.BatchResponse.$Properties|null);
 
+            /** Response autopilot. */
+            autopilot?: (kv.v1.InstanceReport.$Properties|null);
+
             /** Response body. */
-            body?: ("error"|"get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check"|"getMany"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"listLeases"|"waitForLock"|"batch");
+            body?: ("error"|"get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check"|"getMany"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"listLeases"|"waitForLock"|"batch"|"autopilot");
 
             /**
              * Encodes the specified Response message. Does not implicitly {@link kv.v1.Response.verify|verify} messages.
@@ -3748,8 +3758,11 @@ export namespace kv {
                 /** Response batch */
                 batch?: (kv.v1.BatchResponse.$Properties|null);
 
+                /** Response autopilot */
+                autopilot?: (kv.v1.InstanceReport.$Properties|null);
+
                 /** Response body */
-                body?: ("error"|"get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check"|"getMany"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"listLeases"|"waitForLock"|"batch");
+                body?: ("error"|"get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check"|"getMany"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"listLeases"|"waitForLock"|"batch"|"autopilot");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -3785,9 +3798,10 @@ export namespace kv {
               listLeases?: kv.v1.ListLeasesResponse.$Shape|null;
               waitForLock?: kv.v1.WaitForLockResponse.$Shape|null;
               batch?: kv.v1.BatchResponse.$Shape|null;
+              autopilot?: kv.v1.InstanceReport.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "error"; error: kv.v1.Error.$Shape; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "get"; error?: null; get: kv.v1.GetResponse.$Shape; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "set"; error?: null; get?: null; set: kv.v1.SetResponse.$Shape; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "delete"; error?: null; get?: null; set?: null; "delete": kv.v1.DeleteResponse.$Shape; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "compareAndSet"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet: kv.v1.CompareAndSetResponse.$Shape; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "list"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list: kv.v1.ListResponse.$Shape; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "status"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status: kv.v1.StatusResponse.$Shape; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "watch"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch: kv.v1.WatchResponse.$Shape; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "openSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession: kv.v1.OpenSessionResponse.$Shape; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "keepSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession: kv.v1.KeepSessionResponse.$Shape; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "closeSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession: kv.v1.CloseSessionResponse.$Shape; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "members"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members: kv.v1.MembersResponse.$Shape; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "previewMembers"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers: kv.v1.PreviewMembersResponse.$Shape; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "changeMembers"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers: kv.v1.ChangeMembersResponse.$Shape; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "transferLeadership"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership: kv.v1.TransferLeadershipResponse.$Shape; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "snapshot"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot: kv.v1.SnapshotResponse.$Shape; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "configure"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure: kv.v1.ConfigureResponse.$Shape; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "propose"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose: kv.v1.ProposeResponse.$Shape; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "read"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read: kv.v1.ReadResponse.$Shape; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "check"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check: kv.v1.CheckResponse.$Shape; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "getMany"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany: kv.v1.GetManyResponse.$Shape; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "transaction"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction: kv.v1.TransactionResponse.$Shape; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "grantLease"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease: kv.v1.GrantLeaseResponse.$Shape; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "renewLeases"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases: kv.v1.RenewLeasesResponse.$Shape; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "revokeLease"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease: kv.v1.RevokeLeaseResponse.$Shape; listLeases?: null; waitForLock?: null; batch?: null }|{ body?: "listLeases"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases: kv.v1.ListLeasesResponse.$Shape; waitForLock?: null; batch?: null }|{ body?: "waitForLock"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock: kv.v1.WaitForLockResponse.$Shape; batch?: null }|{ body?: "batch"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch: kv.v1.BatchResponse.$Shape })
+              ({ body?: undefined; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "error"; error: kv.v1.Error.$Shape; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "get"; error?: null; get: kv.v1.GetResponse.$Shape; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "set"; error?: null; get?: null; set: kv.v1.SetResponse.$Shape; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "delete"; error?: null; get?: null; set?: null; "delete": kv.v1.DeleteResponse.$Shape; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "compareAndSet"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet: kv.v1.CompareAndSetResponse.$Shape; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "list"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list: kv.v1.ListResponse.$Shape; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "status"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status: kv.v1.StatusResponse.$Shape; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "watch"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch: kv.v1.WatchResponse.$Shape; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "openSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession: kv.v1.OpenSessionResponse.$Shape; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "keepSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession: kv.v1.KeepSessionResponse.$Shape; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "closeSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession: kv.v1.CloseSessionResponse.$Shape; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "members"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members: kv.v1.MembersResponse.$Shape; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "previewMembers"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers: kv.v1.PreviewMembersResponse.$Shape; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "changeMembers"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers: kv.v1.ChangeMembersResponse.$Shape; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "transferLeadership"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership: kv.v1.TransferLeadershipResponse.$Shape; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "snapshot"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot: kv.v1.SnapshotResponse.$Shape; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "configure"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure: kv.v1.ConfigureResponse.$Shape; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "propose"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose: kv.v1.ProposeResponse.$Shape; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "read"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read: kv.v1.ReadResponse.$Shape; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "check"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check: kv.v1.CheckResponse.$Shape; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "getMany"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany: kv.v1.GetManyResponse.$Shape; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "transaction"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction: kv.v1.TransactionResponse.$Shape; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "grantLease"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease: kv.v1.GrantLeaseResponse.$Shape; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "renewLeases"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases: kv.v1.RenewLeasesResponse.$Shape; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "revokeLease"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease: kv.v1.RevokeLeaseResponse.$Shape; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "listLeases"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases: kv.v1.ListLeasesResponse.$Shape; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "waitForLock"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock: kv.v1.WaitForLockResponse.$Shape; batch?: null; autopilot?: null }|{ body?: "batch"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch: kv.v1.BatchResponse.$Shape; autopilot?: null }|{ body?: "autopilot"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot: kv.v1.InstanceReport.$Shape })
             );
         }
 
@@ -9568,6 +9582,489 @@ export namespace kv {
 
             /** Shape of a PeerStatus. */
             type $Shape = kv.v1.PeerStatus.$Properties;
+        }
+
+        /**
+         * Properties of an InstanceReport.
+         * @deprecated Use kv.v1.InstanceReport.$Properties instead.
+         */
+        interface IInstanceReport extends kv.v1.InstanceReport.$Properties {
+        }
+
+        /** Represents an InstanceReport. */
+        class InstanceReport {
+
+            /**
+             * Constructs a new InstanceReport.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.InstanceReport.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** InstanceReport id. */
+            id: string;
+
+            /** InstanceReport address. */
+            address: string;
+
+            /** InstanceReport storeId. */
+            storeId: string;
+
+            /** InstanceReport commandVersion. */
+            commandVersion: number;
+
+            /** InstanceReport incarnation. */
+            incarnation: number;
+
+            /** InstanceReport sequence. */
+            sequence: number;
+
+            /** InstanceReport clusterUuid. */
+            clusterUuid: string;
+
+            /** InstanceReport hasLog. */
+            hasLog: boolean;
+
+            /** InstanceReport term. */
+            term: number;
+
+            /** InstanceReport leaderAddress. */
+            leaderAddress: string;
+
+            /** InstanceReport state. */
+            state: string;
+
+            /** InstanceReport leaves. */
+            leaves: boolean;
+
+            /** InstanceReport isUrgent. */
+            isUrgent: boolean;
+
+            /** InstanceReport view. */
+            view: string[];
+
+            /** InstanceReport viewId. */
+            viewId: number;
+
+            /** InstanceReport formation. */
+            formation?: (kv.v1.Formation.$Properties|null);
+
+            /** InstanceReport confirmed. */
+            confirmed: string[];
+
+            /** InstanceReport roster. */
+            roster?: (kv.v1.Roster.$Properties|null);
+
+            /**
+             * Encodes the specified InstanceReport message. Does not implicitly {@link kv.v1.InstanceReport.verify|verify} messages.
+             * @param message InstanceReport message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.InstanceReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an InstanceReport message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.InstanceReport & kv.v1.InstanceReport.$Shape} InstanceReport
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.InstanceReport & kv.v1.InstanceReport.$Shape;
+        }
+
+        namespace InstanceReport {
+
+            /** Properties of an InstanceReport. */
+            interface $Properties {
+
+                /** InstanceReport id */
+                id?: (string|null);
+
+                /** InstanceReport address */
+                address?: (string|null);
+
+                /** InstanceReport storeId */
+                storeId?: (string|null);
+
+                /** InstanceReport commandVersion */
+                commandVersion?: (number|null);
+
+                /** InstanceReport incarnation */
+                incarnation?: (number|null);
+
+                /** InstanceReport sequence */
+                sequence?: (number|null);
+
+                /** InstanceReport clusterUuid */
+                clusterUuid?: (string|null);
+
+                /** InstanceReport hasLog */
+                hasLog?: (boolean|null);
+
+                /** InstanceReport term */
+                term?: (number|null);
+
+                /** InstanceReport leaderAddress */
+                leaderAddress?: (string|null);
+
+                /** InstanceReport state */
+                state?: (string|null);
+
+                /** InstanceReport leaves */
+                leaves?: (boolean|null);
+
+                /** InstanceReport isUrgent */
+                isUrgent?: (boolean|null);
+
+                /** InstanceReport view */
+                view?: (string[]|null);
+
+                /** InstanceReport viewId */
+                viewId?: (number|null);
+
+                /** InstanceReport formation */
+                formation?: (kv.v1.Formation.$Properties|null);
+
+                /** InstanceReport confirmed */
+                confirmed?: (string[]|null);
+
+                /** InstanceReport roster */
+                roster?: (kv.v1.Roster.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an InstanceReport. */
+            type $Shape = kv.v1.InstanceReport.$Properties;
+        }
+
+        /**
+         * Properties of a Formation.
+         * @deprecated Use kv.v1.Formation.$Properties instead.
+         */
+        interface IFormation extends kv.v1.Formation.$Properties {
+        }
+
+        /** Represents a Formation. */
+        class Formation {
+
+            /**
+             * Constructs a new Formation.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.Formation.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Formation clusterUuid. */
+            clusterUuid: string;
+
+            /** Formation index. */
+            index: number;
+
+            /** Formation commandVersion. */
+            commandVersion: number;
+
+            /** Formation founders. */
+            founders: kv.v1.Founder.$Properties[];
+
+            /**
+             * Encodes the specified Formation message. Does not implicitly {@link kv.v1.Formation.verify|verify} messages.
+             * @param message Formation message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.Formation.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Formation message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.Formation & kv.v1.Formation.$Shape} Formation
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.Formation & kv.v1.Formation.$Shape;
+        }
+
+        namespace Formation {
+
+            /** Properties of a Formation. */
+            interface $Properties {
+
+                /** Formation clusterUuid */
+                clusterUuid?: (string|null);
+
+                /** Formation index */
+                index?: (number|null);
+
+                /** Formation commandVersion */
+                commandVersion?: (number|null);
+
+                /** Formation founders */
+                founders?: (kv.v1.Founder.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Formation. */
+            type $Shape = kv.v1.Formation.$Properties;
+        }
+
+        /**
+         * Properties of a Founder.
+         * @deprecated Use kv.v1.Founder.$Properties instead.
+         */
+        interface IFounder extends kv.v1.Founder.$Properties {
+        }
+
+        /** Represents a Founder. */
+        class Founder {
+
+            /**
+             * Constructs a new Founder.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.Founder.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Founder id. */
+            id: string;
+
+            /** Founder address. */
+            address: string;
+
+            /** Founder viewId. */
+            viewId: number;
+
+            /** Founder isVoter. */
+            isVoter: boolean;
+
+            /**
+             * Encodes the specified Founder message. Does not implicitly {@link kv.v1.Founder.verify|verify} messages.
+             * @param message Founder message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.Founder.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Founder message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.Founder & kv.v1.Founder.$Shape} Founder
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.Founder & kv.v1.Founder.$Shape;
+        }
+
+        namespace Founder {
+
+            /** Properties of a Founder. */
+            interface $Properties {
+
+                /** Founder id */
+                id?: (string|null);
+
+                /** Founder address */
+                address?: (string|null);
+
+                /** Founder viewId */
+                viewId?: (number|null);
+
+                /** Founder isVoter */
+                isVoter?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Founder. */
+            type $Shape = kv.v1.Founder.$Properties;
+        }
+
+        /**
+         * Properties of a Roster.
+         * @deprecated Use kv.v1.Roster.$Properties instead.
+         */
+        interface IRoster extends kv.v1.Roster.$Properties {
+        }
+
+        /** Represents a Roster. */
+        class Roster {
+
+            /**
+             * Constructs a new Roster.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.Roster.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Roster index. */
+            index: number;
+
+            /** Roster members. */
+            members: kv.v1.RosterEntry.$Properties[];
+
+            /** Roster otherClusters. */
+            otherClusters: number;
+
+            /** Roster hasJoined. */
+            hasJoined: boolean;
+
+            /** Roster mayStop. */
+            mayStop: boolean;
+
+            /** Roster refusal. */
+            refusal: string;
+
+            /**
+             * Encodes the specified Roster message. Does not implicitly {@link kv.v1.Roster.verify|verify} messages.
+             * @param message Roster message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.Roster.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Roster message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.Roster & kv.v1.Roster.$Shape} Roster
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.Roster & kv.v1.Roster.$Shape;
+        }
+
+        namespace Roster {
+
+            /** Properties of a Roster. */
+            interface $Properties {
+
+                /** Roster index */
+                index?: (number|null);
+
+                /** Roster members */
+                members?: (kv.v1.RosterEntry.$Properties[]|null);
+
+                /** Roster otherClusters */
+                otherClusters?: (number|null);
+
+                /** Roster hasJoined */
+                hasJoined?: (boolean|null);
+
+                /** Roster mayStop */
+                mayStop?: (boolean|null);
+
+                /** Roster refusal */
+                refusal?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Roster. */
+            type $Shape = kv.v1.Roster.$Properties;
+        }
+
+        /**
+         * Properties of a RosterEntry.
+         * @deprecated Use kv.v1.RosterEntry.$Properties instead.
+         */
+        interface IRosterEntry extends kv.v1.RosterEntry.$Properties {
+        }
+
+        /** Represents a RosterEntry. */
+        class RosterEntry {
+
+            /**
+             * Constructs a new RosterEntry.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.RosterEntry.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RosterEntry id. */
+            id: string;
+
+            /** RosterEntry address. */
+            address: string;
+
+            /** RosterEntry role. */
+            role: string;
+
+            /** RosterEntry state. */
+            state: string;
+
+            /** RosterEntry isAutomatic. */
+            isAutomatic: boolean;
+
+            /** RosterEntry lastContactMs. */
+            lastContactMs?: (number|null);
+
+            /**
+             * Encodes the specified RosterEntry message. Does not implicitly {@link kv.v1.RosterEntry.verify|verify} messages.
+             * @param message RosterEntry message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.RosterEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RosterEntry message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.RosterEntry & kv.v1.RosterEntry.$Shape} RosterEntry
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.RosterEntry & kv.v1.RosterEntry.$Shape;
+        }
+
+        namespace RosterEntry {
+
+            /** Properties of a RosterEntry. */
+            interface $Properties {
+
+                /** RosterEntry id */
+                id?: (string|null);
+
+                /** RosterEntry address */
+                address?: (string|null);
+
+                /** RosterEntry role */
+                role?: (string|null);
+
+                /** RosterEntry state */
+                state?: (string|null);
+
+                /** RosterEntry isAutomatic */
+                isAutomatic?: (boolean|null);
+
+                /** RosterEntry lastContactMs */
+                lastContactMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RosterEntry. */
+            type $Shape = kv.v1.RosterEntry.$Properties;
         }
     }
 }

@@ -5087,6 +5087,7 @@ export const kv = $root.kv = (() => {
             Request.prototype.listLeases = null;
             Request.prototype.waitForLock = null;
             Request.prototype.batch = null;
+            Request.prototype.autopilot = null;
             Request.prototype.session = null;
             Request.prototype.forward = false;
             Request.prototype.historyId = null;
@@ -5094,7 +5095,7 @@ export const kv = $root.kv = (() => {
             let $oneOfFields;
 
             $Object.defineProperty(Request.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch"]),
+                get: $util.oneOfGetter($oneOfFields = ["get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "autopilot"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -5173,6 +5174,8 @@ export const kv = $root.kv = (() => {
                     $root.kv.v1.WaitForLockRequest.encode(message.waitForLock, writer.uint32(242).fork(), _depth + 1).ldelim();
                 if (message.batch != null && $Object.hasOwnProperty.call(message, "batch"))
                     $root.kv.v1.BatchRequest.encode(message.batch, writer.uint32(266).fork(), _depth + 1).ldelim();
+                if (message.autopilot != null && $Object.hasOwnProperty.call(message, "autopilot"))
+                    $root.kv.v1.InstanceReport.encode(message.autopilot, writer.uint32(322).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -5404,6 +5407,13 @@ export const kv = $root.kv = (() => {
                             message.body = "batch";
                             continue;
                         }
+                    case 40: {
+                            if (wireType !== 2)
+                                break;
+                            message.autopilot = $root.kv.v1.InstanceReport.decode(reader, reader.size(), $undefined, _depth + 1, message.autopilot);
+                            message.body = "autopilot";
+                            continue;
+                        }
                     case 15: {
                             if (wireType !== 2)
                                 break;
@@ -5483,11 +5493,12 @@ export const kv = $root.kv = (() => {
             Response.prototype.listLeases = null;
             Response.prototype.waitForLock = null;
             Response.prototype.batch = null;
+            Response.prototype.autopilot = null;
 
             let $oneOfFields;
 
             $Object.defineProperty(Response.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["error", "get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch"]),
+                get: $util.oneOfGetter($oneOfFields = ["error", "get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "autopilot"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -5554,6 +5565,8 @@ export const kv = $root.kv = (() => {
                     $root.kv.v1.WaitForLockResponse.encode(message.waitForLock, writer.uint32(242).fork(), _depth + 1).ldelim();
                 if (message.batch != null && $Object.hasOwnProperty.call(message, "batch"))
                     $root.kv.v1.BatchResponse.encode(message.batch, writer.uint32(266).fork(), _depth + 1).ldelim();
+                if (message.autopilot != null && $Object.hasOwnProperty.call(message, "autopilot"))
+                    $root.kv.v1.InstanceReport.encode(message.autopilot, writer.uint32(322).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -5781,6 +5794,13 @@ export const kv = $root.kv = (() => {
                                 break;
                             message.batch = $root.kv.v1.BatchResponse.decode(reader, reader.size(), $undefined, _depth + 1, message.batch);
                             message.body = "batch";
+                            continue;
+                        }
+                    case 40: {
+                            if (wireType !== 2)
+                                break;
+                            message.autopilot = $root.kv.v1.InstanceReport.decode(reader, reader.size(), $undefined, _depth + 1, message.autopilot);
+                            message.body = "autopilot";
                             continue;
                         }
                     }
@@ -14521,6 +14541,816 @@ export const kv = $root.kv = (() => {
             };
 
             return PeerStatus;
+        })();
+
+        v1.InstanceReport = (function() {
+
+            const InstanceReport = function (properties) {
+                this.view = [];
+                this.confirmed = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            InstanceReport.prototype.id = "";
+            InstanceReport.prototype.address = "";
+            InstanceReport.prototype.storeId = "";
+            InstanceReport.prototype.commandVersion = 0;
+            InstanceReport.prototype.incarnation = 0;
+            InstanceReport.prototype.sequence = 0;
+            InstanceReport.prototype.clusterUuid = "";
+            InstanceReport.prototype.hasLog = false;
+            InstanceReport.prototype.term = 0;
+            InstanceReport.prototype.leaderAddress = "";
+            InstanceReport.prototype.state = "";
+            InstanceReport.prototype.leaves = false;
+            InstanceReport.prototype.isUrgent = false;
+            InstanceReport.prototype.view = $util.emptyArray;
+            InstanceReport.prototype.viewId = 0;
+            InstanceReport.prototype.formation = null;
+            InstanceReport.prototype.confirmed = $util.emptyArray;
+            InstanceReport.prototype.roster = null;
+
+            InstanceReport.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(10).string(message.id);
+                if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                    writer.uint32(18).string(message.address);
+                if (message.storeId != null && $Object.hasOwnProperty.call(message, "storeId") && message.storeId !== "")
+                    writer.uint32(26).string(message.storeId);
+                if (message.commandVersion != null && $Object.hasOwnProperty.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
+                    writer.uint32(32).uint64(message.commandVersion);
+                if (message.incarnation != null && $Object.hasOwnProperty.call(message, "incarnation") && (typeof message.incarnation === "object" ? message.incarnation.low || message.incarnation.high : message.incarnation !== 0))
+                    writer.uint32(40).uint64(message.incarnation);
+                if (message.sequence != null && $Object.hasOwnProperty.call(message, "sequence") && (typeof message.sequence === "object" ? message.sequence.low || message.sequence.high : message.sequence !== 0))
+                    writer.uint32(48).uint64(message.sequence);
+                if (message.clusterUuid != null && $Object.hasOwnProperty.call(message, "clusterUuid") && message.clusterUuid !== "")
+                    writer.uint32(58).string(message.clusterUuid);
+                if (message.hasLog != null && $Object.hasOwnProperty.call(message, "hasLog") && message.hasLog !== false)
+                    writer.uint32(64).bool(message.hasLog);
+                if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                    writer.uint32(72).uint64(message.term);
+                if (message.leaderAddress != null && $Object.hasOwnProperty.call(message, "leaderAddress") && message.leaderAddress !== "")
+                    writer.uint32(82).string(message.leaderAddress);
+                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== "")
+                    writer.uint32(90).string(message.state);
+                if (message.leaves != null && $Object.hasOwnProperty.call(message, "leaves") && message.leaves !== false)
+                    writer.uint32(96).bool(message.leaves);
+                if (message.isUrgent != null && $Object.hasOwnProperty.call(message, "isUrgent") && message.isUrgent !== false)
+                    writer.uint32(104).bool(message.isUrgent);
+                if (message.view != null && message.view.length)
+                    for (let i = 0; i < message.view.length; ++i)
+                        writer.uint32(114).string(message.view[i]);
+                if (message.viewId != null && $Object.hasOwnProperty.call(message, "viewId") && (typeof message.viewId === "object" ? message.viewId.low || message.viewId.high : message.viewId !== 0))
+                    writer.uint32(120).uint64(message.viewId);
+                if (message.formation != null && $Object.hasOwnProperty.call(message, "formation"))
+                    $root.kv.v1.Formation.encode(message.formation, writer.uint32(130).fork(), _depth + 1).ldelim();
+                if (message.confirmed != null && message.confirmed.length)
+                    for (let i = 0; i < message.confirmed.length; ++i)
+                        writer.uint32(138).string(message.confirmed[i]);
+                if (message.roster != null && $Object.hasOwnProperty.call(message, "roster"))
+                    $root.kv.v1.Roster.encode(message.roster, writer.uint32(146).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            InstanceReport.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.kv.v1.InstanceReport();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.address = value;
+                            else
+                                delete message.address;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.storeId = value;
+                            else
+                                delete message.storeId;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.commandVersion = value;
+                            else
+                                delete message.commandVersion;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.incarnation = value;
+                            else
+                                delete message.incarnation;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.sequence = value;
+                            else
+                                delete message.sequence;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.clusterUuid = value;
+                            else
+                                delete message.clusterUuid;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasLog = value;
+                            else
+                                delete message.hasLog;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.term = value;
+                            else
+                                delete message.term;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.leaderAddress = value;
+                            else
+                                delete message.leaderAddress;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.state = value;
+                            else
+                                delete message.state;
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.leaves = value;
+                            else
+                                delete message.leaves;
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isUrgent = value;
+                            else
+                                delete message.isUrgent;
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.view && message.view.length))
+                                message.view = [];
+                            message.view.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.viewId = value;
+                            else
+                                delete message.viewId;
+                            continue;
+                        }
+                    case 16: {
+                            if (wireType !== 2)
+                                break;
+                            message.formation = $root.kv.v1.Formation.decode(reader, reader.size(), $undefined, _depth + 1, message.formation);
+                            continue;
+                        }
+                    case 17: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.confirmed && message.confirmed.length))
+                                message.confirmed = [];
+                            message.confirmed.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 18: {
+                            if (wireType !== 2)
+                                break;
+                            message.roster = $root.kv.v1.Roster.decode(reader, reader.size(), $undefined, _depth + 1, message.roster);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return InstanceReport;
+        })();
+
+        v1.Formation = (function() {
+
+            const Formation = function (properties) {
+                this.founders = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Formation.prototype.clusterUuid = "";
+            Formation.prototype.index = 0;
+            Formation.prototype.commandVersion = 0;
+            Formation.prototype.founders = $util.emptyArray;
+
+            Formation.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.clusterUuid != null && $Object.hasOwnProperty.call(message, "clusterUuid") && message.clusterUuid !== "")
+                    writer.uint32(10).string(message.clusterUuid);
+                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                    writer.uint32(16).uint64(message.index);
+                if (message.commandVersion != null && $Object.hasOwnProperty.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
+                    writer.uint32(24).uint64(message.commandVersion);
+                if (message.founders != null && message.founders.length)
+                    for (let i = 0; i < message.founders.length; ++i)
+                        $root.kv.v1.Founder.encode(message.founders[i], writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Formation.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.kv.v1.Formation();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.clusterUuid = value;
+                            else
+                                delete message.clusterUuid;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.index = value;
+                            else
+                                delete message.index;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.commandVersion = value;
+                            else
+                                delete message.commandVersion;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.founders && message.founders.length))
+                                message.founders = [];
+                            message.founders.push($root.kv.v1.Founder.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Formation;
+        })();
+
+        v1.Founder = (function() {
+
+            const Founder = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Founder.prototype.id = "";
+            Founder.prototype.address = "";
+            Founder.prototype.viewId = 0;
+            Founder.prototype.isVoter = false;
+
+            Founder.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(10).string(message.id);
+                if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                    writer.uint32(18).string(message.address);
+                if (message.viewId != null && $Object.hasOwnProperty.call(message, "viewId") && (typeof message.viewId === "object" ? message.viewId.low || message.viewId.high : message.viewId !== 0))
+                    writer.uint32(24).uint64(message.viewId);
+                if (message.isVoter != null && $Object.hasOwnProperty.call(message, "isVoter") && message.isVoter !== false)
+                    writer.uint32(32).bool(message.isVoter);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Founder.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.kv.v1.Founder();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.address = value;
+                            else
+                                delete message.address;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.viewId = value;
+                            else
+                                delete message.viewId;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isVoter = value;
+                            else
+                                delete message.isVoter;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Founder;
+        })();
+
+        v1.Roster = (function() {
+
+            const Roster = function (properties) {
+                this.members = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Roster.prototype.index = 0;
+            Roster.prototype.members = $util.emptyArray;
+            Roster.prototype.otherClusters = 0;
+            Roster.prototype.hasJoined = false;
+            Roster.prototype.mayStop = false;
+            Roster.prototype.refusal = "";
+
+            Roster.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                    writer.uint32(8).uint64(message.index);
+                if (message.members != null && message.members.length)
+                    for (let i = 0; i < message.members.length; ++i)
+                        $root.kv.v1.RosterEntry.encode(message.members[i], writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.otherClusters != null && $Object.hasOwnProperty.call(message, "otherClusters") && message.otherClusters !== 0)
+                    writer.uint32(24).uint32(message.otherClusters);
+                if (message.hasJoined != null && $Object.hasOwnProperty.call(message, "hasJoined") && message.hasJoined !== false)
+                    writer.uint32(32).bool(message.hasJoined);
+                if (message.mayStop != null && $Object.hasOwnProperty.call(message, "mayStop") && message.mayStop !== false)
+                    writer.uint32(40).bool(message.mayStop);
+                if (message.refusal != null && $Object.hasOwnProperty.call(message, "refusal") && message.refusal !== "")
+                    writer.uint32(50).string(message.refusal);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Roster.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.kv.v1.Roster();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.index = value;
+                            else
+                                delete message.index;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.members && message.members.length))
+                                message.members = [];
+                            message.members.push($root.kv.v1.RosterEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.otherClusters = value;
+                            else
+                                delete message.otherClusters;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasJoined = value;
+                            else
+                                delete message.hasJoined;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.mayStop = value;
+                            else
+                                delete message.mayStop;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.refusal = value;
+                            else
+                                delete message.refusal;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Roster;
+        })();
+
+        v1.RosterEntry = (function() {
+
+            const RosterEntry = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            RosterEntry.prototype.id = "";
+            RosterEntry.prototype.address = "";
+            RosterEntry.prototype.role = "";
+            RosterEntry.prototype.state = "";
+            RosterEntry.prototype.isAutomatic = false;
+            RosterEntry.prototype.lastContactMs = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(RosterEntry.prototype, "_lastContactMs", {
+                get: $util.oneOfGetter($oneOfFields = ["lastContactMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            RosterEntry.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(10).string(message.id);
+                if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                    writer.uint32(18).string(message.address);
+                if (message.role != null && $Object.hasOwnProperty.call(message, "role") && message.role !== "")
+                    writer.uint32(26).string(message.role);
+                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== "")
+                    writer.uint32(34).string(message.state);
+                if (message.isAutomatic != null && $Object.hasOwnProperty.call(message, "isAutomatic") && message.isAutomatic !== false)
+                    writer.uint32(40).bool(message.isAutomatic);
+                if (message.lastContactMs != null && $Object.hasOwnProperty.call(message, "lastContactMs"))
+                    writer.uint32(48).uint64(message.lastContactMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            RosterEntry.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.kv.v1.RosterEntry();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.address = value;
+                            else
+                                delete message.address;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.role = value;
+                            else
+                                delete message.role;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.state = value;
+                            else
+                                delete message.state;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isAutomatic = value;
+                            else
+                                delete message.isAutomatic;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            message.lastContactMs = $readUint64(reader);
+                            message._lastContactMs = "lastContactMs";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RosterEntry;
         })();
 
         return v1;

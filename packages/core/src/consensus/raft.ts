@@ -6,11 +6,11 @@ import { snapshotTaken } from './compaction.js';
 import type { ChangeRejection, Effects, LoadRequest, ProposalRejection } from './effects.js';
 import { followLaterTerm, ownVoteDurable, receiveRequestVote, receiveRequestVoteResponse } from './election.js';
 import { recordApplyWait } from './extensions/apply-health.js';
-import { isFromOtherCluster } from './extensions/cluster-uuid.js';
+import { expectCluster, isFromOtherCluster } from './extensions/cluster-uuid.js';
 import { recordInitialVersions } from './extensions/command-version.js';
 import { diskIsFull, writeCompleted } from './extensions/disk-health.js';
 import { forward, receivePropose } from './extensions/forwarding.js';
-import { pollMember, receiveWhileFounding, startFounding } from './extensions/founding.js';
+import { campaignSoon, pollMember, receiveWhileFounding, startFounding } from './extensions/founding.js';
 import { isHandingOver, jobLeaseMs, recordJobs } from './extensions/leader-jobs.js';
 import { isResponsePassive, isWritePassive } from './extensions/passive-events.js';
 import { memberConnected, memberDisconnected, memberReturned, probeSoon, wakeGroup } from './extensions/quiescence.js';
@@ -211,6 +211,19 @@ export class Raft extends RaftStatus {
    */
   transferLeadership(target: NodeId | undefined, now: number): ChangeRejection | undefined {
     return transferLeadership(this.#atBusy(now), target);
+  }
+
+  /**
+   * Makes a node with an empty log ignore every cluster but this one, which it is about to join or found. An empty
+   * string lifts the restriction.
+   */
+  expectCluster(clusterUuid: string, now: number): void {
+    expectCluster(this.#at(now), clusterUuid);
+  }
+
+  /** Shortens the election timeout once, because the cluster has just been founded and has no leader to wait for. */
+  campaignSoon(now: number): void {
+    if (this.state.leaderId === undefined) campaignSoon(this.#at(now));
   }
 
   // Leader-only jobs

@@ -86,6 +86,8 @@ export class RaftState {
   readonly memberVersions: Map<NodeId, number> = new Map();
   /** Set until the log has its first entry. */
   founding: Founding | undefined;
+  /** While the log is empty, the only cluster whose messages are accepted. Empty for any. */
+  expectedClusterUuid = '';
 
   // Output of the next flush.
   /** Messages that can be sent immediately, because they do not depend on a pending write. */

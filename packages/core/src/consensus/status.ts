@@ -58,6 +58,16 @@ export class RaftStatus {
     return this.state.leaderId;
   }
 
+  /** When a leader last made contact, in milliseconds. Meaningful only on a follower that knows its leader. */
+  get leaderContactAt(): number {
+    return this.state.leaderContactAt;
+  }
+
+  /** Whether the node has entered a term and stored it. */
+  get hasDurableTerm(): boolean {
+    return this.state.currentTerm > 0 && this.state.isHardStateDurable;
+  }
+
   get commitIndex(): LogIndex {
     return this.state.log.commitIndex;
   }

@@ -16,6 +16,7 @@ export class Incidents {
   readonly #id: NodeId;
   readonly #logger: Logger;
   readonly #events: EventEmitter;
+  readonly #isManaged: () => boolean;
   readonly #foreignNodes = new Set<string>();
   /** Whether a committed configuration has removed this node. */
   isRemoved = false;
@@ -27,7 +28,9 @@ export class Incidents {
   #isMissingResultCodec = false;
   #isApplyStalled = false;
 
-  constructor(id: NodeId, logger: Logger, events: EventEmitter) {
+  /** `isManaged` returns whether membership is automatic. */
+  constructor(id: NodeId, logger: Logger, events: EventEmitter, isManaged: () => boolean) {
+    this.#isManaged = isManaged;
     this.#id = id;
     this.#logger = logger;
     this.#events = events;
@@ -62,9 +65,10 @@ export class Incidents {
     }
     if (removed !== undefined) {
       this.isRemoved = true;
-      this.#logger('warn', `entry ${removed} removed this node from the cluster; it is safe to stop it`, {
-        event: 'removed',
-      });
+      const message = `entry ${removed} removed this node from the cluster`;
+      // A managed node has either asked to leave or joins again.
+      if (this.#isManaged()) this.#logger('info', message, { event: 'removed' });
+      else this.#logger('warn', `${message}; it is safe to stop it`, { event: 'removed' });
       this.#events.emit('removed', { index: removed });
     }
     if (diskFull !== undefined) this.#reportDiskSpace(diskFull);

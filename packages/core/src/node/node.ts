@@ -110,6 +110,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       logger,
       hasStopped: () => this.#state === 'stopped',
       connector: () => options.transport.connector?.(),
+      membership: () => (this.#state === 'running' ? this.#driver?.control : undefined),
     });
     this.#storage = this.#instruments.observer.storage(options.storage);
     this.#transport = options.transport;
@@ -119,7 +120,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#recovered = (index) => options.stateMachine.recovered?.(index);
     this.#attach = () => options.stateMachine.attach?.({ node: this, clock, logger });
     this.#events = new EventEmitter(logger);
-    this.#incidents = new Incidents(this.id, logger, this.#events);
+    this.#incidents = new Incidents(this.id, logger, this.#events, () => this.#driver?.control.manager !== undefined);
     this.#calls = new PendingCalls(clock);
     this.#jobs = new LeaderJobs({
       clock,
@@ -258,6 +259,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     const wasRunning = this.#state === 'running';
     this.#state = 'stopped';
     this.#detachMachine();
+    this.#driver?.control.manager?.stop();
     if (wasRunning) this.#driver?.detach();
     this.#sessionCalls.stop();
     const stopped = this.#driver?.stop(() => this.#stoppedError(true));
@@ -439,7 +441,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
 
   async check(given: CallOptions = noOptions): Promise<CheckResult> {
     const options = checkCallOptions(given);
-    return this.#accept(options).admin.check(options);
+    const { admin, control } = this.#accept(options);
+    return control.withAllPeers(() => admin.check(options));
   }
 
   configure(changes: Partial<NodeSettings> = {}): NodeSettings {
@@ -471,7 +474,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   }
 
   status(): NodeStatus {
-    return statusOf({
+    const status = statusOf({
       id: this.id,
       options: this.#options,
       restored: this.#restored,
@@ -481,6 +484,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       incidents: this.#incidents,
       isRunning: this.#state === 'running',
     });
+    const manager = this.#driver?.control.manager;
+    return manager === undefined ? status : { ...status, autopilot: manager.status() };
   }
 
   on<Name extends keyof NodeEvents>(event: Name, listener: (event: NodeEvents[Name]) => void): () => void {

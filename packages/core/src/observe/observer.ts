@@ -125,7 +125,7 @@ export class Observer {
       attach: (group, receiver) => transport.attach(group, this.#receiver(group, receiver)),
       start: () => transport.start(),
       detach: (group) => transport.detach(group),
-      setPeers: (group, addresses, others) => transport.setPeers(group, addresses, others),
+      setPeers: (...peers) => transport.setPeers(...peers),
       close: () => transport.close(),
       ...(transport.reachedAt === undefined ? {} : { reachedAt: transport.reachedAt.bind(transport) }),
       ...(transport.serve === undefined ? {} : { serve: transport.serve.bind(transport) }),

@@ -80,6 +80,8 @@ export class Peer {
   /** The clock time at which a message to the peer was last queued. */
   usedAt: number;
   readonly #context: PeerContext;
+  /** Whether the peer is expected to be unreachable, for example because it has announced that it is stopping. */
+  readonly #isAbsent: () => boolean;
   readonly #backoff: Backoff;
   /** The address in the membership, and the address currently being tried or in use. */
   #named: Address;
@@ -113,8 +115,9 @@ export class Peer {
   #shortLived = 0;
 
   /** Throws {@link InvalidArgumentError} for a malformed address. */
-  constructor(id: NodeId, address: Address, context: PeerContext) {
+  constructor(id: NodeId, address: Address, context: PeerContext, isAbsent: () => boolean = () => false) {
     this.id = id;
+    this.#isAbsent = isAbsent;
     this.usedAt = context.clock.now();
     this.queue = new EnvelopeQueue(id, context);
     this.#named = address;
@@ -243,7 +246,7 @@ export class Peer {
     if (openMs >= stableMs) this.#backoff.reset();
     // Drop the messages queued during this attempt, because they would be stale by the next one.
     if (!end.opened) this.queue.dropAll();
-    this.#warn(end);
+    if (!this.#isAbsent()) this.#warn(end);
     this.#failed.clear();
     this.#address = this.#named;
     this.#retry = clock.setTimer(clock.now() + this.#backoff.next(), () => this.retryNow());

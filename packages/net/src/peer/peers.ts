@@ -18,6 +18,8 @@ export class Peers {
   readonly #selfReported = new Map<NodeId, Address>();
   /** The address at which each connected peer has reached this node; undefined if that is the one in the membership. */
   readonly #foundAt = new Map<NodeId, Address | undefined>();
+  /** The groups that know which peers are expected to be unreachable. */
+  readonly #absences = new Map<GroupId, (peer: NodeId) => boolean>();
   /** Removed peers whose connections are still closing. */
   readonly #closing = new Set<Peer>();
   /** Closes unused connections to peers that are in no membership. */
@@ -37,8 +39,11 @@ export class Peers {
     group: GroupId,
     addresses: ReadonlyMap<NodeId, Address>,
     others?: ReadonlyMap<NodeId, readonly Address[]>,
+    isAbsent?: (peer: NodeId) => boolean,
   ): void {
     if (this.#closed) return;
+    if (isAbsent === undefined) this.#absences.delete(group);
+    else this.#absences.set(group, isAbsent);
     for (const [id, address] of addresses) {
       if (id !== this.#context.self.nodeId) this.#setAddress(group, id, address, others && (others.get(id) ?? []));
     }
@@ -154,7 +159,9 @@ export class Peers {
   }
 
   #open(id: NodeId, address: Address): Peer {
-    const peer = new Peer(id, address, this.#context);
+    const peer = new Peer(id, address, this.#context, () =>
+      [...this.#absences.values()].some((isAbsent) => isAbsent(id)),
+    );
     this.#peers.set(id, peer);
     return peer;
   }

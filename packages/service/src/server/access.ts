@@ -23,6 +23,8 @@ export interface Permission {
   readonly role: ClientRole;
   /** Other nodes of the cluster may send it without a token. */
   readonly isOpenToMembers?: boolean;
+  /** Only callers that authenticate as nodes may send it, whatever their token. */
+  readonly isOnlyForMembers?: boolean;
 }
 
 /** Authorizes client requests. Every request is checked here before it runs, regardless of transport. */
@@ -37,7 +39,8 @@ export class Access {
   }
 
   /** Throws {@link RaftError} `RAFT_UNAUTHENTICATED` or `RAFT_PERMISSION_DENIED`. */
-  check({ role: needed, isOpenToMembers }: Permission, caller: Caller | undefined): void {
+  check({ role: needed, isOpenToMembers, isOnlyForMembers }: Permission, caller: Caller | undefined): void {
+    if (isOnlyForMembers === true) return checkMember(caller);
     if (this.#tokens === undefined) return;
     const grant = this.#grantOf(caller, this.#tokens);
     if (grant?.role !== undefined && roles.indexOf(grant.role) >= roles.indexOf(needed)) return;
@@ -55,6 +58,13 @@ export class Access {
     if (grant !== undefined) this.#grants.set(caller, grant);
     return grant;
   }
+}
+
+function checkMember(caller: Caller | undefined): void {
+  if (caller?.nodeId !== undefined) return;
+  const message = "joining the cluster requires its cluster token or a node's certificate";
+  caller?.logRejection(message);
+  throw new RaftError('RAFT_UNAUTHENTICATED', message);
 }
 
 /** Describes each role in error messages, because users may not know that their first write opens a session. */

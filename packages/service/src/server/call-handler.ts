@@ -2,6 +2,7 @@ import { type Call, type CallHandler, InvalidArgumentError, OverloadedError, Raf
 import { DecodeError, decodeMessage, kvV1 } from '@raft/proto';
 import { type ParsedRequest, parseRequest } from '../wire/request.js';
 import { encodeError } from '../wire/response.js';
+import { autopilotRoute } from './autopilot-route.js';
 import { queueCalls, type QueuedCall } from './call-queue.js';
 import type { ServiceContext } from './context.js';
 import { describeService, type Route, type Routes, shortResponseBytes } from './route.js';
@@ -21,7 +22,7 @@ export function callHandler(
   routes: Routes,
   encodeFailure: (error: RaftError) => Uint8Array = encodeError,
 ): CallHandler {
-  const routesByTag = new Map(Object.values(routes).map((route) => [route.tag, route]));
+  const routesByTag = new Map([...Object.values(routes), autopilotRoute(context)].map((route) => [route.tag, route]));
   // This response is sent very often under overload, so it is encoded once.
   const overloaded = encodeError(new OverloadedError('too many requests are queued on the server: try again later'));
   const reject = ({ call }: ReceivedCall): void => call.respond(overloaded);

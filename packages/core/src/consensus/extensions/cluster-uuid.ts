@@ -1,5 +1,6 @@
 import type { Random } from '../../clock.js';
 import type { Message } from '../../messages.js';
+import { becomeFollower } from '../election.js';
 import type { RaftState } from '../state.js';
 
 // Two clusters may use the same node IDs and addresses, while their logs hold different entries at the same index and
@@ -12,9 +13,20 @@ type Stamped = { clusterUuid?: string | undefined; recordedStoreId?: string | un
 export function isFromOtherCluster(state: RaftState, message: Message): boolean {
   const { clusterUuid, from: id } = message;
   if (clusterUuid === undefined || clusterUuid === '' || clusterUuid === state.clusterUuid) return false;
+  if (state.log.lastIndex === 0 && state.expectedClusterUuid !== '') return clusterUuid !== state.expectedClusterUuid;
   if (state.clusterUuid === '' && !isUnnamedMember(state, message)) return false;
   (state.rareEffects.strangers ??= []).push({ id, clusterUuid });
   return true;
+}
+
+/** See `Raft.expectCluster`. */
+export function expectCluster(state: RaftState, clusterUuid: string): void {
+  if (state.log.lastIndex > 0 || clusterUuid === state.expectedClusterUuid) return;
+  state.expectedClusterUuid = clusterUuid;
+  // The first snapshot has term 1, and the stored term must never be lower than that of the log.
+  if (state.currentTerm === 0) state.setTermAndVote(1, undefined);
+  // Another cluster may have a different leader in the same term.
+  if (state.leaderId !== undefined) becomeFollower(state, state.currentTerm, undefined, 'joining another cluster');
 }
 
 /**

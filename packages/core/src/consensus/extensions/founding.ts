@@ -63,9 +63,15 @@ function recordBootstrapResponse(state: RaftState, founding: Founding, message: 
   else founding.established = message.from;
   if (!configuration.voters.every((id) => newcomers.has(id))) return;
   found(state);
-  // There is no leader to wait for. A short random delay makes a split vote unlikely, and spreads the leaders of groups
-  // that start together over the nodes. Its minimum lets the remaining responses to polls arrive, which would otherwise
-  // count as rejected pre-votes.
+  campaignSoon(state);
+}
+
+/**
+ * A new cluster has no leader to wait for. A short random delay makes a split vote unlikely, and spreads the leaders of
+ * groups that start together over the nodes. Its minimum lets the remaining responses to polls arrive, which would
+ * otherwise count as rejected pre-votes.
+ */
+export function campaignSoon(state: RaftState): void {
   const { heartbeatIntervalMs, random } = state.options;
   state.electionDeadline = state.now + heartbeatIntervalMs * (0.25 + 0.75 * random());
 }

@@ -30,6 +30,7 @@ export interface MembershipChangesOptions extends RelocationsOptions {
 interface Job {
   readonly change: MembershipChange;
   readonly options: MembershipOptions;
+  readonly checksAddresses: boolean;
   call: PendingCall<Membership>;
   hasEnded: boolean;
   /** Probes the new addresses in the change. */
@@ -64,12 +65,19 @@ export class MembershipChanges {
     this.#relocations = new Relocations(options);
   }
 
-  add(change: MembershipChange, options: MembershipOptions, caller: PendingCall<Membership>): void {
+  /** Without `checksAddresses`, a new member is not probed, and may have the address of the member that it replaces. */
+  add(
+    change: MembershipChange,
+    options: MembershipOptions,
+    caller: PendingCall<Membership>,
+    { checksAddresses }: { readonly checksAddresses: boolean } = { checksAddresses: true },
+  ): void {
     const invalid = validateChange(change);
     if (invalid !== undefined) return caller.reject(new InvalidArgumentError(invalid));
     const job = {
       change,
       options,
+      checksAddresses,
       hasEnded: false,
       addressCheck: undefined,
       isReachable: options.allowUnreachable === true,
@@ -143,7 +151,7 @@ export class MembershipChanges {
     const lagging = newVoters.filter((id) => !raft.hasCaughtUp(id));
     const tooLate = job.options.failIfBehind === true ? laggingVoters(preview) : undefined;
     if (tooLate !== undefined) return end(job, tooLate);
-    if (!this.#areReachable(job, raft, now)) return;
+    if (job.checksAddresses && !this.#areReachable(job, raft, now)) return;
     if (lagging.length > 0) return this.#letCatchUp(job, lagging, raft, now);
     const outcome = raft.changeMembership(change, now);
     if (outcome.refusal !== undefined) return end(job, rejectedChange(outcome.refusal, notLeader));

@@ -23,6 +23,7 @@ import type { SenderOptions } from './sender.js';
 import { SnapshotTaker } from './taker.js';
 import type { BegunSnapshot } from './taker.js';
 import type { ThresholdOptions } from './thresholds.js';
+import { writeSnapshot } from './write.js';
 
 export interface SnapshotOptions extends ThresholdOptions, SenderOptions {
   /** Milliseconds without a chunk after which a partly received snapshot is removed. */
@@ -36,7 +37,7 @@ export interface SnapshotsHost extends Restorable {
   readonly raft: Raft;
   readonly calls: PendingCalls;
   readonly applier: Pick<Applier<never, never>, 'appliedIndex' | 'afterMarker' | 'betweenBatches' | 'pause' | 'resume'>;
-  readonly machine: Pick<StateMachine, 'appliedIndex' | 'snapshot' | 'digest' | 'restore'>;
+  readonly machine: Pick<StateMachine, 'appliedIndex' | 'snapshot' | 'digest' | 'restore' | 'recovered'>;
   /** Queues `input` for the next step. Inputs run in the order in which they were queued. */
   enqueue(input: (now: number) => void): void;
   send(message: Message): void;
@@ -58,6 +59,7 @@ export class Snapshots {
   readonly #receiver: SnapshotReceiver;
   #latest: SnapshotMeta | undefined;
   #restoring: Promise<void> | undefined;
+  #founding: Promise<boolean> | undefined;
   #endRestoring: () => void = () => {};
   #isStopped = false;
   #stop: () => void = () => {};
@@ -167,7 +169,7 @@ export class Snapshots {
     // Abandon a restore in progress only if the state machine is not persistent. The files of a persistent one may be
     // closed after the node stops, so its restore must finish first.
     if (this.#host.machine.appliedIndex === undefined) this.#stop();
-    await Promise.all([this.#taker.stop(), this.#sender.stop(), this.#receiver.stop()]);
+    await Promise.all([this.#taker.stop(), this.#sender.stop(), this.#receiver.stop(), this.#founding]);
   }
 
   // Taking snapshots
@@ -229,6 +231,32 @@ export class Snapshots {
       if (isFull) logger('warn', `not enough disk space to compact the log: ${error.message}`, { error });
       else if (!this.#isStopped) failed('the storage failed', error);
     });
+  }
+
+  // Founding a cluster
+
+  /**
+   * Stores the initial state as a snapshot and installs it, so that the log starts at a high index, as it does after a
+   * recovery. Resolves with false if the node has received data in the meantime, or has failed.
+   */
+  found(meta: SnapshotMeta): Promise<boolean> {
+    return (this.#founding = this.#found(meta));
+  }
+
+  async #found(meta: SnapshotMeta): Promise<boolean> {
+    const { raft, storage, machine, sessions, failed } = this.#host;
+    const release = await this.#writing.lock();
+    try {
+      if (this.#isStopped || this.#latest !== undefined || raft.lastIndex > 0) return false;
+      await machine.recovered?.(meta.index);
+      await writeSnapshot(storage, meta, frameSnapshot(encodeSessions(sessions), machine.snapshot()));
+      return await this.#install(meta);
+    } catch (error) {
+      if (!this.#isStopped) failed('storing the first snapshot of the cluster failed', error);
+      return false;
+    } finally {
+      release();
+    }
   }
 
   // Installing snapshots from the leader

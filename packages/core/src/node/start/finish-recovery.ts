@@ -6,12 +6,13 @@ import { resumeIndexOf } from '../../recovery.js';
 import type { StateMachine } from '../../state-machine.js';
 import type { Restored, Storage } from '../../storage.js';
 import { describeThrown } from '../../thrown.js';
-import type { LogIndex, SnapshotMeta } from '../../types.js';
+import type { LogIndex } from '../../types.js';
 import { Applier } from '../commands/applier.js';
 import { encodeSessions } from '../sessions/table-snapshot.js';
 import type { SessionTable } from '../sessions/table.js';
 import { frameSnapshot } from '../snapshots/framing.js';
 import { restoreSnapshot } from '../snapshots/restore.js';
+import { writeSnapshot } from '../snapshots/write.js';
 import type { Startup } from './startup.js';
 
 interface RecoveryOptions<Command, Result> {
@@ -113,23 +114,4 @@ function applyLog<Command, Result>(
     if (appliedIndex === lastIndex) resolve();
     else applier.advance(lastIndex);
   });
-}
-
-async function writeSnapshot(
-  storage: Storage,
-  meta: SnapshotMeta,
-  chunks: AsyncIterableIterator<Uint8Array, undefined>,
-): Promise<void> {
-  try {
-    const writer = await storage.createSnapshot(meta);
-    try {
-      for await (const chunk of chunks) await writer.write(chunk);
-      await writer.commit();
-    } catch (error) {
-      await writer.abort();
-      throw error;
-    }
-  } finally {
-    await chunks.return?.();
-  }
 }

@@ -18,8 +18,8 @@ import type { EventEmitter } from '../event-emitter.js';
 import type { Incidents } from '../incidents.js';
 import type { LeaderJobs } from '../jobs/leader-jobs.js';
 import { LeadershipTransfers } from '../membership/leadership-transfers.js';
-import { peerAddresses } from '../membership/addresses.js';
 import { MembershipChanges } from '../membership/changes.js';
+import { MembershipControl } from '../membership/control.js';
 import { momentOf } from '../reads/freshness.js';
 import { Reads } from '../reads/reads.js';
 import type { ResolvedOptions } from '../options/resolve-options.js';
@@ -65,6 +65,7 @@ export class Driver<Command, Result, Query, Answer> {
   readonly changes: MembershipChanges;
   readonly snapshots: Snapshots;
   readonly admin: Admin;
+  readonly control: MembershipControl;
   readonly #host: DriverHost<Command, Result, Query, Answer>;
   readonly #log: LogStorage;
   readonly #applier: Applier<Command, Result>;
@@ -176,6 +177,9 @@ export class Driver<Command, Result, Query, Answer> {
       send: (message) =>
         message.to === options.raft.id ? this.steps.receive([message]) : transport.send(groupId, [message]),
     });
+    const { raft, steps, changes, snapshots } = this;
+    const { storeId } = restored;
+    this.control = new MembershipControl({ options, storeId, raft, transport, steps, changes, snapshots });
     this.#sessionExpiry = new SessionExpiry(sessions, options.sessionTimeoutMs);
     this.#wakeThrottle = new WakeThrottle(host.sharedTransport, electionTimeoutMs.max, () => this.steps.schedule());
   }
@@ -258,6 +262,8 @@ export class Driver<Command, Result, Query, Answer> {
     const { options, transport, incidents } = this.#host;
     if (effects.write !== undefined) this.#log.write(effects.write);
     if (raft.configuration !== this.#configuration) this.#configurationChanged(raft.configuration);
+    // A new leader of a managed cluster is not connected to the learners yet.
+    if (effects.roleChange?.role === 'leader' && this.control.manager !== undefined) this.control.updatePeers();
     if (effects.messages.length > 0) transport.send(options.groupId, effects.messages);
     for (const request of effects.loads) this.#log.load(request);
     this.snapshots.execute(effects);
@@ -297,14 +303,13 @@ export class Driver<Command, Result, Query, Answer> {
   }
 
   #configurationChanged(configuration: Configuration): void {
-    const { options, transport, incidents, events, status } = this.#host;
+    const { incidents, events, status } = this.#host;
     this.#configuration = configuration;
     // Stop if the log may contain commands from here on that this node does not support.
     const tooOld = this.#validateVersion(configuration);
     if (tooOld !== undefined) return this.#host.failed('its application version is too old', tooOld);
     incidents.configurationChanged(configuration);
-    const { addresses, others } = peerAddresses(configuration, options.bootstrap);
-    transport.setPeers(options.groupId, addresses, others);
+    this.control.updatePeers();
     events.emit('membership', status().membership);
   }
 

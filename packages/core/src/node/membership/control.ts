@@ -1,0 +1,143 @@
+import { membersOf } from '../../consensus/configuration.js';
+import type { Raft } from '../../consensus/raft.js';
+import type { RaftStatus } from '../../consensus/status.js';
+import type { Transport } from '../../transport.js';
+import type { Address, Configuration, LogIndex, NodeId } from '../../types.js';
+import type { AutopilotStatus, MembershipChange, MembershipOptions } from '../api.js';
+import { validateMemberVersion } from '../commands/command-versions.js';
+import type { ResolvedOptions } from '../options/resolve-options.js';
+import type { Snapshots } from '../snapshots/snapshots.js';
+import type { StepScheduler } from '../steps/step-scheduler.js';
+import { peerAddresses } from './addresses.js';
+import type { MembershipChanges } from './changes.js';
+
+/** What a node needs from the autopilot in `@raft/service`, which manages its membership. */
+export interface MembershipManager {
+  status(): AutopilotStatus;
+  /** Handles a serialized request from another instance, and returns the serialized response. */
+  respond(request: Uint8Array, from: NodeId): Uint8Array;
+  /** The address that a member has advertised, which may be newer than the one in the configuration. */
+  addressOf(id: NodeId): Address | undefined;
+  /** Whether the member was removed by a configuration that this node has not received yet. */
+  hasLeft(id: NodeId): boolean;
+  /** Whether it is expected that the peer cannot be reached. */
+  isAbsent(id: NodeId): boolean;
+  /** Called when the node stops. */
+  stop(): void;
+}
+
+export interface ControlHost {
+  readonly options: ResolvedOptions;
+  readonly storeId: string;
+  readonly raft: Raft;
+  readonly transport: Transport;
+  readonly steps: StepScheduler;
+  readonly changes: MembershipChanges;
+  readonly snapshots: Snapshots;
+}
+
+/** Tells the transport which peers to connect to, and offers the operations that automatic membership needs. */
+export class MembershipControl {
+  manager: MembershipManager | undefined;
+  readonly #host: ControlHost;
+  #peers: ReadonlyMap<NodeId, Address> = new Map();
+  /** The last arguments of `setPeers` under a manager, as JSON for change detection. */
+  #peersKey = '';
+  /** The number of running operations that send messages to every member. */
+  #broadcasts = 0;
+
+  constructor(host: ControlHost) {
+    this.#host = host;
+  }
+
+  get raft(): RaftStatus {
+    return this.#host.raft;
+  }
+
+  get storeId(): string {
+    return this.#host.storeId;
+  }
+
+  get options(): Pick<ResolvedOptions['raft'], 'id' | 'electionTimeoutMs' | 'commandVersion'> {
+    return this.#host.options.raft;
+  }
+
+  /** Whether this node leads, its configuration is committed, and it could start a change. */
+  get canChange(): boolean {
+    return this.#host.raft.previewMembership({}).refusal === undefined;
+  }
+
+  /** Returns the reason why a node with this command version cannot be a member, if any. */
+  validateVersion(id: NodeId, commandVersion: number): string | undefined {
+    return validateMemberVersion({ id, commandVersion }, this.raft.configuration)?.message;
+  }
+
+  /** See `Transport.reachedAt`. */
+  reachedAt(id: NodeId): Address | undefined {
+    return this.#host.transport.reachedAt?.(id);
+  }
+
+  /** See `Raft.expectCluster`. */
+  expectCluster(clusterUuid: string): void {
+    const { raft, steps } = this.#host;
+    steps.enqueue((now) => raft.expectCluster(clusterUuid, now));
+  }
+
+  /** Ends quiescence, during which the leader learns nothing about its followers. */
+  wake(): void {
+    const { raft, steps } = this.#host;
+    if (raft.isQuiescent) steps.enqueue((now) => raft.wakeGroup(now));
+  }
+
+  /**
+   * Starts a cluster whose log begins after `index`. Every founding member does this with the same arguments, after
+   * {@link expectCluster}. Does nothing if the log is not empty or the term is not durable yet. A failure stops the node.
+   */
+  async found(index: LogIndex, configuration: Configuration): Promise<void> {
+    const { raft, snapshots, steps } = this.#host;
+    if (!raft.hasDurableTerm) return;
+    const isFounded = await snapshots.found({ index, term: 1, configuration, configurationIndex: index });
+    if (isFounded) steps.enqueue((now) => raft.campaignSoon(now));
+  }
+
+  /** Like `RaftNode.changeMembership` on the leader, for addresses that the caller has checked. */
+  change(change: MembershipChange, options: MembershipOptions): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      this.#host.changes.add(change, options, { resolve, reject }, { checksAddresses: false });
+      this.#host.steps.schedule();
+    });
+  }
+
+  /** Keeps this node connected to every member while `operation` runs. */
+  async withAllPeers<T>(operation: () => Promise<T>): Promise<T> {
+    this.#broadcasts++;
+    try {
+      if (this.manager !== undefined) this.updatePeers();
+      return await operation();
+    } finally {
+      this.#broadcasts--;
+    }
+  }
+
+  /**
+   * With fixed members, every node connects to every other. A managed cluster may have dozens of learners, so only the
+   * leader connects to those. Connections that are no longer needed stay open until a call with `prune`, because closing
+   * them would drop the last responses of a former leader.
+   */
+  updatePeers({ prune }: { readonly prune: boolean } = { prune: false }): void {
+    const { options, raft, transport } = this.#host;
+    const { configuration } = raft;
+    const { manager } = this;
+    const all = peerAddresses(configuration, options.bootstrap);
+    if (manager === undefined) return transport.setPeers(options.groupId, all.addresses, all.others);
+    const needsAll = raft.role === 'leader' || this.#broadcasts > 0;
+    const needed = membersOf(needsAll ? configuration : { ...configuration, learners: [] });
+    const isKept = (id: NodeId): boolean => needed.has(id) || (!prune && this.#peers.has(id));
+    this.#peers = new Map([...all.addresses].filter(([id]) => isKept(id) && !manager.hasLeft(id)));
+    const others = new Map([...this.#peers].map(([id, address]) => [id, [manager.addressOf(id) ?? address]]));
+    const key = JSON.stringify([[...this.#peers], [...others]]);
+    if (key === this.#peersKey) return;
+    this.#peersKey = key;
+    transport.setPeers(options.groupId, this.#peers, others, (id) => manager.isAbsent(id));
+  }
+}

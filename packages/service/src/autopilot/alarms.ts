@@ -1,0 +1,74 @@
+import type { Context } from './context.js';
+import type { Report } from './report.js';
+
+/** Reports the conditions that the autopilot cannot resolve. Each is logged when it begins. */
+export class Alarms {
+  readonly #context: Context;
+  /** When each other cluster was last seen, by UUID. */
+  readonly #otherClusters = new Map<string, number>();
+  #wait: { readonly reason: string; readonly since: number } | undefined;
+  #loggedReason = '';
+  #waitingSince: number | undefined;
+  #hasLoggedStall = false;
+  #hasLoggedNoLeader = false;
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  get otherClusters(): number {
+    const { clock, timing } = this.#context;
+    for (const [uuid, at] of this.#otherClusters) {
+      if (clock.now() - at > 3 * timing.patrolMs) this.#otherClusters.delete(uuid);
+    }
+    return this.#otherClusters.size;
+  }
+
+  otherCluster({ id, address, clusterUuid }: Report): void {
+    const { clock, control, log } = this.#context;
+    const isKnown = this.otherClusters > 0 && this.#otherClusters.has(clusterUuid);
+    this.#otherClusters.set(clusterUuid, clock.now());
+    if (isKnown) return;
+    const both = `node ${id} at ${address} belongs to cluster ${clusterUuid}, but this node belongs to ${control.raft.clusterUuid}`;
+    const advice = 'stop the instances of one, and restart them with empty storage';
+    log(
+      'error',
+      'other_cluster',
+      `found two clusters: ${both}; they share no data or locks and never merge, so ${advice}`,
+    );
+  }
+
+  /** `leaderlessMs` is how long a node with data has been without a leader. */
+  checkLeader(leaderlessMs: number): void {
+    const { control, log, timing } = this.#context;
+    const isLost = leaderlessMs >= timing.alarmMs;
+    if (isLost && !this.#hasLoggedNoLeader) {
+      const { voters, addresses } = control.raft.configuration;
+      const listed = voters.map((id) => `${id} (${addresses[id]})`).join(', ');
+      const what = `no leader for ${Math.round(leaderlessMs / 1000)} s: a majority of the voters ${listed} is down or unreachable`;
+      const why = 'this is not repaired automatically, because it looks the same as a network partition';
+      const advice =
+        'bring the voters back, or if their data is gone, run "raft-server storage recover" on a remaining data directory, or stop all ephemeral instances and start new ones, which begin with no data';
+      log('error', 'majority_lost', `${what}; ${why}; ${advice}`);
+    }
+    this.#hasLoggedNoLeader = isLost;
+  }
+
+  /** `reason` is what keeps this instance from joining, or undefined once it has. Brief waits are not logged. */
+  checkProgress(reason: string | undefined, now: number): void {
+    const { log, timing } = this.#context;
+    if (reason === undefined) {
+      this.#wait = this.#waitingSince = undefined;
+      this.#hasLoggedStall = false;
+      return;
+    }
+    if (this.#wait?.reason !== reason) this.#wait = { reason, since: now };
+    if (!this.#hasLoggedStall && now - (this.#waitingSince ??= now) >= 3 * timing.alarmMs) {
+      this.#hasLoggedStall = true;
+      log('warn', 'discovery_stalled', `this instance has still not joined a cluster: waiting for ${reason}`);
+    } else if (reason !== this.#loggedReason && now - this.#wait.since >= timing.deadMs) {
+      this.#loggedReason = reason;
+      log('info', 'discovery_waiting', `waiting for ${reason}`);
+    }
+  }
+}

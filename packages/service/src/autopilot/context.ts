@@ -1,0 +1,22 @@
+import type { Address, Clock, LogLevel, NodeId, Random, RaftNode } from '@raft/core';
+import type { MembershipControl } from '@raft/core/internal';
+import type { AutopilotSettings } from './api.js';
+import type { Timing } from './timing.js';
+
+/** What the parts of the autopilot share. */
+export interface Context {
+  readonly id: NodeId;
+  readonly address: Address;
+  readonly node: Pick<RaftNode<never, unknown, never, unknown>, 'barrier' | 'on' | 'transferLeadership'>;
+  readonly control: MembershipControl;
+  readonly settings: Readonly<Record<keyof AutopilotSettings, number>>;
+  readonly timing: Timing;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly randomId: () => number;
+  readonly log: (level: LogLevel, event: string, message: string, error?: unknown) => void;
+  /** Schedules a step, because something has changed. */
+  readonly wake: () => void;
+}
+
+export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

@@ -1,0 +1,81 @@
+import type { Address, Configuration, NodeId } from '@raft/core';
+import { isGeneratedId } from './api.js';
+import type { Context } from './context.js';
+import type { Report, Roster, RunState } from './report.js';
+
+export interface Acquaintance {
+  readonly address: Address;
+  readonly state: RunState;
+  readonly isAutomatic: boolean;
+  /** When this was learned. */
+  readonly at: number;
+  /** The source, unless it was the leader's roster. */
+  readonly report?: Report;
+}
+
+export const idsOf = ({ voters, outgoing, learners }: Configuration): NodeId[] => [
+  ...new Set([...voters, ...outgoing, ...learners]),
+];
+
+/** What this instance knows about the other instances of its cluster, from their reports and the leader's roster. */
+export class Members {
+  /** The latest roster from a leader, and when it arrived. */
+  latest: { readonly roster: Roster; readonly at: number } | undefined;
+  readonly #context: Context;
+  readonly #known = new Map<NodeId, Acquaintance>();
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  get(id: NodeId): Acquaintance | undefined {
+    return this.#known.get(id);
+  }
+
+  isAutomatic(id: NodeId): boolean {
+    return id === this.#context.id || isGeneratedId(id) || this.#known.get(id)?.isAutomatic === true;
+  }
+
+  /** Whether a recent roster shows that a member of this node's outdated configuration has been removed. */
+  hasLeft(id: NodeId): boolean {
+    const { clock, control, timing } = this.#context;
+    if (this.latest === undefined || clock.now() - this.latest.at > timing.deadMs) return false;
+    const { index, members } = this.latest.roster;
+    return index > control.raft.configurationIndex && !members.some((member) => member.id === id);
+  }
+
+  /** Returns false for a report that has been overtaken by a later one. */
+  record(report: Report): boolean {
+    const { id, address, state, incarnation, sequence } = report;
+    const before = this.#known.get(id)?.report;
+    if (before?.incarnation === incarnation && before.sequence >= sequence) return false;
+    this.#known.set(id, { address, state, isAutomatic: true, at: this.#context.clock.now(), report });
+    return true;
+  }
+
+  recordRoster(roster: Roster): void {
+    const { clock, timing } = this.#context;
+    const at = clock.now();
+    this.latest = { roster, at };
+    for (const { id, address, state, isAutomatic } of roster.members) {
+      const known = this.#known.get(id);
+      // The roster may have been sent before the member's own report.
+      if (known?.report === undefined || at - known.at > timing.deadMs)
+        this.#known.set(id, { address, state, isAutomatic, at });
+    }
+  }
+
+  /** Called for a member that responds to the leader but sends no reports, so it has restarted with fixed peers. */
+  forget(id: NodeId): void {
+    this.#known.delete(id);
+  }
+
+  /** Forgets the instances that are not members and have not been heard of for a while. */
+  prune(): void {
+    const { clock, control, timing } = this.#context;
+    const members = idsOf(control.raft.configuration);
+    for (const [id, { at }] of this.#known) {
+      if (clock.now() - at > timing.alarmMs && !members.includes(id)) this.#known.delete(id);
+    }
+  }
+}

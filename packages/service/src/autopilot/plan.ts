@@ -1,0 +1,127 @@
+import type { NodeId } from '@raft/core';
+
+// The leader's decisions, as pure functions of what it knows about the members. Discovery plays no part in them.
+
+export interface Member {
+  readonly id: NodeId;
+  readonly isVoter: boolean;
+  readonly isLeader: boolean;
+  /** False for a member with fixed peers. It cannot rejoin, so it is never promoted, demoted or removed. */
+  readonly isAutomatic: boolean;
+  /** A member that stops intends to come back with its data. One that leaves does not. */
+  readonly intent: 'stay' | 'stop' | 'leave';
+  /** It cannot wait any longer for a successor. */
+  readonly isUrgent: boolean;
+  /** It has responded a moment ago, and since the last member arrived or announced its departure. */
+  readonly isResponsive: boolean;
+  /** It has been silent for seconds, or has announced that it has stopped. */
+  readonly isDead: boolean;
+  /** It has been silent for `removeAfterMs`, or another member has its address. */
+  readonly isExpired: boolean;
+  /** It has caught up and, if it is automatic, has told this leader its intent. */
+  readonly isCurrent: boolean;
+  /** It has been current for a while without interruption. */
+  readonly isStable: boolean;
+}
+
+export interface Situation {
+  readonly members: readonly Member[];
+  readonly targetVoters: number;
+  /** An instance has asked to join and has not been added yet. */
+  readonly hasApplicants: boolean;
+}
+
+export interface Plan {
+  readonly promote: readonly Member[];
+  readonly demote: readonly Member[];
+  readonly remove: readonly Member[];
+}
+
+const isLost = (member: Member): boolean => member.isAutomatic && (member.intent !== 'stay' || member.isDead);
+const keptVoters = (members: readonly Member[]): Member[] => members.filter((one) => one.isVoter && !isLost(one));
+const leaves = (member: Member): boolean => member.intent === 'leave';
+
+const hasLiveMajority = (voters: readonly Member[]): boolean =>
+  2 * voters.filter(({ isResponsive }) => isResponsive).length > voters.length;
+
+/** A cluster that is switching from fixed peers keeps its size until all voters have switched. */
+function wantedVoters({ members, targetVoters }: Situation): number {
+  const voters = members.filter(({ isVoter }) => isVoter);
+  return voters.every(({ isAutomatic }) => isAutomatic) ? targetVoters : Math.max(targetVoters, voters.length);
+}
+
+/** Whether a vote is vacant and some instance is on its way to take it. */
+function expectsSuccessor(situation: Situation, promote: readonly Member[] = []): boolean {
+  const { members, hasApplicants } = situation;
+  if (keptVoters(members).length + promote.length >= wantedVoters(situation)) return false;
+  const isCandidate = (one: Member): boolean => !one.isVoter && one.isAutomatic && !isLost(one);
+  return hasApplicants || members.some((member) => isCandidate(member) && !promote.includes(member));
+}
+
+/** The voter to which a stopping leader transfers leadership. A member with fixed peers would suspend the automation. */
+export function successorOf({ members }: Situation): Member | undefined {
+  if (members.some(({ isLeader, intent }) => isLeader && intent === 'stay')) return undefined;
+  const ready = keptVoters(members).filter(({ isResponsive, isCurrent }) => isResponsive && isCurrent);
+  return ready.find(({ isAutomatic }) => isAutomatic) ?? ready[0];
+}
+
+export function planOf(situation: Situation): Plan {
+  const { members } = situation;
+  const voters = members.filter(({ isVoter }) => isVoter);
+  const learners = members.filter(({ isVoter, isAutomatic }) => !isVoter && isAutomatic);
+  const gone = learners.filter((learner) => leaves(learner) || (learner.isDead && learner.isExpired));
+  const vacancies = Math.max(0, wantedVoters(situation) - keptVoters(members).length);
+  const eligible = learners.filter((learner) => !isLost(learner) && learner.isStable && learner.isResponsive);
+  const promote = eligible.slice(0, vacancies);
+  const retiring = retiringVoters(situation, promote);
+  const next = [...voters, ...promote].filter((member) => !retiring.includes(member));
+  // Wait until it is clear which voters are alive, because a change that lacks a quorum cannot be undone.
+  if (!hasLiveMajority(next)) return { promote: [], demote: [], remove: gone };
+  return { promote, demote: retiring.filter((one) => !leaves(one)), remove: [...gone, ...retiring.filter(leaves)] };
+}
+
+function retiringVoters(situation: Situation, promote: readonly Member[]): Member[] {
+  const voters = situation.members.filter(({ isVoter }) => isVoter);
+  // The leader transfers leadership instead of retiring, which pauses writes for a shorter time.
+  const others = voters.filter(({ isLeader, isAutomatic }) => !isLeader && isAutomatic);
+  const rank = (one: Member): number => [leaves(one), one.isDead, isLost(one), !one.isResponsive, true].indexOf(true);
+  const ranked = others.toSorted((a, b) => rank(a) - rank(b));
+  // A dead or stopping voter loses its vote only to a successor. A leader that is about to go takes a vacancy with it.
+  const surplus = Math.max(0, voters.length + promote.length - wantedVoters(situation));
+  const hasSpare = keptVoters(voters).length > wantedVoters(situation);
+  const retiring = ranked.filter((one) => hasSpare || isLost(one)).slice(0, surplus);
+  // A voter that leaves goes even without a successor.
+  const mayGo = (one: Member): boolean => leaves(one) && (one.isUrgent || !expectsSuccessor(situation, promote));
+  retiring.push(...ranked.filter((one) => mayGo(one) && !retiring.includes(one)));
+  const remaining = (): Member[] => [...voters, ...promote].filter((member) => !retiring.includes(member));
+  // A leader that leaves and has nobody to transfer to passes the cluster on to the voters that will restart.
+  const leader = voters.find(({ isLeader }) => isLeader);
+  const heirs = remaining().filter((member) => member !== leader && !member.isDead);
+  if (leader !== undefined && mayGo(leader) && heirs.length > 0 && heirs.every(({ intent }) => intent === 'stop'))
+    retiring.push(leader);
+  if (!retiring.some(leaves)) return retiring;
+  // If one of three voters is dead and another one leaves, the last one must not need the dead one for a quorum.
+  for (const voter of remaining()) {
+    if (voter.isDead && voter.isAutomatic && !hasLiveMajority(remaining())) retiring.push(voter);
+  }
+  return retiring;
+}
+
+/** Whether a member votes, or is certain not to be needed as a voter. */
+export function hasJoined(situation: Situation, member: Member): boolean {
+  const kept = keptVoters(situation.members);
+  const areAlive = kept.every(({ isAutomatic, isResponsive }) => isResponsive || !isAutomatic);
+  return member.isVoter || (kept.length >= wantedVoters(situation) && areAlive);
+}
+
+/** Whether a stopping member has nothing left to hand over. */
+export function mayStop(situation: Situation, member: Member): boolean {
+  const others = situation.members.filter(({ id, isDead }) => id !== member.id && !isDead);
+  if (!member.isVoter) return !leaves(member);
+  // The members that leave need a quorum to be removed.
+  if (others.some(leaves)) return false;
+  if (leaves(member)) return others.every(({ isVoter }) => !isVoter) && !expectsSuccessor(situation);
+  if (member.isUrgent) return true;
+  if (member.isLeader && others.some((one) => one.isVoter && one.intent === 'stay')) return false;
+  return !expectsSuccessor(situation);
+}

@@ -1,0 +1,88 @@
+import type { Address, LogIndex, MemberStatus, NodeId, Term } from '@raft/core';
+import { DecodeError, decodeMessage, kvV1 } from '@raft/proto';
+import { errorFrom } from '../wire/errors.js';
+import { protoRequest } from '../wire/request.js';
+import { encodeResponse } from '../wire/response.js';
+
+// Instances use a single request, in which both sides describe themselves. kv.proto documents the fields.
+
+export type RunState = 'running' | 'stopping' | 'stopped';
+
+export interface Report {
+  readonly id: NodeId;
+  readonly address: Address;
+  readonly storeId: string;
+  readonly commandVersion: number;
+  readonly incarnation: number;
+  readonly sequence: number;
+  readonly clusterUuid: string;
+  readonly hasLog: boolean;
+  readonly term: Term;
+  readonly leaderAddress: Address;
+  readonly state: RunState;
+  readonly leaves: boolean;
+  readonly isUrgent: boolean;
+  readonly view: NodeId[];
+  readonly viewId: number;
+  readonly formation: Formation | null;
+  readonly confirmed: NodeId[];
+  readonly roster: Roster | null;
+}
+
+export interface Formation {
+  readonly clusterUuid: string;
+  readonly index: LogIndex;
+  readonly commandVersion: number;
+  readonly founders: Founder[];
+}
+
+interface Founder {
+  readonly id: NodeId;
+  readonly address: Address;
+  readonly viewId: number;
+  readonly isVoter: boolean;
+}
+
+export interface Roster {
+  readonly index: LogIndex;
+  readonly members: RosterEntry[];
+  readonly otherClusters: number;
+  readonly hasJoined: boolean;
+  readonly mayStop: boolean;
+  readonly refusal: string;
+}
+
+export interface RosterEntry {
+  readonly id: NodeId;
+  readonly address: Address;
+  readonly role: MemberStatus['role'];
+  readonly state: RunState;
+  readonly isAutomatic: boolean;
+  readonly lastContactMs: number | null;
+}
+
+export function encodeReportRequest(report: Report, timeoutMs: number): Uint8Array {
+  return protoRequest({ autopilot: report })({ timeoutMs });
+}
+
+export function encodeReportResponse(report: Report): Uint8Array {
+  return encodeResponse({ autopilot: report });
+}
+
+/** Decodes the body of a request. Throws {@link DecodeError}. */
+export function decodeReport(body: Uint8Array): Report {
+  return checked(decodeMessage(kvV1.InstanceReport, body, 'instance report'));
+}
+
+/** Throws the server's error, or {@link DecodeError}. */
+export function decodeReportResponse(bytes: Uint8Array): Report {
+  const { autopilot, error } = decodeMessage(kvV1.Response, bytes, 'response');
+  if (error) throw errorFrom(error).error;
+  return checked(autopilot);
+}
+
+/** The generated classes supply a default for every missing field. */
+function checked(report: kvV1.InstanceReport.$Properties | null | undefined): Report {
+  if (!report?.id || !report.address) throw new DecodeError('malformed instance report: missing id or address');
+  return report as Report;
+}

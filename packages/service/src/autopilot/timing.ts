@@ -1,0 +1,34 @@
+/** The autopilot's intervals in milliseconds. They scale with the election timeout, whose maximum is 1 s by default. */
+export interface Timing {
+  /** Between steps and reports while something is in progress. */
+  readonly busyMs: number;
+  /** Between a member's reports to the leader otherwise. */
+  readonly idleMs: number;
+  readonly requestTimeoutMs: number;
+  /** Between lookups and polls of an instance that has no leader. */
+  readonly searchMs: number;
+  /** Between the leader's lookups, which only serve to detect other clusters. */
+  readonly patrolMs: number;
+  /** How long a set of instances must be unchanged before it forms a cluster, and a learner caught up before it votes. */
+  readonly stableMs: number;
+  /** A member that has responded within this time is counted on for a quorum. */
+  readonly responsiveMs: number;
+  /** The silence after which a voter is replaced, and the age at which a report or a lookup is outdated. */
+  readonly deadMs: number;
+  /** How long a problem lasts before it is logged as one. Also the default timeout of a handover. */
+  readonly alarmMs: number;
+}
+
+export function timingOf({ min, max }: { readonly min: number; readonly max: number }): Timing {
+  return {
+    busyMs: max / 20,
+    idleMs: max,
+    requestTimeoutMs: max,
+    searchMs: max / 2,
+    patrolMs: 5 * max,
+    stableMs: max,
+    responsiveMs: min,
+    deadMs: 3 * max,
+    alarmMs: 10 * max,
+  };
+}
