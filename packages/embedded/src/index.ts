@@ -3,7 +3,7 @@
 export { connectCluster } from './connect-cluster.js';
 export type { ClusterConnection, ConnectOptions } from './connect-cluster.js';
 export { joinCluster } from './join-cluster.js';
-export type { CloseOptions, Cluster } from './join-cluster.js';
+export type { CloseOptions, Cluster, SharedCluster } from './join-cluster.js';
 export type { EmbeddedNode } from './member.js';
 export type { App, AppStateMachine } from './app/types.js';
 export type { ClientTokens } from './client-tokens.js';

@@ -48,6 +48,9 @@ export interface Cluster {
   [Symbol.asyncDispose](): Promise<void>;
 }
 
+/** The result of `joinCluster` with `shared: true`. The node may be running in another process. */
+export type SharedCluster = Omit<Cluster, 'node'>;
+
 /**
  * Starts this instance's node, with storage, TCP and the key-value store. Resolves without waiting for the other
  * instances: calls wait for a leader until they time out.
@@ -56,17 +59,24 @@ export interface Cluster {
  * starts, {@link NodeStoppedError}, and leaves nothing running.
  */
 export function joinCluster<Machine extends AppStateMachine>(
+  options: JoinOptions & { readonly shared: true; readonly stateMachine: Machine },
+): Promise<SharedCluster & { readonly app: App<Machine> }>;
+export function joinCluster(options: JoinOptions & { readonly shared: true }): Promise<SharedCluster>;
+export function joinCluster<Machine extends AppStateMachine>(
   options: JoinOptions & { readonly stateMachine: Machine },
 ): Promise<Cluster & { readonly app: App<Machine> }>;
 export function joinCluster(options: JoinOptions): Promise<Cluster>;
-export async function joinCluster(options: JoinOptions): Promise<Omit<Cluster, 'node'>> {
+export async function joinCluster(options: JoinOptions): Promise<SharedCluster> {
   const given = resolveOptions(options);
   const resolved = { ...given, logger: completingCommands(given) };
   const { logger } = resolved;
   const { closeGraceMs = 5000, onFatal = rethrow } = options;
   const appClient =
     options.stateMachine === undefined ? undefined : (await import('./app/client.js')).appClient(options.stateMachine);
-  const backend = ownBackend(await startMember(options, resolved));
+  const backend =
+    options.shared === true
+      ? await (await import('./shared/shared-backend.js')).joinShared(options, resolved, resolved.directory!)
+      : ownBackend(await startMember(options, resolved));
   const { id, node, connector, token } = backend;
   const kv = localKv(id, connector, token, logger);
   const own = appClient?.(id, connector, token, logger);

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { startNode, StorageError } from '@raft/core';
+import { startNode, StorageError, TransportError } from '@raft/core';
 import type { CallHandler, Logger, RaftError, RaftNode } from '@raft/core';
 import { KvMemory, kvService, KvStateMachine, learnMemory } from '@raft/kv';
 import type { KvAnswer, KvQuery, KvResult } from '@raft/kv';
@@ -63,7 +63,7 @@ export async function startMember(options: JoinOptions, given: ResolvedOptions):
 
   const storage = directory === undefined ? memoryStorage() : fileStorage({ directory, logger });
   const startAutopilot = discovery && (await loadAutopilot());
-  const resolved = discovery === undefined ? given : await identify(given, discovery, storage).catch(explainIdentity);
+  const resolved = discovery === undefined ? given : await identify(given, discovery, storage).catch(explainStartError);
   const { id, network } = resolved;
   const members = network && createMemberConnector(resolved);
 
@@ -82,7 +82,7 @@ export async function startMember(options: JoinOptions, given: ResolvedOptions):
     logger: network === undefined ? logger : warningOfNewCluster(logger),
     ...(join !== true && discovery === undefined && { bootstrap: network?.peers ?? { [id]: localAddress } }),
     ...(electionTimeoutMs !== undefined && { electionTimeoutMs }),
-  }).catch(explainIdentity);
+  }).catch(explainStartError);
   if (failure !== undefined) {
     // Wait until the directory and the port are released. The node has logged any error in doing so.
     await node.stop().catch(() => 'the failure is the cause');
@@ -119,8 +119,17 @@ export async function startMember(options: JoinOptions, given: ResolvedOptions):
   return { node, handler, localToken, ready, stop };
 }
 
-/** Adds the most likely cause to the storage backend's error for a directory that belongs to another node. */
-function explainIdentity(error: unknown): never {
+const sharingAdvice =
+  'To run several workers on one machine, as pm2 and node:cluster do, give all of them the same directory and shared: true';
+
+/** Adds the most likely cause to the error for a directory or a port that belongs to another node. */
+function explainStartError(error: unknown): never {
+  if (error instanceof TransportError && error.code === 'RAFT_ADDRESS_IN_USE') {
+    throw new TransportError(error.code, `${error.message}. ${sharingAdvice}`, { cause: error.cause });
+  }
+  if (error instanceof StorageError && error.code === 'RAFT_STORAGE_IN_USE') {
+    throw new StorageError(error.code, `${error.message}. ${sharingAdvice}`, { cause: error.cause });
+  }
   if (!(error instanceof StorageError) || error.code !== 'RAFT_STORAGE_IDENTITY') throw error;
   const advice =
     `A directory that was created without peers belongs to cluster ${singleNodeClusterId} and cannot be used with ` +

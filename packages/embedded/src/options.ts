@@ -50,6 +50,11 @@ export interface JoinOptions {
    * does. Alone, this is a node for unit tests, without files or ports. Not allowed with `peers`. Default false.
    */
   readonly ephemeral?: boolean | undefined;
+  /**
+   * Makes all processes that open `directory` with this option one member, such as the workers of pm2 or `node:cluster`.
+   * One of them runs the node, and another takes over when it exits. The result has no `node`. Default false.
+   */
+  readonly shared?: boolean | undefined;
   /** Waits to be added to a running cluster, instead of forming a new one with `peers`. Default false. */
   readonly join?: boolean | undefined;
   /** The `host:port` to listen on. Default: this instance's address in `peers`, or the port in `discover` on all interfaces. */
@@ -101,6 +106,7 @@ const optionNames: Readonly<Record<keyof JoinOptions, true>> = {
   peers: true,
   directory: true,
   ephemeral: true,
+  shared: true,
   join: true,
   listen: true,
   clusterId: true,
@@ -247,6 +253,12 @@ function checkShape(options: JoinOptions): void {
     throw wrongNumber('maxMemoryBytes', `an integer of at least ${minMemoryBytes} (8 MiB)`, maxMemoryBytes);
   }
   if (options.tls) checkObject('tls', options.tls);
+  checkOptional('shared', options.shared, 'boolean');
+  if (options.shared === true && options.ephemeral === true) {
+    throw new InvalidArgumentError(
+      'cannot use shared with ephemeral: the processes share the data through a directory',
+    );
+  }
   checkOptional('join', options.join, 'boolean');
   checkOptional('logger', options.logger, 'function');
   checkOptional('onFatal', options.onFatal, 'function');

@@ -1,0 +1,217 @@
+import { createHash, timingSafeEqual } from 'node:crypto';
+import { RaftError } from '@raft/core';
+import type { Call, Caller, Channel, JobContext, Logger, NodeId, Timer } from '@raft/core';
+import { realTime } from '@raft/core/internal';
+import { serveSocket } from '@raft/transport-tcp/internal';
+import type { SocketServer } from '@raft/transport-tcp/internal';
+import { LocalChannel } from '../local-channel.js';
+import type { Member, StopOptions } from '../member.js';
+import { GuestList } from './guest-list.js';
+import type { MeetingPoint } from './meeting-point.js';
+import { controlToken, decode, encode } from './protocol.js';
+import type { ControlRequest, WorkerState } from './protocol.js';
+import type { Role, RoleEnd } from './role.js';
+
+/** A host without `whileLeader` jobs makes way for a guest with jobs after this long. It may be about to add its own. */
+const yieldAfterMs = 1000;
+/** After a takeover, the guests of the previous host need this long to reconnect. */
+const reconnectMs = 300;
+/** How long a closing guest may take to release its locks, in addition to the grace period of its jobs. */
+const guestCleanupMs = 3000;
+
+export interface HostOptions {
+  readonly meetingPoint: MeetingPoint;
+  readonly member: Member;
+  readonly unlock: () => Promise<void>;
+  readonly clusterId: string;
+  readonly appVersion: number;
+  readonly closeGraceMs: number;
+  readonly isTakeover: boolean;
+  /** `stateMachine` is an instance, so this process cannot create an empty one if it hosts the node again. */
+  readonly reusesStateMachine: boolean;
+  readonly logger: Logger;
+}
+
+/** Runs the node, and serves the other processes. */
+export class Host implements Role {
+  readonly nodeId: NodeId;
+  readonly #member: Member;
+  readonly ended: Promise<RoleEnd>;
+  readonly #options: HostOptions;
+  readonly #guests: GuestList;
+  readonly #callers = new WeakMap<Caller, 'client' | 'control' | 'unauthenticated'>();
+  readonly #guestsExpectedUntil: number;
+  #end!: (end: RoleEnd) => void;
+  #server: SocketServer | undefined;
+  #hasJobs = false;
+  #isStopping = false;
+  #hasFailed = false;
+  #yieldTimer: Timer | undefined;
+  /** Wakes {@link close}. */
+  #wake: (() => void) | undefined;
+
+  /** Takes ownership of the member and the lock, and releases both if it fails. */
+  static async start(options: HostOptions): Promise<Host> {
+    const { meetingPoint, member, clusterId, appVersion, logger } = options;
+    const host = new Host(options);
+    const socket = meetingPoint.newSocketName();
+    try {
+      host.#server = await serveSocket({
+        listen: (server) => meetingPoint.listen(server, socket),
+        onCall: (call) => host.#onCall(call),
+        logger,
+      });
+      await meetingPoint.publish({
+        pid: process.pid,
+        socket,
+        token: member.localToken,
+        clusterId,
+        appVersion,
+        nodeId: host.nodeId,
+      });
+      return host;
+    } catch (error) {
+      await host.release();
+      throw error;
+    }
+  }
+
+  private constructor(options: HostOptions) {
+    this.#options = options;
+    this.#guests = new GuestList(options.appVersion, () => this.#onChange());
+    this.#member = options.member;
+    this.nodeId = options.member.node.id;
+    this.#guestsExpectedUntil = options.isTakeover ? realTime.now() + reconnectMs : 0;
+    this.ended = new Promise((resolve) => (this.#end = resolve));
+    this.#member.node.on('fatal', ({ error }) => {
+      this.#hasFailed = true;
+      this.#end({ shouldDefer: true, error });
+    });
+  }
+
+  connect(): Channel {
+    return new LocalChannel(this.#member.handler, this.#member.localToken);
+  }
+
+  whileLeader(job: (context: JobContext) => unknown): (() => Promise<void>) | undefined {
+    return this.#hasFailed ? undefined : this.#member.node.whileLeader(job);
+  }
+
+  async update({ hasJobs }: WorkerState): Promise<void> {
+    this.#hasJobs = hasJobs;
+    this.#onChange();
+  }
+
+  ready(timeoutMs: number, signal: AbortSignal | undefined): Promise<void> {
+    return this.#member.ready({ timeoutMs, signal });
+  }
+
+  release(): Promise<void> {
+    return this.#stop({ restarting: true });
+  }
+
+  /** Guests that are closing too need the node to release their locks, so it keeps running until they are gone. */
+  async close(leave: boolean): Promise<void> {
+    const deadline = realTime.now() + this.#options.closeGraceMs + guestCleanupMs;
+    while (this.#guests.successor === undefined) {
+      const leftMs = (this.#guests.isEmpty ? this.#guestsExpectedUntil : deadline) - realTime.now();
+      if (leftMs <= 0) return this.#stop({ leave });
+      let timer: Timer | undefined;
+      await new Promise<void>((resolve) => (timer = realTime.setTimeout((this.#wake = resolve), leftMs)));
+      timer?.cancel();
+    }
+    return this.release();
+  }
+
+  async #stop(options: StopOptions): Promise<void> {
+    const { meetingPoint, unlock, logger } = this.#options;
+    this.#isStopping = true;
+    this.#yieldTimer?.cancel();
+    try {
+      await this.#member.stop(options);
+    } finally {
+      await meetingPoint.clear().catch((error: unknown) => {
+        logger('debug', `cannot clean up ${meetingPoint.path}; the next host will`, { error });
+      });
+      await unlock().finally(() => {
+        this.#guests.dismiss();
+        return this.#server?.close();
+      });
+    }
+  }
+
+  #onChange(): void {
+    this.#wake?.();
+    const next = this.#isStopping ? undefined : this.#guests.successor?.state;
+    const { appVersion } = this.#options;
+    if (next !== undefined && next.appVersion > appVersion) this.#end({ shouldDefer: true });
+    else if (this.#hasJobs || next?.hasJobs !== true || next.appVersion < appVersion) {
+      this.#yieldTimer?.cancel();
+      this.#yieldTimer = undefined;
+    } else this.#yieldTimer ??= realTime.setTimeout(() => void this.#yield(), yieldAfterMs);
+  }
+
+  async #yield(): Promise<void> {
+    // A node accepts a state machine that was used before only if it has a snapshot to overwrite the state with.
+    if (this.#options.reusesStateMachine) {
+      await this.#member.node.snapshot().catch((error: unknown) => {
+        if (!this.#isStopping) this.#options.logger('warn', 'cannot take a snapshot before moving the node', { error });
+      });
+    }
+    this.#end({ shouldDefer: true });
+  }
+
+  #onCall(call: Call): void {
+    const kind = this.#classify(call.caller!);
+    if (kind === 'client') return this.#member.handler(call);
+    if (kind === 'unauthenticated') return call.fail('invalid token');
+    try {
+      this.#onControl(call, decode(call.payload) as ControlRequest);
+    } catch (error) {
+      call.fail(`malformed request: ${String(error)}`);
+    }
+  }
+
+  #classify(caller: Caller): 'client' | 'control' | 'unauthenticated' {
+    let kind = this.#callers.get(caller);
+    if (kind !== undefined) return kind;
+    const { localToken } = this.#member;
+    const presents = (token: string): boolean => timingSafeEqual(hashOf(token), hashOf(caller.token ?? ''));
+    kind = presents(localToken) ? 'client' : presents(controlToken(localToken)) ? 'control' : 'unauthenticated';
+    this.#callers.set(caller, kind);
+    return kind;
+  }
+
+  #onControl(call: Call, request: ControlRequest): void {
+    switch (request.type) {
+      case 'attend':
+        return this.#guests.add(call);
+      case 'update':
+        this.#guests.update(call.caller, request.state);
+        // A stopping host relies on its guests to restart the node. Without a response, a guest that has just begun to
+        // close stays until it is dismissed, and then takes over and stops the member properly.
+        if (!this.#isStopping) call.respond(encode({}));
+        return;
+      case 'ready':
+        return void this.#respondWhenReady(call, request.timeoutMs);
+      default:
+        call.fail('unknown request type; the hosting process runs an older version');
+    }
+  }
+
+  async #respondWhenReady(call: Call, timeoutMs: number): Promise<void> {
+    const canceled = new AbortController();
+    call.oncancel = () => canceled.abort();
+    try {
+      await this.ready(timeoutMs, canceled.signal);
+      call.respond(encode({}));
+    } catch (error) {
+      if (error instanceof RaftError) call.respond(encode({ error: { code: error.code, message: error.message } }));
+      else call.fail(String(error));
+    }
+  }
+}
+
+function hashOf(token: string): Buffer {
+  return createHash('sha256').update(token).digest();
+}

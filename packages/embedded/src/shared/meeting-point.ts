@@ -1,0 +1,99 @@
+import { randomBytes } from 'node:crypto';
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { chmod, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { connect } from 'node:net';
+import type { Server, Socket } from 'node:net';
+import { dirname, join, resolve } from 'node:path';
+import { StorageError } from '@raft/core';
+import { lockDirectory, syncName } from '@raft/storage-common';
+import { syncDirectory } from '@raft/storage-common/internal';
+import type { HostRecord } from './protocol.js';
+
+const recordName = 'host.json';
+
+/** The limit of macOS. Linux allows 107. Some versions of Node.js silently truncate a longer path. */
+const maxSocketPathBytes = 103;
+
+/**
+ * The `workers` subdirectory, where the processes of one member elect a host and find its socket. Only its owner can
+ * enter it. It has a separate lock, so a process can tell a host from a node that was started without `shared`.
+ */
+export class MeetingPoint {
+  /** The absolute path of the data directory. */
+  readonly directory: string;
+  readonly path: string;
+
+  constructor(directory: string) {
+    this.directory = resolve(directory);
+    this.path = join(this.directory, 'workers');
+  }
+
+  async create(): Promise<void> {
+    const first = await mkdir(this.path, { recursive: true, mode: 0o700 });
+    // A restored copy may have lost its permissions.
+    await chmod(this.path, 0o700);
+    if (first === undefined || process.platform === 'win32') return;
+    // The storage backend makes a new data directory durable only if it creates that directory itself.
+    for (let made = this.directory; made.length >= first.length; made = dirname(made)) {
+      await syncName(made, syncDirectory);
+    }
+  }
+
+  /** Resolves with the function that releases the lock, or with undefined if another process holds it. */
+  async tryLock(): Promise<(() => Promise<void>) | undefined> {
+    try {
+      // The storage backend logs the same warnings when it locks the data directory.
+      return await lockDirectory(this.path, () => {});
+    } catch (error) {
+      if (error instanceof StorageError && error.code === 'RAFT_STORAGE_IN_USE') return undefined;
+      throw error;
+    }
+  }
+
+  /** Removes the record and the socket of the last host. Requires the lock. */
+  async clear(): Promise<void> {
+    const names = (await readdir(this.path)).filter((name) => name === recordName || name.endsWith('.sock'));
+    await Promise.all(names.map((name) => rm(join(this.path, name), { force: true })));
+  }
+
+  /** Requires the lock. */
+  async publish(record: HostRecord): Promise<void> {
+    const path = join(this.path, recordName);
+    await writeFile(`${path}.new`, JSON.stringify(record), { mode: 0o600 });
+    await rename(`${path}.new`, path);
+  }
+
+  /** Rejects if there is no record. The host may have exited since it wrote the record. */
+  async read(): Promise<HostRecord> {
+    return JSON.parse(await readFile(join(this.path, recordName), 'utf8')) as HostRecord;
+  }
+
+  /** Each host has its own name, because closing a server unlinks its socket, possibly after the next host started. */
+  newSocketName(): string {
+    return `${randomBytes(8).toString('hex')}.sock`;
+  }
+
+  listen(server: Server, name: string): void {
+    // Without `exclusive`, the primary of node:cluster would own the socket, and keep it open after this worker exits.
+    this.#withSocketPath(name, (path) => server.listen({ path, exclusive: true }));
+  }
+
+  connect(name: string): Socket {
+    return this.#withSocketPath(name, (path) => connect({ path }));
+  }
+
+  /** Node.js binds and connects synchronously, so a path that is too long needs its short alias only during `use`. */
+  #withSocketPath<Result>(name: string, use: (path: string) => Result): Result {
+    if (process.platform === 'win32') return use(`\\\\.\\pipe\\raft-${name}`);
+    const path = join(this.path, name);
+    if (Buffer.byteLength(path) <= maxSocketPathBytes) return use(path);
+    // TMPDIR may be too long as well.
+    const aliases = mkdtempSync('/tmp/raft-');
+    try {
+      symlinkSync(this.path, join(aliases, 'workers'));
+      return use(join(aliases, 'workers', name));
+    } finally {
+      rmSync(aliases, { recursive: true });
+    }
+  }
+}

@@ -1,0 +1,156 @@
+import { RaftError, StorageError, TimeoutError } from '@raft/core';
+import { realTime } from '@raft/core/internal';
+import { startMember } from '../member.js';
+import type { Member } from '../member.js';
+import type { JoinOptions, ResolvedOptions } from '../options.js';
+import { Guest } from './guest.js';
+import { Host } from './host.js';
+import { MeetingPoint } from './meeting-point.js';
+import type { WorkerState } from './protocol.js';
+
+/** How long the chosen successor has to take the lock before the other processes try. */
+const deferMs = 250;
+/** An exiting process releases its locks and its port one by one, so they may outlive its election lock briefly. */
+const maxReleaseMs = 1000;
+/** After this long without a host, a process warns, and one that cannot host the node itself gives up. */
+const slowTakeoverMs = 10_000;
+
+export interface Search {
+  readonly isTakeover: boolean;
+  readonly shouldDefer: boolean;
+  readonly state: () => WorkerState;
+  /** When to give up. It moves closer if the process starts to close. */
+  readonly deadline: () => number;
+}
+
+export function pause(delayMs: number): Promise<void> {
+  return new Promise((resolve) => void realTime.setTimeout(resolve, delayMs));
+}
+
+/** Makes this process the host if it gets the lock, and a guest otherwise. */
+export class Roles {
+  readonly #options: JoinOptions;
+  readonly #resolved: ResolvedOptions;
+  readonly #directory: string;
+  readonly #meetingPoint: MeetingPoint;
+  /** Set once a newer version of the application has upgraded the data. This process can still be its guest. */
+  #tooOld: RaftError | undefined;
+
+  constructor(options: JoinOptions, resolved: ResolvedOptions, directory: string) {
+    this.#meetingPoint = new MeetingPoint(directory);
+    // The application may change its working directory before this process takes over.
+    this.#directory = this.#meetingPoint.directory;
+    this.#options = { ...options };
+    this.#resolved = { ...resolved, directory: this.#directory };
+  }
+
+  /** Throws like `joinCluster`, and {@link TimeoutError} if the holder of the lock does not respond. */
+  async find(search: Search): Promise<Host | Guest> {
+    try {
+      if (!search.isTakeover) await this.#meetingPoint.create();
+      return await this.#find(search);
+    } catch (cause) {
+      if (cause instanceof RaftError || !(cause instanceof Error && 'syscall' in cause)) throw cause;
+      throw new StorageError('RAFT_STORAGE_IO', `cannot share ${this.#directory}: ${cause.message}`, { cause });
+    }
+  }
+
+  async #find(search: Search): Promise<Host | Guest> {
+    const startedAt = realTime.now();
+    let lockAt = search.shouldDefer ? startedAt + deferMs : 0;
+    let hasWarned = false;
+    for (;;) {
+      const host = realTime.now() >= lockAt ? await this.#tryHosting(search) : undefined;
+      if (host !== undefined) return host;
+      const guest = await Guest.attach(this.#meetingPoint, search.state()).catch((cause: unknown) => ({ cause }));
+      if (guest instanceof Guest) {
+        await this.#checkIdentity(guest);
+        if (guest.appVersion >= search.state().appVersion) return guest;
+        // The host's state machine would take this process's new commands for old ones, and a replay by the new version
+        // would then give different results. The host makes way as soon as it knows.
+        lockAt = (await guest.ended).shouldDefer ? realTime.now() + deferMs : 0;
+        await guest.release();
+      }
+      const waitedMs = realTime.now() - startedAt;
+      const cause = guest instanceof Guest ? undefined : guest.cause;
+      const problem = `the process that hosts the node of ${this.#directory} is still starting, or is not responding`;
+      if (realTime.now() >= search.deadline()) throw new TimeoutError(problem, { cause });
+      if (waitedMs >= slowTakeoverMs && !hasWarned) {
+        hasWarned = true;
+        this.#resolved.logger('warn', problem, { event: 'host_unavailable', error: cause });
+      }
+      if (waitedMs >= slowTakeoverMs && this.#tooOld !== undefined) throw this.#tooOld;
+      await pause(waitedMs < 1000 ? 10 : 100);
+    }
+  }
+
+  async #tryHosting({ isTakeover, state }: Search): Promise<Host | undefined> {
+    const unlock = this.#tooOld === undefined ? await this.#meetingPoint.tryLock() : undefined;
+    try {
+      return unlock && (await this.#host(unlock, isTakeover, state().appVersion));
+    } catch (error) {
+      if (isTakeover && this.stopHostingIfTooOld(error)) return undefined;
+      throw error;
+    }
+  }
+
+  /** Returns true if a node failed with `error` because a newer version of the application has upgraded the data. */
+  stopHostingIfTooOld(error: unknown): boolean {
+    if (!(error instanceof RaftError && error.code === 'RAFT_COMMAND_VERSION')) return false;
+    this.#tooOld = error;
+    const message = 'this process is too old to host the node; waiting for one with the newer version';
+    this.#resolved.logger('warn', message, { event: 'cannot_host', error });
+    return true;
+  }
+
+  async #checkIdentity(guest: Guest): Promise<void> {
+    const { id } = this.#options;
+    const error = guest.validateIdentity(this.#directory, this.#resolved.clusterId, id?.toString());
+    if (error === undefined) return;
+    await guest.release();
+    throw error;
+  }
+
+  async #host(unlock: () => Promise<void>, isTakeover: boolean, appVersion: number): Promise<Host> {
+    const meetingPoint = this.#meetingPoint;
+    const { clusterId, logger } = this.#resolved;
+    const { closeGraceMs = 5000, stateMachine } = this.#options;
+    let member: Member;
+    try {
+      await meetingPoint.clear();
+      member = await this.#startMember();
+    } catch (error) {
+      await unlock();
+      throw error;
+    }
+    const reusesStateMachine = typeof stateMachine === 'object';
+    const options = {
+      meetingPoint,
+      member,
+      unlock,
+      clusterId,
+      appVersion,
+      closeGraceMs,
+      isTakeover,
+      reusesStateMachine,
+      logger,
+    };
+    const host = await Host.start(options);
+    logger('info', `this process (pid ${process.pid}) now hosts the node`, { event: 'hosting' });
+    return host;
+  }
+
+  async #startMember(): Promise<Member> {
+    const deadline = realTime.now() + maxReleaseMs;
+    for (;;) {
+      try {
+        return await startMember(this.#options, this.#resolved);
+      } catch (error) {
+        const code = error instanceof RaftError ? error.code : undefined;
+        if ((code !== 'RAFT_STORAGE_IN_USE' && code !== 'RAFT_ADDRESS_IN_USE') || realTime.now() >= deadline)
+          throw error;
+        await pause(100);
+      }
+    }
+  }
+}

@@ -1,0 +1,204 @@
+import {
+  AbortedError,
+  ChannelError,
+  InvalidArgumentError,
+  NodeStoppedError,
+  RaftError,
+  TimeoutError,
+} from '@raft/core';
+import type { Channel, Connector, JobContext, Logger, NodeId } from '@raft/core';
+import { checkType, realTime } from '@raft/core/internal';
+import { instanceOf } from '../app/instance.js';
+import type { Backend } from '../backend.js';
+import { forwardingConnector } from '../local-connector.js';
+import type { JoinOptions, ResolvedOptions } from '../options.js';
+import { Host } from './host.js';
+import type { WorkerState } from './protocol.js';
+import type { Role } from './role.js';
+import { pause, Roles } from './roles.js';
+
+/** How long `joinCluster` waits for another process to start the node, which includes replaying its log. */
+const maxJoinMs = 60_000;
+/** How long `close` waits for a takeover by another process. */
+const maxCloseMs = 2000;
+
+const movingMessage = 'the node is moving to another process, or that process is not responding';
+
+/** Clients retry after a backoff, and replace a closed channel. */
+const noChannel: Channel = {
+  closed: true,
+  request: () => Promise.reject(new ChannelError('RAFT_CHANNEL_LOST', movingMessage, 'no')),
+  close() {},
+};
+
+interface Job {
+  readonly task: (context: JobContext) => unknown;
+  isStopped: boolean;
+  /** Set while the job is registered with a node in this process. */
+  stop: (() => Promise<void>) | undefined;
+}
+
+/** Joins the processes that share `directory`. */
+export async function joinShared(options: JoinOptions, resolved: ResolvedOptions, directory: string): Promise<Backend> {
+  const roles = new Roles(options, resolved, directory);
+  const appVersion =
+    options.stateMachine === undefined ? -1 : (instanceOf(options.stateMachine).commandVersions?.latest ?? 0);
+  const state = { joinedAt: realTime.wallNow(), appVersion, hasJobs: false, isClosing: false };
+  const deadline = realTime.now() + maxJoinMs;
+  const role = await roles.find({
+    isTakeover: false,
+    shouldDefer: false,
+    state: () => state,
+    deadline: () => deadline,
+  });
+  return new SharedBackend(roles, role, state, resolved.logger);
+}
+
+/**
+ * Follows the node from process to process. To a client, a takeover looks like the restart of a remote server, so its
+ * session, leases and watches continue.
+ *
+ * `whileLeader` jobs run only in the host. That is where the leader lease can be checked synchronously, and a node that
+ * stops waits for them, so they have the same guarantees as without `shared`.
+ */
+class SharedBackend implements Backend {
+  readonly id: NodeId;
+  /** Each role has its own. */
+  readonly token = 'shared';
+  readonly connector: Connector = forwardingConnector(() => this.#connect());
+  readonly #roles: Roles;
+  readonly #logger: Logger;
+  readonly #jobs = new Set<Job>();
+  readonly #channels = new Set<Channel>();
+  readonly #running: Promise<void>;
+  /** Undefined during a takeover. */
+  #role: Role | undefined;
+  #state: WorkerState;
+  #failure: RaftError | undefined;
+  #onFatal: ((error: RaftError) => void) | undefined;
+  #requestStop!: (options: { readonly leave: boolean }) => void;
+  readonly #stopRequested = new Promise<{ readonly leave: boolean }>((resolve) => (this.#requestStop = resolve));
+  #deadline = Infinity;
+
+  constructor(roles: Roles, role: Role, state: WorkerState, logger: Logger) {
+    this.id = role.nodeId;
+    this.#roles = roles;
+    this.#state = state;
+    this.#logger = logger;
+    this.#running = this.#run(role);
+  }
+
+  onFatal(listener: (error: RaftError) => void): void {
+    this.#onFatal = listener;
+  }
+
+  whileLeader(task: Job['task'], ...extra: unknown[]): () => Promise<void> {
+    checkType('job', task, 'function');
+    if (extra.some((argument) => argument !== undefined))
+      throw new InvalidArgumentError('cannot run whileLeader: it takes no options; call the returned function to stop');
+    if (this.#failure !== undefined) throw this.#stoppedError();
+    const job: Job = { task, isStopped: false, stop: undefined };
+    this.#jobs.add(job);
+    this.#register(job);
+    void this.#update({ hasJobs: true });
+    return async () => {
+      job.isStopped = true;
+      await job.stop?.();
+      this.#jobs.delete(job);
+      void this.#update({ hasJobs: this.#jobs.size > 0 });
+    };
+  }
+
+  async ready(timeoutMs: number, signal: AbortSignal | undefined): Promise<void> {
+    const deadline = realTime.now() + timeoutMs;
+    for (let leftMs = timeoutMs; leftMs > 0; leftMs = Math.ceil(deadline - realTime.now())) {
+      if (signal?.aborted === true) throw new AbortedError('the call was aborted', { cause: signal.reason });
+      if (this.#failure !== undefined || this.#state.isClosing) throw this.#stoppedError();
+      try {
+        if (this.#role !== undefined) return await this.#role.ready(leftMs, signal);
+      } catch (error) {
+        const isInterrupted = error instanceof ChannelError || (error as RaftError).code === 'RAFT_NODE_STOPPED';
+        if (!isInterrupted) throw error;
+      }
+      await pause(10);
+    }
+    throw new TimeoutError(`not ready after ${timeoutMs} ms: ${movingMessage}`);
+  }
+
+  /** Keeps the host from leaving the node to this process. */
+  beginClose(): Promise<void> {
+    return this.#update({ isClosing: true });
+  }
+
+  stop(leave: boolean): Promise<void> {
+    this.#deadline = realTime.now() + maxCloseMs;
+    this.#requestStop({ leave });
+    return this.#running;
+  }
+
+  /** Rejects only after {@link stop} was called. */
+  async #run(first: Role): Promise<void> {
+    for (let role: Role | undefined = first; role !== undefined;) {
+      this.#assume(role);
+      // If both have happened, finish the takeover first: the previous host relies on it.
+      const next = await Promise.race([role.ended, this.#stopRequested]);
+      this.#role = undefined;
+      for (const channel of this.#channels) channel.close();
+      this.#channels.clear();
+      if ('leave' in next) return role.close(next.leave);
+      if (next.error !== undefined && !this.#roles.stopHostingIfTooOld(next.error)) this.#fail(next.error);
+      role = await this.#replace(role, next.shouldDefer);
+    }
+  }
+
+  async #replace(role: Role, shouldDefer: boolean): Promise<Role | undefined> {
+    try {
+      await role.release();
+      if (this.#failure !== undefined) return undefined;
+      const search = { isTakeover: true, shouldDefer, state: () => this.#state, deadline: () => this.#deadline };
+      return await this.#roles.find(search);
+    } catch (error) {
+      // A closing process has given up on a host that does not respond. There is nothing for it to stop.
+      if (error instanceof TimeoutError && this.#state.isClosing) return undefined;
+      this.#logger('error', `cannot take over the node: ${String(error)}`, { event: 'takeover_failed', error });
+      this.#fail(error instanceof RaftError ? error : new NodeStoppedError(String(error), { cause: error }));
+      return undefined;
+    }
+  }
+
+  #assume(role: Role): void {
+    this.#role = role;
+    for (const job of this.#jobs) this.#register(job);
+    void role.update(this.#state);
+  }
+
+  #register(job: Job): void {
+    if (this.#role instanceof Host && !job.isStopped) job.stop = this.#role.whileLeader(job.task);
+  }
+
+  #connect(): Channel {
+    if (this.#role === undefined) return noChannel;
+    const channel = this.#role.connect();
+    this.#channels.add(channel);
+    return channel;
+  }
+
+  async #update(change: Partial<WorkerState>): Promise<void> {
+    this.#state = { ...this.#state, ...change };
+    await this.#role?.update(this.#state);
+  }
+
+  #fail(error: RaftError): void {
+    if (this.#failure !== undefined) return;
+    this.#failure = error;
+    // The listener is added just after `joinShared` has resolved.
+    realTime.setImmediate(() => this.#onFatal?.(error));
+  }
+
+  #stoppedError(): NodeStoppedError {
+    const cause = this.#failure;
+    return new NodeStoppedError(cause === undefined ? 'the cluster was closed' : `the node failed: ${cause.message}`, {
+      cause,
+    });
+  }
+}
