@@ -1,0 +1,81 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'vitest';
+
+export const workerFile = join(import.meta.dirname, 'worker.mjs');
+
+export interface WorkerEvent {
+  readonly pid: number;
+  readonly type:
+    | 'hosting'
+    | 'warning'
+    | 'closed'
+    | 'jobStarted'
+    | 'jobStopped'
+    | 'counted'
+    | 'pause'
+    | 'failure'
+    | 'killed';
+  readonly value?: number | string;
+}
+
+/** The events of all processes that run worker.mjs, in order. */
+export class Events {
+  readonly file: string;
+
+  constructor(directory: string) {
+    this.file = join(directory, 'events');
+    writeFileSync(this.file, '');
+  }
+
+  all(): WorkerEvent[] {
+    const lines = readFileSync(this.file, 'utf8').split('\n').slice(0, -1);
+    return lines.map((line) => JSON.parse(line) as WorkerEvent);
+  }
+
+  of(type: WorkerEvent['type']): WorkerEvent[] {
+    return this.all().filter((event) => event.type === type);
+  }
+
+  get host(): number {
+    return this.of('hosting').at(-1)!.pid;
+  }
+
+  kill(pid: number): void {
+    writeFileSync(this.file, `${JSON.stringify({ pid, type: 'killed' })}\n`, { flag: 'a' });
+    process.kill(pid, 'SIGKILL');
+  }
+
+  /** Waits until `count` live workers have each made several more writes and the job is running. Returns their pids. */
+  async working(count: number): Promise<number[]> {
+    const from = this.all().length;
+    const busy = (): number[] => {
+      const all = this.all();
+      const writes = new Map<number, number>();
+      for (const { pid, type } of all.slice(from)) if (type === 'counted') writes.set(pid, (writes.get(pid) ?? 0) + 1);
+      for (const { pid, type } of all) if (type === 'closed' || type === 'killed') writes.delete(pid);
+      const job = all.findLast(({ type }) => type === 'jobStarted');
+      return writes.has(job?.pid ?? 0) ? [...writes].filter(([, made]) => made >= 10).map(([pid]) => pid) : [];
+    };
+    await expect.poll(busy, { timeout: 30_000, interval: 100 }).toHaveLength(count);
+    return busy();
+  }
+
+  /** Checks that no lock was lost, no call failed, each write was applied once, and the runs of the job did not overlap. */
+  verify(): void {
+    expect([...this.of('failure'), ...this.of('warning')]).toEqual([]);
+    const counted = this.of('counted').map(({ value }) => Number(value));
+    expect(new Set(counted).size).toBe(counted.length);
+    // A worker that is killed may not have reported its last write.
+    expect(Math.max(...counted) - counted.length).toBeLessThanOrEqual(this.of('killed').length);
+    let running: number | undefined;
+    let lastToken = 0;
+    for (const { pid, type, value } of this.all()) {
+      if ((type === 'jobStopped' || type === 'killed') && pid === running) running = undefined;
+      if (type !== 'jobStarted') continue;
+      expect(running).toBeUndefined();
+      expect(value).toBeGreaterThan(lastToken);
+      [running, lastToken] = [pid, Number(value)];
+    }
+  }
+}

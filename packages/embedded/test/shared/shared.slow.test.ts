@@ -1,0 +1,207 @@
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { defineStateMachine } from '@raft/core';
+import type { JobContext } from '@raft/core';
+import { socketConnector } from '@raft/transport-tcp/internal';
+import { expect, expectTypeOf, it, onTestFinished } from 'vitest';
+import { joinCluster } from '../../src/index.js';
+import type { JoinOptions, SharedCluster } from '../../src/index.js';
+import { MeetingPoint } from '../../src/shared/meeting-point.js';
+import { aborted, clusterToken, freePeers, start, temporaryDirectory } from '../support.js';
+
+// The locks also exclude each other within one process, so each `joinCluster` here stands for a worker.
+
+const soon = { timeout: 30_000, interval: 10 };
+
+interface Machine {
+  /** The names of the workers that have hosted the node, in order. */
+  readonly hosts: string[];
+  readonly directory: string;
+  readonly optionsOf: (name: string) => JoinOptions & { shared: true; stateMachine?: undefined };
+  readonly worker: (name: string, options?: Partial<JoinOptions>) => Promise<SharedCluster>;
+}
+
+async function machine(common: Partial<Omit<JoinOptions, 'stateMachine'>> = {}): Promise<Machine> {
+  const directory = common.directory ?? (await temporaryDirectory());
+  const hosts: string[] = [];
+  const optionsOf: Machine['optionsOf'] = (name) => ({
+    ...common,
+    directory,
+    shared: true,
+    logger: (_level, _message, fields) => void (fields?.['event'] === 'hosting' && hosts.push(name)),
+  });
+  const worker: Machine['worker'] = async (name, options) =>
+    closeLater(await joinCluster({ ...optionsOf(name), ...options, shared: true }));
+  return { hosts, directory, optionsOf, worker };
+}
+
+function closeLater<Joined extends SharedCluster>(cluster: Joined): Joined {
+  onTestFinished(() => cluster.close());
+  return cluster;
+}
+
+function hold(cluster: SharedCluster, name: string): Promise<JobContext> {
+  return new Promise((resolve, reject) => {
+    const job = (context: JobContext): Promise<void> => (resolve(context), aborted(context.signal));
+    cluster.kv.withLock(name, job, { ttlMs: 600_000 }).catch(reject);
+  });
+}
+
+it('passes the node to the newest worker, and keeps locks, watches and data', async () => {
+  const { worker, hosts } = await machine({ closeGraceMs: 0 });
+  const [a, b, c] = [await worker('a'), await worker('b'), await worker('c')];
+  expectTypeOf(a).not.toHaveProperty('node');
+  expect(a).not.toHaveProperty('node');
+  const lock = await hold(b, 'lock');
+  const large = 'x'.repeat(500_000);
+  const { revision } = await b.kv.set('large', large);
+  const mirror = await b.kv.mirror('flags/');
+  await Promise.all([a.close(), b.ready()]);
+  await c.kv.set('flags/beta', 'on');
+  await expect.poll(() => mirror.get('flags/beta'), soon).toBeDefined();
+  expect(hosts).toEqual(['a', 'c']);
+  expect(await b.kv.get('large')).toMatchObject({ revision, value: { length: large.length } });
+  expect(await c.kv.tryWithLock('lock', () => {})).toEqual({ acquired: false });
+  expect(lock.isHeld()).toBe(true);
+});
+
+it('keeps the node running until the workers that close with the host have released their locks', async () => {
+  const { worker, hosts, directory } = await machine({ closeGraceMs: 0 });
+  const [a, b] = [await worker('a'), await worker('b', { closeGraceMs: 30_000 })];
+  let finish!: () => void;
+  await new Promise<void>((started) => {
+    void b.kv.withLock('lock', () => new Promise<void>((resolve) => ((finish = resolve), started())), {
+      ttlMs: 600_000,
+    });
+  });
+  const closing = [b.close()];
+  await b.kv.set('draining', 'yes');
+  closing.push(a.close());
+  for (let i = 0; i < 20; i++) await b.kv.increment('count');
+  finish();
+  await Promise.all(closing);
+  expect(hosts).toEqual(['a']);
+  expect(readdirSync(join(directory, 'workers'))).toEqual(['LOCK']);
+  const alone = await start({ directory });
+  expect(await alone.kv.tryWithLock('lock', () => {})).toMatchObject({ acquired: true });
+});
+
+it('moves the node to a worker that has a leader-only job if the host has none, and back', async () => {
+  const { optionsOf, hosts } = await machine();
+  const a = closeLater(await joinCluster({ ...optionsOf('a'), stateMachine: counter(0) }));
+  const b = closeLater(await joinCluster({ ...optionsOf('b'), stateMachine: counter(0) }));
+  await b.app.propose(['add']);
+  const first = await new Promise<JobContext>((resolve) => b.whileLeader(resolve));
+  const second = new Promise<JobContext>((resolve) => a.whileLeader(resolve));
+  expect(await a.app.propose(['add'])).toBe(2);
+  await b.close();
+  expect((await second).token).toBeGreaterThan(first.token);
+  expect(first.signal.aborted).toBe(true);
+  expect(await a.app.propose(['add'])).toBe(3);
+  expect(hosts).toEqual(['a', 'b', 'a']);
+});
+
+function counter(latest: number) {
+  const create = defineStateMachine({
+    initial: { count: 0 },
+    commands: { add: (state) => ++state.count, reset: (state) => (latest > 0 ? (state.count = 0) : -1) },
+    queries: { count: (state) => state.count },
+  });
+  const of = ([name]: readonly unknown[]): number => (latest > 0 && name === 'reset' ? 1 : 0);
+  return Object.assign(create(), { commandVersions: { latest, of } });
+}
+
+it('never sends a new command to an old state machine, and lets old workers wait for a new host', async () => {
+  const { optionsOf, hosts } = await machine();
+  const fatal: unknown[] = [];
+  const errors: string[] = [];
+  const { logger } = optionsOf('old');
+  const old = closeLater(
+    await joinCluster({
+      ...optionsOf('old'),
+      stateMachine: () => counter(0),
+      onFatal: (error) => fatal.push(error),
+      logger: (level, message, fields) => (
+        fields?.['event'] === 'cannot_host' && errors.push(message),
+        logger!(level, message, fields)
+      ),
+    }),
+  );
+  await old.app.propose(['add']);
+  const upgraded = closeLater(await joinCluster({ ...optionsOf('new'), stateMachine: () => counter(1) }));
+  expect(await upgraded.app.propose(['reset'])).toBe(0);
+  expect(await old.app.propose(['add'])).toBe(1);
+  await upgraded.close();
+  await expect.poll(() => errors, soon).toHaveLength(1);
+  closeLater(await joinCluster({ ...optionsOf('next'), stateMachine: () => counter(1) }));
+  expect(await old.app.read(['count'])).toBe(1);
+  expect({ hosts, fatal }).toEqual({ hosts: ['old', 'new', 'next'], fatal: [] });
+  await old.close();
+});
+
+it('is one member of a cluster with peers and a cluster token', async () => {
+  const common = { peers: await freePeers(2), clusterToken };
+  const { worker } = await machine({ ...common, id: 1 });
+  const [a, b] = [await worker('a'), await worker('b')];
+  await expect(b.ready({ timeoutMs: 50 })).rejects.toMatchObject({ code: 'RAFT_TIMEOUT' });
+  await expect(worker('c', { id: 2 })).rejects.toMatchObject({ code: 'RAFT_STORAGE_IDENTITY' });
+  const other = await start({ ...common, id: 2 });
+  await b.ready({ timeoutMs: 30_000 });
+  const running = new Set<string>();
+  let most = 0;
+  for (const [name, cluster] of Object.entries({ a, b, other })) {
+    cluster.whileLeader(({ signal }) => {
+      most = Math.max(most, running.add(name).size);
+      signal.addEventListener('abort', () => running.delete(name));
+    });
+  }
+  await expect.poll(() => running.size, soon).toBe(1);
+  await a.close();
+  await b.kv.set('key', 'value', { timeoutMs: 30_000 });
+  await expect.poll(() => running.size, soon).toBe(1);
+  expect(most).toBe(1);
+  await b.close();
+});
+
+it('with discover, keeps its id and its vote until the last worker closes', async () => {
+  const addresses = Object.values(await freePeers(2));
+  const common = { discover: addresses, voters: 1, clusterToken };
+  const { worker } = await machine({ ...common, discover: [addresses[0]!], listen: addresses[0], bootstrapExpect: 1 });
+  const [a, b] = [await worker('a'), await worker('b')];
+  await b.ready({ timeoutMs: 30_000 });
+  const { node, ready } = await start({ ...common, listen: addresses[1], bootstrapExpect: 0 });
+  await ready({ timeoutMs: 30_000 });
+  const { membership } = node.status();
+  expect(membership.learners).toEqual([node.id]);
+  await a.close({ leave: true });
+  await b.kv.set('key', 'value', { timeoutMs: 30_000 });
+  expect(node.status().membership).toEqual(membership);
+  await b.close({ leave: true });
+  await expect.poll(() => node.status().membership, soon).toMatchObject({ voters: [node.id], learners: [] });
+});
+
+it('serves only the owner of the directory, however long its path is', async () => {
+  const { worker, directory } = await machine({ directory: join(await temporaryDirectory(), 'long'.repeat(40)) });
+  const [, b] = await Promise.all([worker('a'), worker('b')]);
+  await b.kv.set('key', 'value');
+  const meetingPoint = new MeetingPoint(directory);
+  const { socket } = JSON.parse(readFileSync(join(meetingPoint.path, 'host.json'), 'utf8')) as { socket: string };
+  expect(statSync(meetingPoint.path).mode & 0o777).toBe(0o700);
+  expect(statSync(join(meetingPoint.path, socket)).isSocket()).toBe(true);
+  const channel = socketConnector(() => meetingPoint.connect(socket)).connect('host');
+  onTestFinished(() => channel.close());
+  await expect(channel.request(new Uint8Array(0))).rejects.toThrow('invalid token');
+});
+
+it('names the option when the directory or the port is in use', async () => {
+  const common = { id: 1, peers: await freePeers(1) };
+  const directory = await temporaryDirectory();
+  await start({ directory, ...common });
+  const message = expect.stringContaining('shared: true');
+  await expect(start({ directory })).rejects.toMatchObject({ code: 'RAFT_STORAGE_IN_USE', message });
+  await expect(start(common)).rejects.toMatchObject({ code: 'RAFT_ADDRESS_IN_USE', message });
+  await expect(joinCluster({ directory, shared: true })).rejects.toMatchObject({
+    code: 'RAFT_STORAGE_IN_USE',
+    message,
+  });
+});
