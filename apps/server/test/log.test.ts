@@ -86,10 +86,10 @@ describe('the log', () => {
 
   it('documents exactly the event names that the sources log', () => {
     const sources = repositoryFiles()
-      .filter((path) => /^(packages\/(cli|core|net)|apps\/server)\/src\/.*\.ts$/.test(path))
+      .filter((path) => /^(packages\/(cli|core|net|service)|apps\/server)\/src\/.*\.ts$/.test(path))
       .map((path) => read(path))
       .join('');
-    const logged = [...sources.matchAll(/(?:(?<!on\()\bevent: |#log\('\w+', )'(\w+)'/g)].map(([, name]) => name);
+    const logged = [...sources.matchAll(/(?:(?<!on\()\bevent: |\blog\(\s*'\w+',\s+)'(\w+)'/g)].map(([, name]) => name);
     const [table = ''] = /^\| event .*?\n\n/ms.exec(read('apps/server/README.md')) ?? [];
     const documented = [...table.matchAll(/^\| `(\w+)`/gm)].map(([, name]) => name);
     expect(documented).toContain('role');

@@ -20,7 +20,7 @@ export function Strips({ report, ui, words }: StripsProps): JSX.Element {
   const addresses = membershipOf(report)?.addresses;
   const idLength = Math.max(...report.nodes.map(({ id }) => id.length));
   return (
-    <div class="strips" style={{ '--id-length': idLength }}>
+    <div class="strips" style={{ '--id-length': idLength, '--index-length': words.count(last).length }}>
       <p class="ends" aria-hidden="true">
         <span>{words.count(last - span + 1)}</span>
         <span>{words.count(last)}</span>
