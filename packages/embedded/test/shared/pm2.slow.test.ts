@@ -1,5 +1,7 @@
+import { execFile } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
 import { launch } from '../../../../tests/process/support/programs.js';
 import { temporaryDirectory } from '../support.js';
@@ -15,8 +17,8 @@ it(
     const directory = await temporaryDirectory();
     const events = new Events(directory);
     const flags = ['--prefix', directory, '--ignore-scripts', '--no-audit', '--no-fund', '--no-update-notifier'];
-    const npm = launch('npm', ['install', `pm2@${version}`, ...flags], {});
-    expect(await npm.ended).toMatchObject({ code: 0 });
+    // Unlike `launch`, this keeps the variables that configure the registry and its certificates.
+    await promisify(execFile)('npm', ['install', `pm2@${version}`, '--prefer-offline', ...flags], { timeout: 120_000 });
 
     const env = {
       PM2_HOME: join(directory, 'pm2'),
