@@ -6,7 +6,6 @@ import type { KvAnswer, KvQuery, KvResult } from '@raft/kv';
 import { totalMemoryBytes } from '@raft/kv/internal';
 import { createDiscovery } from '@raft/net/internal';
 import { loadAutopilot } from '@raft/service/internal';
-import { fileStorage } from '@raft/storage-file';
 import { memoryStorage } from '@raft/storage-memory';
 import { caughtUp } from './caught-up.js';
 import type { ReadyLimits } from './caught-up.js';
@@ -61,7 +60,9 @@ export async function startMember(options: JoinOptions, given: ResolvedOptions):
       ? { stateMachine: store, serve: kvService }
       : (await import('./app/host.js')).hostApp(store, options.stateMachine);
 
-  const storage = directory === undefined ? memoryStorage() : fileStorage({ directory, logger });
+  // Load the file backend on demand, because clients and ephemeral instances do not need it.
+  const storage =
+    directory === undefined ? memoryStorage() : (await import('@raft/storage-file')).fileStorage({ directory, logger });
   const startAutopilot = discovery && (await loadAutopilot());
   const resolved = discovery === undefined ? given : await identify(given, discovery, storage).catch(explainStartError);
   const { id, network } = resolved;
