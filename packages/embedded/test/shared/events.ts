@@ -63,6 +63,7 @@ export class Events {
 
   /** Checks that no lock was lost, no call failed, each write was applied once, and the runs of the job did not overlap. */
   verify(): void {
+    // A running worker could have a write that it has not reported yet, so call this after all have exited.
     expect([...this.of('failure'), ...this.of('warning')]).toEqual([]);
     const counted = this.of('counted').map(({ value }) => Number(value));
     expect(new Set(counted).size).toBe(counted.length);

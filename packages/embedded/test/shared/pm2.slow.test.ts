@@ -56,7 +56,6 @@ it(
       console.log(
         `${name}: ${valuesOf('counted').length} writes, ${valuesOf('hosting').length} new hosts, slowest write ${pause} ms`,
       );
-      events.verify();
       return pids;
     };
     const started = await step('start', 4, () => pm2('start', 'ecosystem.json'));
