@@ -38,10 +38,11 @@ const { output } = await bundle.generate({
         test: matches(/\/proto\/src\/(generated\/protos\.js|token\.ts)$|\/node_modules\/yargs\//),
         priority: 1,
       },
+      { name: 'pino', test: matches(/\/node_modules\/pino\//) },
       {
         name: 'program',
         test: matches(
-          /\/(cli\/src\/|core\/src\/(callbacks|check-options)\.ts$|server\/src\/(flags\/(?!config-(text|yaml))|node\/http-connections))/,
+          /\/(cli\/src\/|core\/src\/(abort|callbacks|check-options|clock|logger|types)\.ts$|server\/src\/(flags\/(?!config-(text|yaml))|node\/http-connections))/,
         ),
       },
     ],
@@ -57,10 +58,10 @@ await bundle.close();
 const files = new Map(
   output.map((file) => [file.fileName, file.type === 'chunk' ? escapeNonAscii(file.code) : String(file.source)]),
 );
-// The generated message codecs and yargs are much of what the binaries load at startup, so minify them. Our own code
-// stays readable in stack traces.
+// The generated message codecs, yargs and pino are much of what the binaries load at startup, so minify them. Our own
+// code stays readable in stack traces.
 for (const file of output) {
-  if (file.type !== 'chunk' || file.name !== 'generated') continue;
+  if (file.type !== 'chunk' || !['generated', 'pino'].includes(file.name)) continue;
   const { code, errors } = minifySync(file.fileName, file.code, { module: true });
   if (errors.length > 0) throw new Error(`cannot minify ${file.fileName}: ${errors[0]?.message}`);
   files.set(file.fileName, escapeNonAscii(code));

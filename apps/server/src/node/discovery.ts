@@ -1,3 +1,4 @@
+import { readdir } from 'node:fs/promises';
 import type { Connector, Logger, Storage } from '@raft/core';
 import type { TlsConfig } from '@raft/net';
 import { createDiscovery, defaultListen, findOwnAddress, tlsForDiscovery } from '@raft/net/internal';
@@ -5,8 +6,8 @@ import { generateNodeId, loadAutopilot } from '@raft/service/internal';
 import type { Autopilot } from '@raft/service/internal';
 import { storedNodeId } from '@raft/storage-common/internal';
 import type { DiscoveryOptions } from './discovery-options.js';
-import { hasData } from './earlier-data.js';
 import type { ServerOptions } from './options.js';
+import { detectStorage } from '../storages.js';
 import { UsageError } from '../usage-error.js';
 
 /** What `--discover` adds to a server. */
@@ -45,7 +46,7 @@ export async function prepareDiscovery(
 
 /** `--id` may stay on the command line of a node that switches from `--peers`, but it cannot name a new node. */
 async function readId({ id, clusterId, directory }: ServerOptions, storage: Storage): Promise<string> {
-  if (id !== '' && !(await hasData(directory))) {
+  if (id !== '' && detectStorage(await readdir(directory)) === undefined) {
     throw new UsageError(`--discover generates the ID of a new node, and ${directory} has no data; remove --id`);
   }
   const stored = await storedNodeId(storage, clusterId, generateNodeId());
