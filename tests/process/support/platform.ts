@@ -38,7 +38,12 @@ export interface Instance {
 export const port = 22_042;
 export const discover: string = `app.test:${port}`;
 const token = 'a-client-token-for-tests';
-const patiently = { timeout: 40_000, interval: 20 };
+
+async function until(what: string, condition: () => boolean): Promise<void> {
+  await expect
+    .poll(condition, { timeout: 40_000, interval: 20, message: `timed out waiting until ${what}` })
+    .toBe(true);
+}
 
 /** Runs processes as a container platform does: each has its own IP address, and one DNS name lists those that exist. */
 export class Platform {
@@ -116,7 +121,7 @@ export class Platform {
     });
     this.instances.push(instance);
     this.#publish();
-    await expect.poll(() => instance.id, { ...patiently, message: `${host} is not ready` }).toBeDefined();
+    await until(`${host} is ready`, () => instance.id !== undefined);
     return instance;
   }
 
@@ -127,11 +132,11 @@ export class Platform {
       status !== undefined &&
       status.voters.every((id) => ids.includes(id)) &&
       (ids.length < 3 || status.voters.length === 3);
-    await expect.poll(() => this.instances.filter((each) => !isSettled(each)), patiently).toEqual([]);
+    await until('the voters have settled', () => this.instances.every(isSettled));
     const since = Date.now();
     const hasWritten = ({ host }: Instance): boolean =>
       this.events('wrote').some((each) => each.host === host && each.at > since);
-    await expect.poll(() => this.instances.every(hasWritten), patiently).toBe(true);
+    await until('every instance has written', () => this.instances.every(hasWritten));
   }
 
   /** A client in the test's process, which finds the cluster through DNS. */
