@@ -4,7 +4,7 @@ export { instrumentsOf } from './observe/instruments.js';
 export type { Instruments, MachineMetric } from './observe/instruments.js';
 export { describeMembers } from './observe/members.js';
 export type { LeaderContacts, MemberReport } from './observe/members.js';
-export { newUuid } from './consensus/extensions/cluster-uuid.js';
+export { newUuid } from './consensus/extensions/uuid.js';
 export { realTime } from './real-time.js';
 export { shellWord } from './shell-word.js';
 export {

@@ -1,4 +1,3 @@
-import type { Random } from '../../clock.js';
 import type { Message } from '../../messages.js';
 import { becomeFollower } from '../election.js';
 import type { RaftState } from '../state.js';
@@ -56,14 +55,4 @@ export function stamp(state: RaftState, messages: readonly Message[]): readonly 
       (message as Stamped).recordedStoreId = configuration.stores[message.to] ?? '';
   }
   return messages;
-}
-
-/** A random UUID (version 4). */
-export function newUuid(random: Random): string {
-  const hex = (digits: number): string =>
-    Math.floor(random() * 16 ** digits)
-      .toString(16)
-      .padStart(digits, '0');
-  const variant = (8 + Math.floor(random() * 4)).toString(16);
-  return `${hex(8)}-${hex(4)}-4${hex(3)}-${variant}${hex(3)}-${hex(6)}${hex(6)}`;
 }

@@ -5,7 +5,7 @@ import { hasCaughtUp } from '../followers.js';
 import { appendEntry } from '../leader.js';
 import type { Change } from '../membership.js';
 import type { Leader, RaftState } from '../state.js';
-import { newUuid } from './cluster-uuid.js';
+import { newUuid } from './uuid.js';
 import { withCommonCommandVersion } from './command-version.js';
 import { hasLostStorage, isUnrecorded, storeOf, withStores } from './store-identity.js';
 

@@ -3,7 +3,7 @@ import type { Configuration, NodeId } from '../../types.js';
 import { isVoter } from '../configuration.js';
 import type { Progress } from '../progress.js';
 import type { Leader, RaftState } from '../state.js';
-import { newUuid } from './cluster-uuid.js';
+import { newUuid } from './uuid.js';
 
 // Each store gets a random ID when it is created, and the configuration records the store ID of every member. A member
 // that returns with a different store ID has lost its log and its vote, so neither its votes nor its acknowledgments
