@@ -27,7 +27,7 @@ import { median, medianAndRange, sum } from './harness/report.mjs';
  * @property {() => Promise<Target>} start
  * @property {boolean} [oneClient] Writes and reads by number of callers, who share a client.
  * @property {string[]} [separateClients] Writes with a client per caller, for the tables of these transports.
- * @property {string} [cold] The name of the operation in the table of the first seconds. Default: no row.
+ * @property {string | undefined} [cold] The name of the operation in the table of the first seconds. Default: no row.
  * @property {boolean} [inProcess] Calls of `node.propose`.
  */
 

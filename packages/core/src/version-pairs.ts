@@ -42,5 +42,7 @@ export function coveringVersion(a: number, b: number): number {
 }
 
 export function describeVersion(version: number): string {
-  return isPair(version) ? `${firstVersion(version)} with stateMachine version ${secondVersion(version)}` : `${version}`;
+  return isPair(version)
+    ? `${firstVersion(version)} with stateMachine version ${secondVersion(version)}`
+    : `${version}`;
 }

@@ -9,8 +9,9 @@ import { joinCluster } from '../src/index.js';
 import type { Cluster, JoinOptions } from '../src/index.js';
 import { freePeers, start, temporaryDirectory } from './support.js';
 
+const noAccounts: Record<string, number> = {};
 const bank = defineStateMachine({
-  initial: {} as Record<string, number>,
+  initial: noAccounts,
   commands: {
     deposit(state, name: string, amount: number) {
       if (amount < 0) throw new Error('negative amount');
@@ -106,7 +107,8 @@ describe('joinCluster({ stateMachine })', () => {
     const inspector = await inspectFileStorage({ directory: member.directory });
     const configuration = { voters: ['1'], outgoing: [], learners: [], stores: {}, returning: [], addresses: peers };
     const copyTo = `${await temporaryDirectory()}/backup`;
-    await inspector.recover({ apply: true, copyTo, clusterId: 'new', configuration }).finally(() => inspector.close());
+    await inspector.recover({ apply: true, copyTo, clusterId: 'new', configuration });
+    await inspector.close();
 
     await expect(start({ ...member, clusterId: 'new' })).rejects.toThrow('runs only the key-value store');
     const { app } = await startBank({ ...member, clusterId: 'new' });

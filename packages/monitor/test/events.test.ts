@@ -18,6 +18,7 @@ async function serve() {
     hasStopped: () => false,
     notReady: async () => undefined,
     metrics: async () => '',
+    members: async () => [],
     live: { report: () => ({ clusterId: String(++seen.reports), nodes: [] }), release: () => void seen.releases++ },
   };
   const tokens = (token: string) => {

@@ -62,7 +62,10 @@ describe('a lookup', () => {
     ['the discover function failed: denied', () => Promise.reject(new Error('denied'))],
     ['invalid result of discover: must be an array of addresses, got a string', () => 'a:1' as never],
     ['invalid result of discover: too many addresses', () => ports.map((port) => `127.0.0.1:${port}`)],
-    ['too many addresses (257; the limit is 256)', ['four.test:1', ...ports.slice(2).map((port) => `127.0.0.1:${port}`)]],
+    [
+      'too many addresses (257; the limit is 256)',
+      ['four.test:1', ...ports.slice(2).map((port) => `127.0.0.1:${port}`)],
+    ],
   ])('fails with "%s"', async (message, source) => {
     await expect(createDiscovery(source, { timeoutMs: 30_000 })()).rejects.toThrow(message);
   });

@@ -78,7 +78,7 @@ describe('with a saturated thread pool', () => {
         const opened = /^openat\(.* = (\d+)</.exec(line)?.[1];
         if (opened !== undefined) openedAs.set(opened, line);
         const written = /^pwrite64\((\d+)<.*\.log>/.exec(line)?.[1];
-        if (written !== undefined) expect(openedAs.get(written), line).toContain('O_DSYNC');
+        if (written !== undefined) expect(openedAs.get(written)).toContain('O_DSYNC');
       }
     },
   );

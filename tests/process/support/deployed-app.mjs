@@ -18,11 +18,12 @@ const { kv, node } = cluster;
 
 let isStopping = false;
 let writing;
-process.on('SIGTERM', async () => {
+async function shutDown() {
   isStopping = true;
   await writing;
   await cluster.close();
-});
+}
+process.on('SIGTERM', () => void shutDown());
 // Exit with the test's process.
 process.stdin.on('end', () => process.exit(1)).resume();
 process.stdin.unref();

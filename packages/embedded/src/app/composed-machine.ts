@@ -123,7 +123,7 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
     };
     changed.add(this.#token);
     const values = this.#app.apply(own);
-    return isThenable(values) ? Promise.resolve(values).then(finish) : finish(values as unknown[]);
+    return isThenable(values) ? Promise.resolve(values).then(finish) : finish(values);
   }
 
   #resultOf(value: unknown, index: LogIndex): AppResult {

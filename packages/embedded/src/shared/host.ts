@@ -133,10 +133,12 @@ export class Host implements Role {
       await meetingPoint.clear().catch((error: unknown) => {
         logger('debug', `cannot clean up ${meetingPoint.path}; the next host will`, { error });
       });
-      await unlock().finally(() => {
+      try {
+        await unlock();
+      } finally {
         this.#guests.dismiss();
-        return this.#server?.close();
-      });
+        await this.#server?.close();
+      }
     }
   }
 

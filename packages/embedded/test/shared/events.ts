@@ -1,6 +1,7 @@
+import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect } from 'vitest';
+import { vi } from 'vitest';
 
 export const workerFile = join(import.meta.dirname, 'worker.mjs');
 
@@ -57,25 +58,25 @@ export class Events {
       const job = all.findLast(({ type }) => type === 'jobStarted');
       return writes.has(job?.pid ?? 0) ? [...writes].filter(([, made]) => made >= 10).map(([pid]) => pid) : [];
     };
-    await expect.poll(busy, { timeout: 30_000, interval: 100 }).toHaveLength(count);
+    await vi.waitFor(() => assert.equal(busy().length, count), { timeout: 30_000, interval: 100 });
     return busy();
   }
 
   /** Checks that no lock was lost, no call failed, each write was applied once, and the runs of the job did not overlap. */
   verify(): void {
     // A running worker could have a write that it has not reported yet, so call this after all have exited.
-    expect([...this.of('failure'), ...this.of('warning')]).toEqual([]);
+    assert.deepEqual([...this.of('failure'), ...this.of('warning')], []);
     const counted = this.of('counted').map(({ value }) => Number(value));
-    expect(new Set(counted).size).toBe(counted.length);
+    assert.equal(new Set(counted).size, counted.length);
     // A worker that is killed may not have reported its last write.
-    expect(Math.max(...counted) - counted.length).toBeLessThanOrEqual(this.of('killed').length);
+    assert.ok(Math.max(...counted) - counted.length <= this.of('killed').length, 'a write was applied twice');
     let running: number | undefined;
     let lastToken = 0;
     for (const { pid, type, value } of this.all()) {
       if ((type === 'jobStopped' || type === 'killed') && pid === running) running = undefined;
       if (type !== 'jobStarted') continue;
-      expect(running).toBeUndefined();
-      expect(value).toBeGreaterThan(lastToken);
+      assert.equal(running, undefined);
+      assert.ok(Number(value) > lastToken, `token ${value} follows ${lastToken}`);
       [running, lastToken] = [pid, Number(value)];
     }
   }

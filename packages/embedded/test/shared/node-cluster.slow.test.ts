@@ -28,7 +28,7 @@ it('workers of node:cluster keep their locks while others are killed, reloaded a
   const old = await events.working(2);
 
   program.child.stdin!.write('fork');
-  const [newest] = (await events.working(3)).filter((pid) => !old.includes(pid));
+  const newest = (await events.working(3)).find((pid) => !old.includes(pid));
   process.kill(events.host, 'SIGINT');
   await expect.poll(() => events.of('closed'), { timeout: 30_000 }).toHaveLength(1);
   const left = await events.working(2);

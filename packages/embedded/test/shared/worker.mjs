@@ -20,14 +20,15 @@ const cluster = await joinCluster({
 const { kv } = cluster;
 const stopping = new AbortController();
 
-process.once('SIGINT', async () => {
+async function shutDown() {
   stopping.abort();
   await load;
   await cluster.close();
   report('closed');
   // The channel to the primary would keep the process alive.
   process.exit(0);
-});
+}
+process.once('SIGINT', () => void shutDown());
 
 cluster.whileLeader(({ signal, token }) => {
   report('jobStarted', token);

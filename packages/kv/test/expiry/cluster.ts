@@ -72,10 +72,13 @@ export class ExpiryCluster {
     return this.members.filter((member) => member !== leader);
   }
 
-  /** Starts or restarts every node, and waits for a leader. */
+  /** Starts or restarts every node, and waits for a leader that has applied its log. */
   async startAll(): Promise<void> {
     for (const id of this.#ids) await this.start(id);
-    await this.until(() => this.#leaders.length > 0);
+    await this.until(() => {
+      const status = this.#leaders[0]?.node.status();
+      return status !== undefined && status.appliedIndex === status.lastIndex;
+    });
   }
 
   /** Starts or restarts a node. As in a new process, its monotonic clock has a new origin. */

@@ -18,7 +18,7 @@ export async function findRecords(name: string, signal: AbortSignal): Promise<re
   if (custom !== undefined) resolver.setServers(custom);
   onAbort(signal, () => resolver.cancel());
 
-  let failure: unknown;
+  let failure: Error | undefined;
   for (const candidate of searchedNames(name)) {
     signal.throwIfAborted();
     const results = await Promise.allSettled([
@@ -28,7 +28,7 @@ export async function findRecords(name: string, signal: AbortSignal): Promise<re
     const records = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
     if (records.length > 0) return records;
     for (const result of results) {
-      if (result.status === 'rejected' && !isMissingName(result.reason)) failure ??= result.reason;
+      if (result.status === 'rejected' && !isMissingName(result.reason)) failure ??= result.reason as Error;
     }
   }
   if (failure !== undefined) throw failure;

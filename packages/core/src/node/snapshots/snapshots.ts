@@ -248,7 +248,8 @@ export class Snapshots {
     const release = await this.#writing.lock();
     try {
       if (this.#isStopped || this.#latest !== undefined || raft.lastIndex > 0) return false;
-      await machine.recovered?.(meta.index);
+      // A JavaScript state machine may return a promise.
+      await Promise.resolve(machine.recovered?.(meta.index));
       await writeSnapshot(storage, meta, frameSnapshot(encodeSessions(sessions), machine.snapshot()));
       return await this.#install(meta);
     } catch (error) {
