@@ -246,3 +246,25 @@ describe('joinCluster({ stateMachine })', () => {
     expect(await follower.app.read(['balance', 'ada'], patient)).toBe(3);
   });
 });
+
+it('lets an old instance finish closing when its removal enables the state machine', async () => {
+  const discover = Object.values(await freePeers(2));
+  const problems: string[] = [];
+  const options = { ...quiet, ephemeral: true, bootstrapExpect: 1 };
+  const old = await joinCluster({
+    ...options,
+    discover: discover[0],
+    listen: discover[0],
+    logger: (level, message) => void (level === 'error' && problems.push(message)),
+    onFatal: (error) => void problems.push(error.message),
+  });
+  onTestFinished(old.close);
+  await old.ready(patient);
+  const next = await joinCluster({ ...options, discover, listen: discover[1], stateMachine: bank });
+  onTestFinished(next.close);
+  await next.ready(patient);
+
+  await old.close();
+  expect(problems).toEqual([]);
+  expect(await next.app.propose(['deposit', 'ada', 1], patient)).toBe(1);
+}, 60_000);

@@ -1,7 +1,13 @@
 import { guard, isThenable, onRejection } from '../callbacks.js';
 import { checkList, checkOptional, checkType } from '../check-arguments.js';
 import { checkCallOptions, isArrayCallback, noOptions } from '../check-options.js';
-import { AbortedError, InvalidArgumentError, NodeStoppedError, OverloadedError } from '../errors.js';
+import {
+  AbortedError,
+  CommandVersionError,
+  InvalidArgumentError,
+  NodeStoppedError,
+  OverloadedError,
+} from '../errors.js';
 import type { RaftError } from '../errors.js';
 import { silent } from '../logger.js';
 import type { JobContext } from '../job.js';
@@ -246,6 +252,9 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   /** Stops the node after a fatal error, so that it cannot acknowledge data that it may have lost. */
   #fail(what: string, cause: unknown): void {
     if (this.#state === 'stopped') return;
+    // Removing the last old member raises the command version, and that member may still receive the entry.
+    if (cause instanceof CommandVersionError && this.#driver?.control.manager?.status().phase === 'stopping')
+      return void this.#closeQuietly();
     const detail = describeThrown(cause);
     const error = new NodeStoppedError(`node ${this.id} stopped: ${what}: ${detail}`, { cause });
     this.#failure = error;
