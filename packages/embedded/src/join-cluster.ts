@@ -102,7 +102,17 @@ export async function joinCluster(options: JoinOptions): Promise<SharedCluster> 
     checkOptions('ready', { ...limits, signal }, callOptionNames);
     checkTimeout(timeoutMs);
     if (closing !== undefined) throw new NodeStoppedError('not ready: the cluster was closed');
-    await backend.ready(timeoutMs, signal);
+    try {
+      await backend.ready(timeoutMs, signal);
+    } catch (error) {
+      // Rejecting a top-level `await cluster.ready()` ends the process. Let the handover finish first, and then the
+      // caller of `close`, which usually exits.
+      if (closing !== undefined && error instanceof NodeStoppedError) {
+        await Promise.allSettled([closing]);
+        await new Promise<void>((resolve) => void realTime.setImmediate(resolve));
+      }
+      throw error;
+    }
   };
   const shutDown = async (leave: boolean): Promise<void> => {
     const announced = backend.beginClose?.();

@@ -6,6 +6,7 @@ import type { KvAnswer, KvQuery, KvResult } from '@raft/kv';
 import { totalMemoryBytes } from '@raft/kv/internal';
 import { createDiscovery } from '@raft/net/internal';
 import { loadAutopilot } from '@raft/service/internal';
+import type { Autopilot } from '@raft/service/internal';
 import { memoryStorage } from '@raft/storage-memory';
 import { caughtUp } from './caught-up.js';
 import type { ReadyLimits } from './caught-up.js';
@@ -84,25 +85,30 @@ export async function startMember(options: JoinOptions, given: ResolvedOptions):
     ...(join !== true && discovery === undefined && { bootstrap: network?.peers ?? { [id]: localAddress } }),
     ...(electionTimeoutMs !== undefined && { electionTimeoutMs }),
   }).catch(explainStartError);
-  if (failure !== undefined) {
-    // Wait until the directory and the port are released. The node has logged any error in doing so.
-    await node.stop().catch(() => 'the failure is the cause');
-    throw failure;
-  }
-  if (join === true && node.status().lastIndex === 0) warnOfWaitingToJoin(resolved);
 
   const stopped = new AbortController();
-  const autopilot =
-    discovery &&
-    startAutopilot!({
-      ...discovery.settings,
-      node,
-      address: network!.address,
-      connector: members!,
-      discover: createDiscovery(discovery.source, { listen: discovery.listen, signal: stopped.signal }),
-      ephemeral: directory === undefined,
-    });
-  const stopLearningMemory = members && learnMemory(node, members, memory);
+  let autopilot: Autopilot | undefined;
+  let stopLearningMemory: (() => void) | undefined;
+  try {
+    if (failure !== undefined) throw failure;
+    if (join === true && node.status().lastIndex === 0) warnOfWaitingToJoin(resolved);
+    autopilot =
+      discovery &&
+      startAutopilot!({
+        ...discovery.settings,
+        node,
+        address: network!.address,
+        connector: members!,
+        discover: createDiscovery(discovery.source, { listen: discovery.listen, signal: stopped.signal }),
+        ephemeral: directory === undefined,
+      });
+    stopLearningMemory = members && learnMemory(node, members, memory);
+  } catch (error) {
+    // Wait until the directory and the port are released. The node has logged any error in doing so.
+    await node.stop().catch(() => 'the first error is the cause');
+    stopped.abort();
+    throw error;
+  }
   const endBackgroundWork = (): void => {
     stopLearningMemory?.();
     stopped.abort();

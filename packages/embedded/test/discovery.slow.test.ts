@@ -2,12 +2,19 @@ import dns from 'node:dns';
 import { once } from 'node:events';
 import { readdir } from 'node:fs/promises';
 import { createServer } from 'node:net';
+import { defineStateMachine } from '@raft/core';
+import { loadAutopilot } from '@raft/service/internal';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { startDnsServer } from '../../../tests/support/dns-server.js';
 import { certify } from '../../../tests/support/pki.js';
 import { connectCluster, joinCluster } from '../src/index.js';
 import type { Cluster, ConnectOptions, JoinOptions } from '../src/index.js';
 import { aborted, clusterToken, freePeers, start, temporaryDirectory } from './support.js';
+
+vi.mock(import('@raft/service/internal'), async (importOriginal) => {
+  const original = await importOriginal();
+  return { ...original, loadAutopilot: vi.fn(original.loadAutopilot) };
+});
 
 const patiently = { timeout: 30_000 };
 const limits = { timeoutMs: 30_000 };
@@ -51,8 +58,41 @@ it.each(['peers', 'discover'])('ready with %s ends at its timeout, its signal or
   await expect(cluster.ready({ signal: AbortSignal.timeout(10) })).rejects.toMatchObject({ code: 'RAFT_ABORTED' });
   const waiting = cluster.ready().catch((error: unknown) => error);
   if (option === 'peers') await expect(cluster.close({ leave: true })).rejects.toThrow('leave requires discover');
-  await cluster.close();
+  // An application exits when `close` resolves, and would crash if `ready` rejected before that.
+  expect(await Promise.race([waiting, cluster.close().then(() => 'closed')])).toBe('closed');
   expect(await waiting).toMatchObject({ code: 'RAFT_NODE_STOPPED' });
+});
+
+it('releases the directory and the port if the autopilot cannot start', async () => {
+  const [[listen], directory] = await Promise.all([freeAddresses(1), temporaryDirectory()]);
+  const options = { discover: listen, listen, directory };
+  vi.mocked(loadAutopilot).mockResolvedValueOnce(() => {
+    throw new Error('cannot start');
+  });
+  await expect(start(options)).rejects.toThrow('cannot start');
+  await expect(start(options)).resolves.toHaveProperty('node');
+});
+
+it('an ephemeral instance passes both states on to its successor', async () => {
+  const stateMachine = defineStateMachine({
+    initial: { total: 0 },
+    commands: { add: (state, amount: number) => (state.total += amount) },
+    queries: { total: (state) => state.total },
+  });
+  const discover = await freeAddresses(2);
+  const options = { ephemeral: true, stateMachine, logger() {} };
+  await using first = await joinCluster({ ...options, discover: discover[0], listen: discover[0], bootstrapExpect: 1 });
+  await first.ready(limits);
+  await first.app.propose(['add', 1], limits);
+  await first.kv.set('k', 'v', limits);
+  await first.node.snapshot();
+  await first.app.propose(['add', 2], limits);
+
+  await using second = await joinCluster({ ...options, discover, listen: discover[1], bootstrapExpect: 0 });
+  await second.ready(limits);
+  await first.close();
+  expect(await second.app.propose(['add', 4], limits)).toBe(7);
+  expect(await second.kv.get('k', limits)).toBeDefined();
 });
 
 it('an id lives as long as its directory', async () => {
