@@ -2,7 +2,7 @@
 // RAFT_DEPLOYS=all runs every phase.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { discover, expectNoLostIncrement, Platform, readCounter } from './support/platform.js';
+import { discover, expectNoDuplicateRun, expectNoLostIncrement, Platform, readCounter } from './support/platform.js';
 import type { Instance } from './support/platform.js';
 
 const isFull = process.env['RAFT_DEPLOYS'] === 'all';
@@ -27,10 +27,7 @@ test('jobs and locks survive deploys, scaling and crashes', { timeout: 300_000 }
     const seconds = ((Date.now() - from) / 1000).toFixed(1);
     // Let the job run in this state.
     if (isFull) await sleep(2000);
-    const writes = platform.events('wrote').filter(({ at }) => at >= from);
-    report.push(
-      `${name}: took ${seconds} s, longest write pause ${Math.round(Math.max(...writes.map(({ ms }) => ms)))} ms`,
-    );
+    report.push(`${name}: took ${seconds} s, longest write pause ${platform.longestPauseMs(from)} ms`);
     const warnings = platform
       .events('log')
       .filter(({ level }) => level === 'error' || (level === 'warn' && killed.length === 0));
@@ -75,23 +72,15 @@ test('jobs and locks survive deploys, scaling and crashes', { timeout: 300_000 }
     });
   }
 
-  // A killed instance may hold a lock until its TTL ends.
   const endedAt = Date.now();
-  const first = Math.min(...platform.events('run').map(({ second }) => second));
-  const seconds = Array.from({ length: Math.floor(endedAt / 1000) - first + 1 }, (_, index) => first + index);
-  const runsOf = (second: number) => platform.events('run').filter((run) => run.second === second);
-  const limits = { timeout: 30_000 };
-  await expect.poll(() => seconds.filter((second) => runsOf(second).length === 0), limits).toEqual([]);
-  await expect.poll(() => platform.events('incremented').at(-1)?.at, limits).toBeGreaterThan(endedAt);
+  await platform.jobsHaveRun();
+  await expect.poll(() => platform.events('incremented').at(-1)?.at, { timeout: 30_000 }).toBeGreaterThan(endedAt);
   const acknowledged = Math.max(...platform.events('incremented').map(({ value }) => value));
   expect(await readCounter(kv)).toBeGreaterThanOrEqual(acknowledged);
   expect(await kv.get('kept')).toBeDefined();
   await stop(instances.slice());
 
-  const wasInterrupted = ({ host, second }: { host: string; second: number }): boolean =>
-    killed.includes(host) && !platform.events('recorded').some((each) => each.host === host && each.second === second);
-  expect(seconds.length).toBeGreaterThan(0);
-  expect(seconds.filter((second) => runsOf(second).filter((run) => !wasInterrupted(run)).length > 1)).toEqual([]);
+  expectNoDuplicateRun(platform, killed);
   expectNoLostIncrement(platform, killed.length);
-  console.log([...report, `${seconds.length} jobs, ${acknowledged} increments`].join('\n'));
+  console.log([...report, `${platform.events('run').length} runs, ${acknowledged} increments`].join('\n'));
 });

@@ -2,7 +2,14 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { discover, expectNoLostIncrement, Platform, port, readCounter } from './support/platform.js';
+import {
+  discover,
+  expectNoDuplicateRun,
+  expectNoLostIncrement,
+  Platform,
+  port,
+  readCounter,
+} from './support/platform.js';
 
 const parent = await mkdtemp(join(tmpdir(), 'raft-restarts-'));
 afterAll(() => rm(parent, { recursive: true, force: true }));
@@ -35,7 +42,9 @@ test('a cluster that is stopped as a whole starts again at new addresses', async
   const addresses = Object.fromEntries(after.map(({ id, host }) => [id, `${host}:${port}`]));
   await expect.poll(async () => (await kv.members()).addresses, { timeout: 30_000 }).toEqual(addresses);
   await Promise.all(after.map((instance) => instance.stop()));
-  expectNoLostIncrement(platform);
+  expectNoDuplicateRun(platform);
+  // The majority may have stopped before it acknowledged the lock holder's write.
+  expectNoLostIncrement(platform, 1);
 });
 
 test('a rolling restart switches from peers to discover', async (context) => {
@@ -48,15 +57,33 @@ test('a rolling restart switches from peers to discover', async (context) => {
   );
   const counter = await nextIncrement(platform);
 
+  const from = Date.now();
   for (const [index, old] of fixed.entries()) {
     await old.stop();
     expect((await platform.start({ discover, directory: directoryOf(index) }, old.host)).id).toBe(old.id);
+  }
+  await platform.settle();
+  const pauseMs = platform.longestPauseMs(from);
+
+  // Members with fixed peers warn when one of them restarts. From now on, none does.
+  const switchedAt = Date.now();
+  for (const [index, old] of platform.instances.slice().entries()) {
+    await old.stop();
+    await platform.start({ discover, directory: directoryOf(index) });
   }
   await platform.start({ discover, directory: directoryOf(3) });
   await platform.settle();
   expect(await nextIncrement(platform)).toBeGreaterThan(counter);
   expect(await readCounter(await platform.connect())).toBeGreaterThan(counter);
+  await platform.jobsHaveRun();
+  expect(
+    platform.events('log').filter(({ level, at }) => level === 'error' || (level === 'warn' && at >= switchedAt)),
+  ).toEqual([]);
+  console.log(
+    `longest write pause: ${pauseMs} ms in the switch, ${platform.longestPauseMs(switchedAt)} ms in the next deploy`,
+  );
+
   await Promise.all(platform.instances.slice().map((instance) => instance.stop()));
+  expectNoDuplicateRun(platform);
   expectNoLostIncrement(platform);
-  expect(platform.events('log').filter(({ level }) => level === 'error')).toEqual([]);
 });

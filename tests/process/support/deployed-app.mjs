@@ -29,8 +29,8 @@ process.stdin.on('end', () => process.exit(1)).resume();
 process.stdin.unref();
 
 setInterval(() => {
-  const { voters, learners } = node.status().membership;
-  report('status', { id: node.id, voters, learners });
+  const { voters, outgoing } = node.status().membership;
+  report('status', { id: node.id, voters, outgoing });
 }, 100).unref();
 
 await cluster.ready();
@@ -48,10 +48,12 @@ async function repeat(pauseMs, task) {
   }
 }
 
+// Count the seconds instead of reading the clock, so that a late timer skips none.
+let nextSecond = Math.ceil(Date.now() / 1000);
 void repeat(
-  () => 1000 - (Date.now() % 1000),
+  () => Math.max(0, 1000 * nextSecond - Date.now()),
   () => {
-    const second = Math.round(Date.now() / 1000);
+    const second = nextSecond++;
     kv.once(`tick/${second}`, () => report('run', { second }), lock).then(
       ({ ran }) => ran && report('recorded', { second }),
       failed,

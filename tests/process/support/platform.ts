@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import dns from 'node:dns';
@@ -8,7 +9,7 @@ import { createInterface } from 'node:readline';
 import { connectCluster } from '@raft/embedded';
 import type { JoinOptions } from '@raft/embedded';
 import type { KvClient } from '@raft/kv';
-import { expect, onTestFailed, onTestFinished } from 'vitest';
+import { expect, onTestFailed, onTestFinished, vi } from 'vitest';
 import type { TestContext } from 'vitest';
 import { root } from '../../repo/files.js';
 import { startDnsServer } from '../../support/dns-server.js';
@@ -17,7 +18,7 @@ import type { DnsServer } from '../../support/dns-server.js';
 /** A line that deployed-app.mjs prints. */
 export type AppEvent = { readonly at: number; readonly host: string } & (
   | { readonly type: 'log'; readonly level: string; readonly message: string }
-  | { readonly type: 'status'; readonly id: string; readonly voters: string[]; readonly learners: string[] }
+  | { readonly type: 'status'; readonly id: string; readonly voters: string[]; readonly outgoing: string[] }
   | { readonly type: 'ready'; readonly id: string }
   | { readonly type: 'run'; readonly second: number }
   | { readonly type: 'recorded'; readonly second: number }
@@ -87,6 +88,11 @@ export class Platform {
     return this.#events.filter((event): event is EventOf<Type> => event.type === type);
   }
 
+  /** The duration of the slowest write that has completed since `from`. */
+  longestPauseMs(from: number): number {
+    return Math.round(Math.max(...this.events('wrote').map(({ at, ms }) => (at >= from ? ms : 0))));
+  }
+
   /** Adds a line to the log. */
   note(message: string): void {
     this.#events.push({ type: 'log', at: Date.now(), host: 'test', level: 'info', message });
@@ -129,7 +135,8 @@ export class Platform {
   async settle(): Promise<void> {
     const ids = this.instances.map(({ id }) => id);
     const isSettled = ({ status }: Instance): boolean =>
-      status !== undefined &&
+      // A joint configuration still needs a majority of the old voters.
+      status?.outgoing.length === 0 &&
       status.voters.every((id) => ids.includes(id)) &&
       (ids.length < 3 || status.voters.length === 3);
     await until('the voters have settled', () => this.instances.every(isSettled));
@@ -137,6 +144,18 @@ export class Platform {
     const hasWritten = ({ host }: Instance): boolean =>
       this.events('wrote').some((each) => each.host === host && each.at > since);
     await until('every instance has written', () => this.instances.every(hasWritten));
+  }
+
+  /** Waits until the job of every second so far has run. A killed instance may hold one up until its lock expires. */
+  async jobsHaveRun(): Promise<void> {
+    // An instance that has just started begins with the next second.
+    const now = Math.ceil(Date.now() / 1000);
+    const missed = (): number[] => {
+      const seconds = new Set(this.events('run').map(({ second }) => second));
+      const first = Math.min(now, ...seconds);
+      return Array.from({ length: now - first + 1 }, (_, index) => first + index).filter((each) => !seconds.has(each));
+    };
+    await vi.waitFor(() => assert.deepEqual(missed(), [], `missed the jobs of ${missed().join(', ')}`), 30_000);
   }
 
   /** A client in the test's process, which finds the cluster through DNS. */
@@ -158,10 +177,21 @@ export async function readCounter(kv: KvClient): Promise<number> {
   return Number(new TextDecoder().decode((await kv.get('counter'))?.value));
 }
 
-/** Checks that no two instances wrote the same value, and that each of the `kills` hid at most one acknowledgment. */
-export function expectNoLostIncrement(platform: Platform, kills: number = 0): void {
+/** Checks that no two instances wrote the same value, and that at most `unacknowledged` writes went unreported. */
+export function expectNoLostIncrement(platform: Platform, unacknowledged: number = 0): void {
   const values = platform.events('incremented').map(({ value }) => value);
   expect(values.length).toBeGreaterThan(0);
   expect(values.filter((value, index) => values.indexOf(value) !== index)).toEqual([]);
-  expect(Math.max(...values) - values.length).toBeLessThanOrEqual(kills);
+  expect(Math.max(...values) - values.length).toBeLessThanOrEqual(unacknowledged);
+}
+
+/** Checks that no job ran twice, unless its first run was interrupted on one of the `killed` hosts. */
+export function expectNoDuplicateRun(platform: Platform, killed: readonly string[] = []): void {
+  const recorded = new Set(platform.events('recorded').map(({ host, second }) => `${host} ${second}`));
+  const runs = platform
+    .events('run')
+    .filter(({ host, second }) => !killed.includes(host) || recorded.has(`${host} ${second}`));
+  const seconds = runs.map(({ second }) => second);
+  expect(seconds.length).toBeGreaterThan(0);
+  expect(seconds.filter((second, index) => seconds.indexOf(second) !== index)).toEqual([]);
 }
