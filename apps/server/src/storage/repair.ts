@@ -107,6 +107,7 @@ function describeRecovery(plan: RecoverPlan, configuration: Configuration, optio
     'at the first start, all sessions end and revisions jump ahead, based on the system clock: make sure that it is correct',
     `nodes of cluster ${before.clusterId} cannot rejoin with their old data: start them empty with --join, and run \`${startCommand('raft-client')} members add\``,
     `start this node with ${startFlags(after, configuration)}`,
+    'if the cluster uses discovery, skip --peers, --join and members add: change only the cluster id, and start the other nodes empty',
   );
   return [...lines, ...ending(applied)];
 }
