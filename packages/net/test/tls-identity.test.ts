@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { TlsIdentity } from '@raft/net/internal';
+import { tlsForDiscovery, TlsIdentity } from '@raft/net/internal';
 import type { MutualTls } from '@raft/net';
 import { expect, test } from 'vitest';
 import { makeAuthority } from '../../../tests/support/certificates.js';
@@ -47,4 +47,14 @@ test.each([
   const credentials = makeAuthority('ours').issue('1', [], { kind });
   const peer = { subject: { CN: '1' }, raw: new X509Certificate(credentials.cert).raw };
   expect(new TlsIdentity({ ...credentials, verifyNodeIds: true }, () => {}).validateNode(peer, '1')).toBe(reason);
+});
+
+test.each([
+  ['node', undefined],
+  ['client', 'its certificate is for clients only, not for node "generated"'],
+] as const)('with discovery, checks only the usage of a %s certificate', (kind, reason) => {
+  const credentials = makeAuthority('ours').issue('app', [], { kind });
+  const peer = { subject: { CN: 'app' }, raw: new X509Certificate(credentials.cert).raw };
+  const identity = new TlsIdentity(tlsForDiscovery(credentials, '127.0.0.1:7001'), () => {});
+  expect(identity.validateNode(peer, 'generated')).toBe(reason);
 });

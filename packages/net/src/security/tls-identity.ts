@@ -5,7 +5,7 @@ import { InvalidArgumentError } from '@raft/core';
 import type { Logger } from '@raft/core';
 import { guardLogger } from '@raft/core/internal';
 import { readUsages } from './certificate-usages.js';
-import { otherServerNames, validateCertificate } from './tls.js';
+import { otherServerNames, validateCertificate, validatePurpose } from './tls.js';
 import type { CertificateNames, NamedTls, TlsConfig } from './tls.js';
 
 /** The certificates and key, and the secure context created from them. */
@@ -99,11 +99,13 @@ export class TlsIdentity {
    * connection has no certificate and is accepted only if TLS is optional.
    */
   validateNode(certificate: CertificateNames | undefined, nodeId: string): string | undefined {
-    const isAnyone = this.#tls.verifyNodeIds !== true || (certificate === undefined && this.isOptional);
-    if (isAnyone) return undefined;
+    // No certificate contains a generated ID, but a client must still not act as a member.
+    const withoutIds = this.#tls[otherServerNames] === undefined ? undefined : validatePurpose;
+    const validate = this.#tls.verifyNodeIds === true ? validateCertificate : withoutIds;
+    if (validate === undefined || (certificate === undefined && this.isOptional)) return undefined;
     // Deno omits `ext_key_usage`, which would let a client certificate pass as a node.
     const { raw } = (certificate ?? {}) as { readonly raw?: Uint8Array };
-    return validateCertificate(raw ? { ...certificate, ext_key_usage: readUsages(raw).purposes } : certificate, nodeId);
+    return validate(raw ? { ...certificate, ext_key_usage: readUsages(raw).purposes } : certificate, nodeId);
   }
 }
 

@@ -35,7 +35,7 @@ export interface TlsConfig {
 export const otherServerNames: unique symbol = Symbol('otherServerNames');
 
 export interface NamedTls extends TlsConfig {
-  /** Names that a server's certificate may have in place of the host that was dialed. */
+  /** Set with discovery: names that a server's certificate may have in place of the host that was dialed. */
   readonly [otherServerNames]?: readonly string[];
 }
 
@@ -57,15 +57,20 @@ export interface CertificateNames {
 /** The serverAuth extended key usage, which client-only certificates lack (RFC 5280, section 4.2.1.12). */
 const serverPurpose = '1.3.6.1.5.5.7.3.1';
 
+/** Returns the reason for rejecting a client-only certificate, or undefined for any other. */
+export function validatePurpose(certificate: CertificateNames | undefined, nodeId: string): string | undefined {
+  if (certificate?.ext_key_usage?.includes(serverPurpose) !== false) return undefined;
+  return `its certificate is for clients only, not for node ${JSON.stringify(nodeId)}`;
+}
+
 /** Returns the reason why a certificate does not prove a node id, or undefined if it does. */
 export function validateCertificate(certificate: CertificateNames | undefined, nodeId: string): string | undefined {
   const common = certificate?.subject?.CN ?? [];
   // Node.js quotes names that contain a comma or a quote, so they never match a node ID.
   const alternative = (certificate?.subjectaltname ?? '').split(', ').filter((name) => name.startsWith('DNS:'));
   const names = [...(typeof common === 'string' ? [common] : common), ...alternative.map((name) => name.slice(4))];
-  if (certificate?.ext_key_usage?.includes(serverPurpose) === false) {
-    return `its certificate is for clients only, not for node ${JSON.stringify(nodeId)}`;
-  }
+  const rejection = validatePurpose(certificate, nodeId);
+  if (rejection !== undefined) return rejection;
   if (names.includes(nodeId)) return undefined;
   const found = names.length === 0 ? 'none' : [...new Set(names)].map((name) => JSON.stringify(name)).join(', ');
   return `its certificate is not valid for node ${JSON.stringify(nodeId)} (names: ${found})`;
