@@ -45,7 +45,7 @@ class Pilot implements Autopilot, MembershipManager {
   #sequence = 0;
   #hasJoined = false;
   #mayStop = false;
-  /** When this instance last knew of a live leader, or started. */
+  /** When this instance last knew of a live leader, was forming a cluster, or started. */
   #ledAt: number;
   /** The term and configuration, and since when they have been unchanged. */
   #epoch = { key: '', since: 0 };
@@ -148,8 +148,12 @@ class Pilot implements Autopilot, MembershipManager {
   isAbsent(id: NodeId): boolean {
     // Until it has joined, an instance has an outdated configuration, and `#alarms` reports its problems.
     if (this.#state !== 'running' || !this.#isMember) return true;
-    const isMember = idsOf(this.#context.control.raft.configuration).includes(id) && !this.hasLeft(id);
-    return !isMember || (this.#members.get(id)?.state ?? 'running') !== 'running';
+    const member = this.#memberStatuses().find((status) => status.id === id);
+    if (member === undefined || this.hasLeft(id) || (this.#members.get(id)?.state ?? 'running') !== 'running')
+      return true;
+    // A member that moves to another worker process announces nothing, so a brief silence is routine too.
+    const { clock, timing } = this.#context;
+    return (member.lastContactMs ?? clock.now() - this.#epoch.since) < timing.deadMs;
   }
 
   stop(): void {
@@ -166,8 +170,12 @@ class Pilot implements Autopilot, MembershipManager {
     const { address, clock, control, id } = this.#context;
     const { raft } = control;
     const { leaves = false, startedAt = Number.POSITIVE_INFINITY, timeoutMs = 0 } = this.#handover ?? {};
+    const { view, viewId, formation, confirmed } = this.#newcomer.report();
     return {
-      ...this.#newcomer.report(),
+      view,
+      viewId,
+      formation,
+      confirmed,
       id,
       address,
       leaves,
@@ -277,6 +285,8 @@ class Pilot implements Autopilot, MembershipManager {
   #step(now: number): void {
     const { control, timing } = this.#context;
     const { raft } = control;
+    // The time that it took to find the other founders does not count as time without a leader.
+    if (this.#newcomer.isForming) this.#ledAt = now;
     if (raft.lastIndex === 0) this.#newcomer.step(this.#report(), now);
     else this.#newcomer.finish();
     const leader = this.#currentLeader();
@@ -316,7 +326,7 @@ class Pilot implements Autopilot, MembershipManager {
     const isManual = this.#contacts.lacksAutopilot(leaderAddress);
     // A leader with fixed peers changes nothing by itself, so there is nothing to wait for.
     if (isManual && idsOf(control.raft.configuration).includes(id)) this.#hasJoined = true;
-    const isIdle = isManual || (this.#isMember && this.#state === 'running');
+    const isIdle = (isManual || this.#isMember) && this.#state === 'running';
     this.#contacts.poll(leaderAddress, isIdle ? timing.idleMs : timing.busyMs);
   }
 
@@ -365,9 +375,10 @@ class Pilot implements Autopilot, MembershipManager {
     const isDown = voters.length > 0 && 2 * voters.filter((voter) => this.#hasStopped(voter)).length >= voters.length;
     const isOutside = control.raft.lastIndex === 0 && this.#clusterUuid === '' && !this.#newcomer.isForming;
     let obstacle: string | undefined;
-    if (leaderAddress !== undefined && this.#contacts.lacksAutopilot(leaderAddress))
+    // An earlier refusal may have come from a process that has since been restarted with discovery.
+    if (leaderAddress !== undefined && this.#contacts.lacksAutopilot(leaderAddress, startedAt))
       obstacle = 'the leader is not running with discovery';
-    else if (now - this.#ledAt >= timing.deadMs && !this.#newcomer.isForming) obstacle = 'there is no leader';
+    else if (now - this.#ledAt >= timing.deadMs) obstacle = 'there is no leader';
     else if (now - startedAt >= timeoutMs) obstacle = `it did not finish within ${timeoutMs} ms`;
     if (!this.#mayStop && !isDown && !isOutside && obstacle === undefined) return;
 

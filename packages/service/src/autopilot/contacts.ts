@@ -21,6 +21,8 @@ interface Contact {
   /** The outcome of the last completed request, with the time and sequence number of that request. */
   response: { readonly report: Report; readonly askedAt: number; readonly sequence: number } | undefined;
   error: unknown;
+  /** When the request that failed was sent. */
+  failedAt: number;
 }
 
 const never = Number.NEGATIVE_INFINITY;
@@ -54,9 +56,10 @@ export class Contacts {
     return failed === undefined ? this.#failure?.message : `${failed}: ${messageOf(this.#contacts.get(failed)?.error)}`;
   }
 
-  /** Whether the server at this address responds, but runs an earlier version or has fixed peers. */
-  lacksAutopilot(address: Address): boolean {
-    const { error } = this.#contacts.get(address) ?? {};
+  /** Whether a request sent at or after `since` has shown that this server runs an earlier version or has fixed peers. */
+  lacksAutopilot(address: Address, since: number = never): boolean {
+    const { error, failedAt = never } = this.#contacts.get(address) ?? {};
+    if (failedAt < since) return false;
     return error instanceof RaftError && ['RAFT_CHANNEL_REFUSED', 'RAFT_INVALID_ARGUMENT'].includes(error.code);
   }
 
@@ -136,6 +139,7 @@ export class Contacts {
     } catch (error) {
       contact.response = undefined;
       contact.error = error;
+      contact.failedAt = askedAt;
       // The host may be gone without having closed the connection.
       if (error instanceof RaftError && error.code === 'RAFT_TIMEOUT') contact.channel?.close();
     }
@@ -161,7 +165,14 @@ export class Contacts {
   #contact(address: Address): Contact {
     let contact = this.#contacts.get(address);
     if (contact !== undefined) return contact;
-    contact = { channel: undefined, askedAt: never, isAsking: false, response: undefined, error: undefined };
+    contact = {
+      channel: undefined,
+      askedAt: never,
+      isAsking: false,
+      response: undefined,
+      error: undefined,
+      failedAt: never,
+    };
     this.#contacts.set(address, contact);
     return contact;
   }

@@ -36,9 +36,14 @@ export class Members {
     return id === this.#context.id || isGeneratedId(id) || this.#known.get(id)?.isAutomatic === true;
   }
 
-  /** Whether a recent roster shows that a member of this node's outdated configuration has been removed. */
+  /**
+   * Whether a member of this node's configuration is known to be gone: this instance has taken its address, or a recent
+   * roster shows that it has been removed.
+   */
   hasLeft(id: NodeId): boolean {
-    const { clock, control, timing } = this.#context;
+    const { address, clock, control, id: self, timing } = this.#context;
+    const lastAddress = this.#known.get(id)?.address ?? control.raft.configuration.addresses[id];
+    if (id !== self && lastAddress === address && this.isAutomatic(id)) return true;
     if (this.latest === undefined || clock.now() - this.latest.at > timing.deadMs) return false;
     const { index, members } = this.latest.roster;
     return index > control.raft.configurationIndex && !members.some((member) => member.id === id);

@@ -72,7 +72,10 @@ export function planOf(situation: Situation): Plan {
   const gone = learners.filter((learner) => leaves(learner) || (learner.isDead && learner.isExpired));
   const vacancies = Math.max(0, wantedVoters(situation) - keptVoters(members).length);
   const eligible = learners.filter((learner) => !isLost(learner) && learner.isStable && learner.isResponsive);
-  const promote = eligible.slice(0, vacancies);
+  // Wait until a silent voter responds or is dead. If it has crashed, the learner must replace it and not join it, because
+  // three live voters of four do not survive another crash.
+  const isInDoubt = keptVoters(members).some(({ isAutomatic, isResponsive }) => isAutomatic && !isResponsive);
+  const promote = isInDoubt && voters.length < wantedVoters(situation) ? [] : eligible.slice(0, vacancies);
   const retiring = retiringVoters(situation, promote);
   const next = [...voters, ...promote].filter((member) => !retiring.includes(member));
   // Wait until it is clear which voters are alive, because a change that lacks a quorum cannot be undone.
@@ -90,6 +93,9 @@ function retiringVoters(situation: Situation, promote: readonly Member[]): Membe
   const surplus = Math.max(0, voters.length + promote.length - wantedVoters(situation));
   const hasSpare = keptVoters(voters).length > wantedVoters(situation);
   const retiring = ranked.filter((one) => hasSpare || isLost(one)).slice(0, surplus);
+  // Below the target, a successor replaces a dead voter too. Adding to it would only raise the quorum.
+  const dead = ranked.filter((one) => one.isDead && !retiring.includes(one));
+  retiring.push(...dead.slice(0, Math.max(0, promote.length - retiring.length)));
   // A voter that leaves goes even without a successor.
   const mayGo = (one: Member): boolean => leaves(one) && (one.isUrgent || !expectsSuccessor(situation, promote));
   retiring.push(...ranked.filter((one) => mayGo(one) && !retiring.includes(one)));
