@@ -1,11 +1,12 @@
 import { parseArgs } from 'node:util';
-import { simulateMany } from './batch/batch.js';
+import { runBatch } from './batch/batch.js';
+import type { Run } from './batch/levels.js';
 import { checkInteger, MAX_SEED } from './shared/options.js';
 
-const usage = `pnpm simulate [--level node|core] [--seeds N] [--from SEED] [--nodes N] [--workers N] [--faults 0,1,…|none]
-              [--demand-coverage] [--hashes] [--log] [--brief] [--seed-timeout MS]
+const usage = `pnpm simulate [--level node|core|membership] [--seeds N] [--from SEED] [--nodes N] [--workers N]
+              [--faults 0,1,…|none] [--demand-coverage] [--hashes] [--log] [--brief] [--seed-timeout MS]
 Runs one cluster per seed under simulated faults, and stops at the first failure. The clusters consist of whole nodes,
-or with --level core of bare Raft cores.`;
+or with --level core of bare Raft cores. With --level membership, they form and resize by discovery.`;
 
 function parse() {
   return parseArgs({
@@ -43,7 +44,7 @@ async function main(): Promise<number> {
     }
     const { nodes, workers, faults } = values;
     const batch = {
-      level: values.level as 'node' | 'core',
+      level: values.level as Run['level'],
       seeds: whole('seeds', values.seeds, 1, MAX_SEED + 1),
       from: whole('from', values.from, 0, MAX_SEED),
       nodes: nodes === undefined ? undefined : whole('nodes', nodes, 1, 9),
@@ -61,7 +62,7 @@ async function main(): Promise<number> {
       seedTimeoutMs: whole('seed-timeout', values['seed-timeout'], 1, MAX_SEED),
       command: 'pnpm simulate',
     };
-    return await simulateMany(batch, console.log);
+    return await runBatch(batch, console.log);
   } catch (error) {
     console.error(`${error instanceof Error ? error.message : String(error)}\n${usage}`);
     return 2;

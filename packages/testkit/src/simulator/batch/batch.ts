@@ -48,6 +48,9 @@ export interface BatchOptions {
   readonly command?: string | undefined;
 }
 
+/** The membership level runs no code of the caller's, so only `pnpm simulate` offers it. */
+type Batch = Omit<BatchOptions, 'level'> & { readonly level?: Run['level'] | undefined };
+
 /** A run that ended without a result, by a timeout or a crash of its thread. */
 interface Unfinished {
   readonly unfinished: Run;
@@ -58,11 +61,15 @@ interface Unfinished {
  * Runs many seeds, stops at the first failure and reports how to reproduce it. Returns the exit code. Throws a
  * RangeError for invalid options.
  */
-export async function simulateMany(options: BatchOptions, print: (line: string) => void): Promise<number> {
+export function simulateMany(options: BatchOptions, print: (line: string) => void): Promise<number> {
+  return runBatch(options, print);
+}
+
+export async function runBatch(options: Batch, print: (line: string) => void): Promise<number> {
   const { level = 'node', stateMachine, storage } = options;
-  if (!Object.hasOwn(levels, level)) throw new RangeError(`invalid level "${level}": must be node or core`);
-  if (level === 'core' && (stateMachine ?? storage) !== undefined)
-    throw new RangeError('the stateMachine and storage options are not supported at the core level');
+  if (!Object.hasOwn(levels, level)) throw new RangeError(`invalid level "${level}": must be node, core or membership`);
+  if (level !== 'node' && (stateMachine ?? storage) !== undefined)
+    throw new RangeError(`the stateMachine and storage options are not supported at the ${level} level`);
   checkInteger('from', options.from, 0, MAX_SEED);
   checkInteger('seeds', options.seeds, 1, MAX_SEED + 1 - options.from);
   if (options.nodes !== undefined) checkInteger('nodes', options.nodes, 1, 9);
@@ -95,11 +102,7 @@ export async function simulateMany(options: BatchOptions, print: (line: string) 
 }
 
 /** Reports a failure. The seed is printed first, because shrinking can be slow and can itself fail if the run hangs. */
-async function report(
-  options: BatchOptions,
-  failed: RunResult | Unfinished,
-  print: (line: string) => void,
-): Promise<void> {
+async function report(options: Batch, failed: RunResult | Unfinished, print: (line: string) => void): Promise<void> {
   const { logFolder = 'reports', command, onlyFaults } = options;
   const isUnfinished = 'unfinished' in failed;
   if (!isUnfinished) for (const line of failed.log) print(line);
@@ -125,16 +128,13 @@ async function report(
   for (const line of lines as string[]) print(line);
 }
 
-function optionsOf(
-  { level = 'node', nodes, onlyFaults, printLog, stateMachine, storage }: BatchOptions,
-  seed: number,
-): Run {
+function optionsOf({ level = 'node', nodes, onlyFaults, printLog, stateMachine, storage }: Batch, seed: number): Run {
   return { level, seed, nodes, onlyFaults, log: printLog, stateMachine, storage };
 }
 
 /** Returns the first failure, if any. */
 async function runAll(
-  options: BatchOptions,
+  options: Batch,
   passed: (result: RunResult) => void,
 ): Promise<RunResult | Unfinished | undefined> {
   const workers = Math.min(options.workers ?? availableParallelism(), options.seeds);
@@ -160,14 +160,14 @@ async function runAll(
 }
 
 /** A state machine or storage under test consists of functions, which cannot be sent to another thread. */
-const isInThisThread = ({ workers, stateMachine, storage }: BatchOptions): boolean =>
+const isInThisThread = ({ workers, stateMachine, storage }: Batch): boolean =>
   workers === 1 || stateMachine !== undefined || storage !== undefined;
 
-const timeoutOf = ({ seedTimeoutMs = 300_000 }: Pick<BatchOptions, 'seedTimeoutMs'>): number => seedTimeoutMs;
+const timeoutOf = ({ seedTimeoutMs = 300_000 }: Pick<Batch, 'seedTimeoutMs'>): number => seedTimeoutMs;
 
 /** Starts a thread for the duration of `use`. `ask` runs one task at a time in it, and rejects after the timeout. */
 async function inThread<T>(
-  options: Pick<BatchOptions, 'seedTimeoutMs'>,
+  options: Pick<Batch, 'seedTimeoutMs'>,
   use: (ask: (task: Task) => Promise<unknown>) => Promise<T>,
 ): Promise<T> {
   const worker = new Worker(new URL('worker.js', import.meta.url));

@@ -1,6 +1,7 @@
 import { CoreCoverage } from '../core/coverage.js';
 import { drawProfile as drawCoreProfile } from '../core/profile.js';
 import { simulateCore } from '../core/simulation.js';
+import { drawMembershipProfile, membershipCoverage, simulateMembership } from '../membership/simulation.js';
 import { Coverage } from '../node/coverage.js';
 import { faultNames } from '../node/faults/faults.js';
 import type { SimulationOptions } from '../node/options.js';
@@ -11,7 +12,7 @@ import type { DrawProfile, RunResult } from '../shared/options.js';
 
 /** One run of a batch. */
 export interface Run extends SimulationOptions {
-  readonly level: 'node' | 'core';
+  readonly level: 'node' | 'core' | 'membership';
 }
 
 interface Level {
@@ -24,6 +25,7 @@ interface Level {
 export const levels: Readonly<Record<Run['level'], Level>> = {
   node: { simulate, drawProfile, coverage: (isKvStore) => new Coverage(faultNames, { isKvStore }) },
   core: { simulate: simulateCore, drawProfile: drawCoreProfile, coverage: () => new CoreCoverage() },
+  membership: { simulate: simulateMembership, drawProfile: drawMembershipProfile, coverage: membershipCoverage },
 };
 
 export const execute = async (run: Run): Promise<RunResult> => levels[run.level].simulate(run);

@@ -76,7 +76,7 @@ export function replay(
   }
   const count = nodes === undefined ? '' : ` --nodes ${nodes}`;
   const only = faults === undefined ? '' : ` --faults ${faults.join() || 'none'}`;
-  return `${command}${level === 'core' ? ' --level core' : ''} --from ${seed} --seeds 1${count}${only}`;
+  return `${command}${level === 'node' ? '' : ` --level ${level}`} --from ${seed} --seeds 1${count}${only}`;
 }
 
 /**

@@ -57,8 +57,8 @@ export type SharedCounts = Record<SharedSituation, number>;
 export class SituationCounter<Own extends string = string> {
   readonly counts: Record<SharedSituation | Own, number>;
 
-  constructor(own: readonly Own[]) {
-    this.counts = Object.fromEntries([...sharedSituations, ...own].map((name) => [name, 0])) as typeof this.counts;
+  constructor(own: readonly Own[], shared: readonly SharedSituation[] = sharedSituations) {
+    this.counts = Object.fromEntries([...shared, ...own].map((name) => [name, 0])) as typeof this.counts;
   }
 
   /** Adds the counts of a run. */

@@ -1,0 +1,166 @@
+import { must } from '../shared/violation.js';
+import type { Rng } from '../shared/rng.js';
+import { discoveryFaults } from './discovery.js';
+import type { Instance } from './instance.js';
+import { addressesOf } from './openings.js';
+import type { Scenario } from './openings.js';
+import type { World } from './world.js';
+
+// Deploys and failures. Each begins with a settled cluster, and keeps a majority alive unless it says otherwise.
+
+const leave = { leave: true };
+
+function disturbDiscovery(world: World, rng: Rng): void {
+  if (rng.chance(0.7)) world.discovery.disturb(rng.pick(discoveryFaults), rng.between(0, 4000));
+}
+
+const planned =
+  (change: Scenario): Scenario =>
+  (world, rng) => {
+    disturbDiscovery(world, rng);
+    return world.routinely(() => change(world, rng));
+  };
+
+async function growTo(world: World, count: number): Promise<void> {
+  await world.ready(world.startMany(Math.max(0, count - world.running.length)));
+  await world.settle();
+}
+
+/** The fewest voters whose loss leaves no majority. */
+function blockingVoters(world: World, rng: Rng): Instance[] {
+  const voters = rng.shuffled(world.voters);
+  return voters.slice(0, Math.ceil(voters.length / 2));
+}
+
+export const changes: Readonly<Record<string, Scenario>> = {
+  rollingDeploys: planned(async (world, rng) => {
+    for (const old of rng.shuffled(world.running).slice(0, 4)) {
+      await world.ready([world.start()]);
+      await world.stop([old], leave);
+    }
+  }),
+
+  rollingRestarts: planned(async (world, rng) => {
+    await growTo(world, 3);
+    for (const old of rng.shuffled(world.running).slice(0, 4)) {
+      await world.stop([old], { leave: false });
+      if (rng.chance(0.25)) await world.sleep(4000);
+      must(world.missing(old).length === 0, () => `a member does not know that ${old.id} has stopped`);
+      await world.ready([world.restart(old, rng.pick([old.address, world.newAddress()]))]);
+    }
+  }),
+
+  blueGreenDeploys: planned(async (world) => {
+    const blue = world.running;
+    await world.ready(world.startMany(Math.min(5, blue.length)));
+    await world.stop(blue, leave);
+  }),
+
+  /** Seven of ten instances stop at the same moment, including all voters. */
+  simultaneousStops: planned(async (world, rng) => {
+    await growTo(world, 10);
+    const { voters } = world;
+    const learners = rng.shuffled(world.running.filter((instance) => !voters.includes(instance)));
+    await world.stop([...voters, ...learners.slice(3)], leave);
+  }),
+
+  scalesToOne: planned(async (world, rng) => {
+    while (world.running.length > 1) await world.stop([rng.pick(world.running)], leave);
+    await growTo(world, 3);
+  }),
+
+  /** Each replacement is ready before the next crash, and may have the address of the instance that it replaces. */
+  async crashesInARow(world, rng) {
+    await growTo(world, 3);
+    disturbDiscovery(world, rng);
+    for (let crashes = 0; crashes < 3; crashes++) {
+      const victim = rng.pick(world.voters);
+      world.crash(victim);
+      await world.sleep(rng.spread(10, 6000));
+      await world.ready([world.start(rng.chance(0.5) ? { address: victim.address } : {})], 12_000);
+      must(world.membership?.voters.includes(victim.id) === false, () => `ready, but ${victim.id} is still a voter`);
+    }
+  },
+
+  async deadVotersReplaced(world, rng) {
+    await growTo(world, world.deployment.voters + 1);
+    const victim = rng.pick(world.voters);
+    world.crash(victim);
+    must(world.missing(victim).length === 0, () => `a member reports ${victim.id} before it could have restarted`);
+    await world.until('a learner to take over', 8000, () => world.voters.length === world.deployment.voters);
+    await world.until('the dead member to be reported', 4000, () => world.missing(victim).length > 0);
+    await world.until(
+      'the dead member to be removed',
+      world.deployment.removeAfterMs + 3000,
+      () => world.membership?.learners.includes(victim.id) === false,
+    );
+    world.restart(victim, world.newAddress());
+  },
+
+  async crashesDuringHandover(world, rng) {
+    await growTo(world, world.deployment.voters + 2);
+    const [leaver, victim] = rng.shuffled(world.voters) as [Instance, Instance];
+    const stopped = world.stop([leaver], leave);
+    await world.sleep(rng.spread(1, 500));
+    world.crash(victim);
+    await stopped;
+  },
+
+  /** A minority is cut off, perhaps until it has been removed. It must then join again without a restart. */
+  async partitions(world, rng) {
+    await growTo(world, 3);
+    disturbDiscovery(world, rng);
+    const { voters } = world;
+    const learners = world.running.filter((instance) => !voters.includes(instance));
+    world.network.isolated = new Set(addressesOf([...blockingVoters(world, rng).slice(1), ...rng.some(learners, 0.5)]));
+    await world.sleep(rng.between(0, 2 * world.deployment.removeAfterMs));
+    world.network.isolated = new Set();
+  },
+
+  /** New instances discover the cluster but get no response from it, or discover nothing. */
+  async blindNewcomers(world, rng) {
+    const newcomers = world.startMany(3);
+    world.network.isolated = new Set(addressesOf(newcomers));
+    const loner = world.start({ settings: { ...world.deployment, bootstrapExpect: 1 } });
+    world.discovery.overrides.set(loner.address, rng.pick([[], 'fail' as const]));
+    await world.sleep(6000);
+    world.network.isolated = new Set();
+    world.discovery.overrides.clear();
+    await world.settle();
+    await world.stop([...newcomers, loner], leave);
+  },
+
+  /** All instances stop, and start again at new addresses. Without directories, they form a new cluster. */
+  async fullRestarts(world, rng) {
+    const old = rng.shuffled(world.running);
+    const startedAt = world.agenda.now;
+    if (rng.chance(0.5)) await world.stop(old, { leave: false });
+    else for (const instance of old) await world.stop([instance], { leave: false });
+    const tookMs = world.agenda.now - startedAt;
+    must(tookMs < 2000 * old.length + 1000, () => `stopping all instances took ${Math.round(tookMs)} ms`);
+    if (world.ephemeral) world.expectNewCluster();
+    disturbDiscovery(world, rng);
+    for (const instance of old) world.restart(instance, world.newAddress());
+    if (world.ephemeral) world.startMany(Math.max(0, 3 - old.length));
+  },
+
+  /** The survivors only report the loss, and new instances that have seen them do not start over. */
+  async majoritiesLost(world, rng) {
+    await growTo(world, 3);
+    const victims = blockingVoters(world, rng);
+    for (const victim of victims) world.crash(victim);
+    const survivors = world.running;
+    await world.until('the loss to be logged', 15_000, () =>
+      survivors.every(({ events }) => events.has('majority_lost')),
+    );
+    const newcomers = world.startMany(3);
+    await world.sleep(6000);
+    for (const { address } of newcomers) world.discovery.overrides.set(address, addressesOf(newcomers));
+    await world.sleep(5000);
+    world.discovery.overrides.clear();
+    must(world.leader === undefined, () => `${world.leader?.id} leads without a majority`);
+    if (!world.ephemeral) return void victims.map((victim) => world.restart(victim, world.newAddress()));
+    world.expectNewCluster();
+    await world.stop(survivors, leave);
+  },
+};

@@ -1,0 +1,128 @@
+import type { Address } from '@raft/core';
+import type { Rng } from '../shared/rng.js';
+import { must } from '../shared/violation.js';
+import { discoveryFaults } from './discovery.js';
+import type { Instance } from './instance.js';
+import type { World } from './world.js';
+
+// The ways in which a run gets its first cluster.
+
+export type Scenario = (world: World, rng: Rng) => Promise<void>;
+
+export const addressesOf = (instances: readonly Instance[]): Address[] => instances.map(({ address }) => address);
+
+/** Resolves with the first instance that confirms a formation, which is the one that proposed it. */
+function proposer(world: World): Promise<Instance> {
+  return new Promise((resolve) => (world.onForming = resolve));
+}
+
+function restrict(world: World, instances: readonly Instance[], visible: readonly Instance[]): void {
+  for (const { address } of instances) world.discovery.overrides.set(address, addressesOf(visible));
+}
+
+async function startFixed(world: World): Promise<Instance[]> {
+  const peers = Object.fromEntries(['a', 'b', 'c'].map((id) => [id, world.newAddress()]));
+  const fixed = Object.entries(peers).map(([id, address]) => world.start({ id, address, peers }));
+  await world.ready(fixed);
+  return fixed;
+}
+
+/** Restarts an instance that has fixed peers with discovery. */
+async function switchOver(world: World, instance: Instance): Promise<Instance> {
+  await world.stop([instance], { leave: false });
+  const next = world.restart(instance, instance.address);
+  await world.ready([next]);
+  return next;
+}
+
+export const openings: Readonly<Record<string, Scenario>> = {
+  async staggeredStarts(world, rng) {
+    world.discovery.disturb(rng.pick(discoveryFaults), rng.between(0, 8000));
+    world.network.lossRate = rng.pick([0, 0.05]);
+    for (let started = 0; started < world.deployment.instances; started++) {
+      world.start();
+      await world.sleep(rng.pick([0, rng.between(0, 2000)]));
+    }
+    // A lost request restarts the formation, so only safety can be expected until the losses end.
+    if (world.network.lossRate > 0) await world.sleep(rng.between(0, 8000));
+    world.network.lossRate = 0;
+  },
+
+  async crashesWhileForming(world, rng) {
+    const instances = world.startMany(Math.max(3, world.deployment.instances));
+    const first = await proposer(world);
+    await world.sleep(rng.spread(1, 300));
+    const victim = rng.chance(0.7) ? first : rng.pick(instances);
+    world.crash(victim);
+    await world.sleep(rng.spread(10, 5000));
+    world.restart(victim, rng.pick([victim.address, world.newAddress()]));
+  },
+
+  /** Two groups have one instance in common, which sees first the one and then the other. */
+  async competingFormations(world, rng) {
+    const settings = { ...world.deployment, bootstrapExpect: 3 };
+    const [common, ...rest] = Array.from({ length: 5 }, () => world.start({ settings })) as [Instance, ...Instance[]];
+    const [one, other] = [rest.slice(0, 2), rest.slice(2)];
+    restrict(world, [common, ...one], [common, ...one]);
+    restrict(world, other, [common, ...other]);
+    await proposer(world);
+    await world.sleep(rng.spread(1, 300));
+    restrict(world, [common], [common, ...other]);
+    world.network.isolated = new Set(addressesOf(one));
+    await world.sleep(rng.between(2000, world.deployment.removeAfterMs - 1000));
+    world.network.isolated = new Set();
+    await world.sleep(2000);
+    world.discovery.overrides.clear();
+  },
+
+  /** Groups that cannot discover each other do form two clusters. Both must report it, and neither may change. */
+  async separateClusters(world) {
+    const count = world.deployment.instances;
+    const [one, other] = [world.startMany(count), world.startMany(count)];
+    for (const group of [one, other]) restrict(world, group, group);
+    world.allowedClusters++;
+    world.isWriting = false;
+    await world.ready(world.running);
+    world.discovery.overrides.clear();
+    await world.until('every instance to report the other cluster', 10_000, () =>
+      world.running.every(({ node }) => node.status().autopilot?.otherClusters === 1),
+    );
+    for (const group of [one, other]) {
+      must(
+        group.some(({ events }) => events.has('other_cluster')),
+        () => 'a cluster did not log the other one',
+      );
+      const members = group.flatMap(({ node }) => Object.keys(node.status().membership.addresses));
+      must(
+        members.every((id) => group.some((instance) => instance.id === id)),
+        () => 'the clusters have merged',
+      );
+    }
+    await world.stop(other, { leave: true });
+    world.isWriting = true;
+  },
+
+  /** A rolling restart from fixed peers to discovery, during which a member with fixed peers is down for long. */
+  async switchesToDiscovery(world, rng) {
+    if (world.ephemeral) return openings['staggeredStarts']!(world, rng);
+    const [last, ...others] = rng.shuffled(await startFixed(world)) as [Instance, ...Instance[]];
+    for (const instance of others) await switchOver(world, instance);
+    world.crash(last);
+    await world.ready([world.start()]);
+    await world.sleep(world.deployment.removeAfterMs + 2000);
+    must(world.membership?.voters.includes(last.id) === true, () => `${last.id} has fixed peers, but lost its vote`);
+    world.restart(last, last.address);
+  },
+
+  /** The leader is the last to switch to discovery, and the other members leave right afterward. */
+  async leavesAfterSwitch(world, rng) {
+    if (world.ephemeral) return openings['staggeredStarts']!(world, rng);
+    const fixed = await startFixed(world);
+    const last = world.leader!;
+    const others: Instance[] = [];
+    for (const instance of fixed.filter((one) => one !== last)) others.push(await switchOver(world, instance));
+    await switchOver(world, last);
+    for (const instance of others) await world.stop([instance], { leave: true });
+    world.startMany(2);
+  },
+};
