@@ -18,6 +18,7 @@ test('jobs and locks survive deploys, scaling and crashes', { timeout: 300_000 }
   const votersFirst = (): Instance[] => instances.toSorted((a, b) => Number(isVoter(b)) - Number(isVoter(a)));
   const killed: string[] = [];
   const report: string[] = [];
+  let checkedUntil = 0;
 
   async function phase(name: string, action: () => Promise<unknown>): Promise<void> {
     const from = Date.now();
@@ -28,15 +29,9 @@ test('jobs and locks survive deploys, scaling and crashes', { timeout: 300_000 }
     // Let the job run in this state.
     if (isFull) await sleep(2000);
     report.push(`${name}: took ${seconds} s, longest write pause ${platform.longestPauseMs(from)} ms`);
-    const warnings = platform
-      .events('log')
-      .filter(({ level }) => level === 'error' || (level === 'warn' && killed.length === 0));
-    expect
-      .soft(
-        warnings.filter(({ at }) => at >= from),
-        name,
-      )
-      .toEqual([]);
+    const problems = platform.problems(checkedUntil).filter(({ level }) => level === 'error' || killed.length === 0);
+    checkedUntil = Date.now();
+    expect.soft(problems, name).toEqual([]);
   }
 
   await phase('start three at once', () => start(3));

@@ -76,9 +76,7 @@ test('a rolling restart switches from peers to discover', async (context) => {
   expect(await nextIncrement(platform)).toBeGreaterThan(counter);
   expect(await readCounter(await platform.connect())).toBeGreaterThan(counter);
   await platform.jobsHaveRun();
-  expect(
-    platform.events('log').filter(({ level, at }) => level === 'error' || (level === 'warn' && at >= switchedAt)),
-  ).toEqual([]);
+  expect(platform.problems(0).filter(({ level, at }) => level === 'error' || at >= switchedAt)).toEqual([]);
   console.log(
     `longest write pause: ${pauseMs} ms in the switch, ${platform.longestPauseMs(switchedAt)} ms in the next deploy`,
   );

@@ -217,13 +217,13 @@ const minMemoryBytes = 8 * 1024 * 1024;
 
 const discoveryOptionNames = ['voters', 'bootstrapExpect', 'removeAfterMs', 'advertise'] as const;
 
-function checkStorage({ directory, ephemeral, peers }: JoinOptions): void {
+function checkStorage({ directory, ephemeral, peers, shared }: JoinOptions): void {
   checkOptional('ephemeral', ephemeral, 'boolean');
   if (ephemeral !== true) {
     if (directory === undefined) {
-      throw new InvalidArgumentError(
-        'invalid directory: must be a string, got undefined; without a disk, set ephemeral: true',
-      );
+      const advice =
+        shared === true ? 'shared processes find each other through it' : 'without a disk, set ephemeral: true';
+      throw new InvalidArgumentError(`invalid directory: must be a string, got undefined; ${advice}`);
     }
     checkType('directory', directory, 'string');
     if (directory === '') throw new InvalidArgumentError('invalid directory: must not be empty');

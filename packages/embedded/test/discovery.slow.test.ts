@@ -150,7 +150,8 @@ it('instances share a certificate for the discovered name', async () => {
 
   server.names.set('other.test', ['127.0.0.1']);
   const misnamed = await connect({ ...options, discover: `other.test:${ports[0]}`, timeoutMs: 1000 });
-  await expect(misnamed.get('k')).rejects.toThrow(/altnames|not in the cert/);
+  // The error names the cause only once a handshake has failed, which can take longer than one call.
+  await expect.poll(() => misnamed.get('k').catch(String), patiently).toMatch(/altnames|not in the cert/);
 });
 
 it('an instance with the wrong cluster token cannot join', async () => {
@@ -164,7 +165,7 @@ it('an instance with the wrong cluster token cannot join', async () => {
     clusterToken: `not-${clusterToken}`,
     logger,
   });
-  await expect(outsider.ready({ timeoutMs: 1000 })).rejects.toThrow(/token/);
+  await expect.poll(() => outsider.ready({ timeoutMs: 500 }).catch(String), patiently).toMatch(/token/);
   expect(membersOf(member)).toEqual([member.node.id]);
 });
 

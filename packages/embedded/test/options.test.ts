@@ -37,6 +37,20 @@ it('does not count tls: false as protection', () => {
   expect(() => resolveOptions(options)).toThrow('clientTokens requires clusterToken or tls');
 });
 
+class Machine {
+  apply(): void {}
+}
+
+it.each([
+  ['invalid shared: must be a boolean', { directory: 'data', shared: 'true' }],
+  ['shared processes find each other through it', { shared: true }],
+  ['cannot use shared with ephemeral', { shared: true, ephemeral: true }],
+  ['invalid stateMachine: must be an object, got null', { ephemeral: true, stateMachine: null }],
+  ['invalid stateMachine: got a class', { ephemeral: true, stateMachine: Machine }],
+])('rejects invalid options: %s', async (message, options) => {
+  await expect(joinCluster(options as never)).rejects.toThrow(message);
+});
+
 describe('data in a directory that is literally named ~', () => {
   it('is still used, with a warning', async () => {
     await sandbox();

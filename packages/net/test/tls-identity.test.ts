@@ -55,6 +55,8 @@ test.each([
 ] as const)('with discovery, checks only the usage of a %s certificate', (kind, reason) => {
   const credentials = makeAuthority('ours').issue('app', [], { kind });
   const peer = { subject: { CN: 'app' }, raw: new X509Certificate(credentials.cert).raw };
-  const identity = new TlsIdentity(tlsForDiscovery(credentials, '127.0.0.1:7001'), () => {});
-  expect(identity.validateNode(peer, 'generated')).toBe(reason);
+  for (const tls of [credentials, { ...credentials, serverName: 'app' }]) {
+    const identity = new TlsIdentity(tlsForDiscovery(tls, '127.0.0.1:7001'), () => {});
+    expect(identity.validateNode(peer, 'generated')).toBe(reason);
+  }
 });

@@ -12,7 +12,7 @@ const report = (type, fields) => writeSync(1, `${JSON.stringify({ type, at: Date
 
 const cluster = await joinCluster({
   ...options,
-  logger: (level, message) => level === 'debug' || report('log', { level, message }),
+  logger: (level, message, fields) => level === 'debug' || report('log', { level, message, event: fields?.event }),
 });
 const { kv, node } = cluster;
 

@@ -17,7 +17,7 @@ import type { DnsServer } from '../../support/dns-server.js';
 
 /** A line that deployed-app.mjs prints. */
 export type AppEvent = { readonly at: number; readonly host: string } & (
-  | { readonly type: 'log'; readonly level: string; readonly message: string }
+  | { readonly type: 'log'; readonly level: string; readonly message: string; readonly event?: string }
   | { readonly type: 'status'; readonly id: string; readonly voters: string[]; readonly outgoing: string[] }
   | { readonly type: 'ready'; readonly id: string }
   | { readonly type: 'run'; readonly second: number }
@@ -86,6 +86,11 @@ export class Platform {
 
   events<Type extends AppEvent['type']>(type: Type): EventOf<Type>[] {
     return this.#events.filter((event): event is EventOf<Type> => event.type === type);
+  }
+
+  /** The errors and warnings since `from`, except `disk_slow`, which says only that the test's machine is busy. */
+  problems(from: number): EventOf<'log'>[] {
+    return this.events('log').filter(({ at, level, event }) => at >= from && level !== 'info' && event !== 'disk_slow');
   }
 
   /** The duration of the slowest write that has completed since `from`. */

@@ -7,6 +7,11 @@ export type AppMachine = StateMachine<unknown>;
 
 /** Resolves the `stateMachine` option. Throws {@link InvalidArgumentError}. */
 export function instanceOf(option: AppStateMachine): AppMachine {
+  if (typeof option === 'function' && 'apply' in Object(option.prototype)) {
+    throw new InvalidArgumentError(
+      'invalid stateMachine: got a class; pass an instance, or a function that creates one',
+    );
+  }
   const machine = (typeof option === 'function' ? option() : option) as AppMachine;
   checkObject('stateMachine', machine);
   // The store needs snapshots, so the application's state machine cannot do without them.

@@ -9,8 +9,9 @@ import type { Discover } from './source.js';
  * certificate for one of the host names in `discover`, unless `serverName` is set.
  */
 export function tlsForDiscovery<Tls extends TlsConfig>(tls: Tls, source: Discover): Tls {
-  if (tls.serverName !== undefined) return tls;
-  const names = parseDiscover(source).flatMap(({ host }) => (isIP(host) === 0 ? host : []));
+  const entries = tls.serverName === undefined ? parseDiscover(source) : [];
+  // Even an empty list marks the settings as those of discovery, which rejects client-only certificates as members.
+  const names = entries.flatMap(({ host }) => (isIP(host) === 0 ? host : []));
   const named: Tls & NamedTls = {
     ...tls,
     [otherServerNames]: names,
