@@ -86,7 +86,9 @@ export const changes: Readonly<Record<string, Scenario>> = {
     await growTo(world, world.deployment.voters + 1);
     const victim = rng.pick(world.voters);
     world.crash(victim);
-    must(world.missing(victim).length === 0, () => `a member reports ${victim.id} before it could have restarted`);
+    // A follower that was cut off a moment ago may not know yet that the victim was alive.
+    const isHasty = world.missing(victim).some((one) => one === world.leader);
+    must(!isHasty, () => `the leader reports ${victim.id} before it could have restarted`);
     await world.until('a learner to take over', 8000, () => world.voters.length === world.deployment.voters);
     await world.until('the dead member to be reported', 4000, () => world.missing(victim).length > 0);
     await world.until(

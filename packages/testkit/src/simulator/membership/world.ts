@@ -184,6 +184,8 @@ export class World implements Surroundings {
 
   /** Runs a planned change, during which nothing may log a warning and writes must continue. */
   async routinely(change: () => Promise<void>): Promise<void> {
+    // The current write may have been lost in an earlier failure, and would count as a pause until it times out.
+    await this.#write?.ended;
     this.#routineSince = this.agenda.now;
     await change();
     await this.settle();
