@@ -1,4 +1,4 @@
-import type { CallHandler, Clock, NodeId } from '@raft/core';
+import type { CallHandler, Clock, LogLevel, NodeId } from '@raft/core';
 import { DecodeError, PROTOCOL_VERSION } from '@raft/proto';
 import type { Hello, HelloReply } from '@raft/proto';
 import type { Limits } from '../limits.js';
@@ -131,10 +131,11 @@ export class InboundConnections {
   #acceptPeer(inbound: Inbound, hello: Hello): Hello | undefined {
     const { self, peerConnected } = this.#context;
     const { nodeId, bulk = false } = hello;
-    const rejection =
-      inbound.validateNode?.(nodeId) ??
-      (bulk ? this.#lanes.validateBulk(nodeId) : this.#lanes.validateFirst(self, hello));
+    const rejection = inbound.validateNode?.(nodeId) ?? this.#lanes.validateFirst(self, hello);
     if (rejection !== undefined) return this.#reject(inbound, hello, rejection);
+    // This is routine when a peer stops between opening its two connections. A peer that keeps running logs a warning.
+    const unpaired = bulk ? this.#lanes.validateBulk(nodeId) : undefined;
+    if (unpaired !== undefined) return this.#reject(inbound, hello, unpaired, 'info');
     this.#open.set(inbound, { name: `peer ${nodeId}`, peer: nodeId });
     inbound.reply(acceptingReply(self, hello), hello);
     this.#lanes.opened(nodeId, inbound, bulk, hello);
@@ -162,12 +163,12 @@ export class InboundConnections {
     return hello;
   }
 
-  #reject(inbound: Inbound, hello: Hello | undefined, reason: string): undefined {
+  #reject(inbound: Inbound, hello: Hello | undefined, reason: string, level: LogLevel = 'warn'): undefined {
     const { self, log } = this.#context;
     const who = hello?.kind === 'peer' ? `peer ${JSON.stringify(hello.nodeId)}` : (hello?.kind ?? unidentified.name);
     // A rejected process keeps retrying, each time from another port.
     const topic = `refuse ${who}${origin(inbound).replace(/:\d+$/, '')}: ${reason}`;
-    log(topic, 'seldom', 'warn', `refused ${who}${origin(inbound)}: ${reason}`);
+    log(topic, 'seldom', level, `refused ${who}${origin(inbound)}: ${reason}`);
     inbound.reply({ accepted: false, ...self, reason }, hello);
   }
 }
