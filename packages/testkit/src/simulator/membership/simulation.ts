@@ -1,4 +1,5 @@
 import { systemClock } from '@raft/core';
+import type { NodeId } from '@raft/core';
 import { loadAutopilot } from '@raft/service/internal';
 import { SituationCounter } from '../shared/coverage.js';
 import type { PlannedFault } from '../shared/fault-schedule.js';
@@ -99,10 +100,12 @@ async function play(world: World, profile: MembershipProfile, rng: Rng, { onlyFa
 /** In the end, no dead learner is left, and the members talk only to the leader. */
 async function checkSteadyState(world: World): Promise<void> {
   const { network, running } = world;
+  // After a full restart, nobody knows whether a dead member with a fixed id had switched to discovery, so it stays.
+  const hasForgotten = (id: NodeId): boolean => 'fullRestarts' in world.counts && !id.startsWith('node-');
   await world.until(
     'silent members to be removed',
     world.deployment.removeAfterMs + 5000,
-    () => world.membership?.learners.every((id) => running.some((one) => one.id === id)) === true,
+    () => world.membership?.learners.every((id) => hasForgotten(id) || running.some((one) => one.id === id)) === true,
   );
   await world.until('followers to disconnect from learners', 6000, () =>
     running.every(
