@@ -4,3 +4,7 @@
 export type { StoreAnswer, StoreQuery, StoreResult } from './types.js';
 export { totalMemoryBytes } from './state-machine/memory.js';
 export { extendedKvService } from './server/service.js';
+export { listCronJobs, listOnceRuns } from './runs/list.js';
+export type { PageReader, RecordListing } from './runs/list.js';
+export { cronPrefix, decodeCronRecord, oncePrefix } from './runs/records.js';
+export type { CronAttempt, CronRecord, CronRun, OnceRecord } from './runs/records.js';

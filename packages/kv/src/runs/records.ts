@@ -1,0 +1,159 @@
+// The records of cron jobs and of `once`, stored as JSON in ordinary keys. Times are milliseconds since the epoch, on
+// the clock of the instance that wrote them.
+
+/** Precedes a cron job's name in its lock and in its key. */
+export const cronPrefix = '__cron/';
+
+/** Precedes a name in the lock and the key of `once`. Changing it would run every remembered job again. */
+export const oncePrefix = '__once/';
+
+/** Follows the name in the key of a `once` run that failed and may be repeated. Its own key would mark it as done. */
+export const failedSuffix = '\0failed';
+
+export type RunOutcome = 'completed' | 'failed' | 'interrupted';
+
+/** An attempt that has ended. */
+export interface CronAttempt {
+  readonly scheduledAt: number;
+  /** Starts at 1 for each scheduled time. */
+  readonly attempt: number;
+  readonly owner: string;
+  readonly startedAt: number;
+  /** Unknown if the attempt was interrupted. */
+  readonly durationMs?: number | undefined;
+  readonly outcome: RunOutcome;
+  readonly error?: string | undefined;
+  /** The scheduled times from this one up to, but not including, `scheduledAt` were skipped. */
+  readonly skippedFrom?: number | undefined;
+}
+
+/** A run that is not finished, with its latest attempt. */
+export interface CronRun extends Omit<CronAttempt, 'durationMs' | 'outcome' | 'error'> {
+  /** `stopping`: it is running on an instance that is shutting down. `waiting`: the next attempt has not started. */
+  readonly state: 'running' | 'stopping' | 'waiting';
+  /** The attempts that threw. */
+  readonly failures: number;
+  /** The attempts that were interrupted other than by a shutdown. */
+  readonly crashes: number;
+}
+
+/** The first and last of a series of scheduled times that have been started or skipped. */
+export type Span = readonly [from: number, to: number];
+
+export interface CronRecord {
+  readonly pattern: string;
+  readonly timezone: string;
+  /** When the pattern took effect. Earlier times are not made up. */
+  readonly since: number;
+  /** In ascending order. */
+  readonly claimed: readonly Span[];
+  /** The next scheduled time, unless the pattern has none. The job is overdue while this is in the past. */
+  readonly nextAt?: number | undefined;
+  readonly running: readonly CronRun[];
+  /** The latest attempts, oldest first. */
+  readonly recent: readonly CronAttempt[];
+  /** All attempts since the record was created, by outcome. */
+  readonly totals: Readonly<Record<RunOutcome, number>>;
+}
+
+/** Only `outcome` is known for a run that an older client recorded. */
+export interface OnceRecord {
+  /** `started`: a run with `ifInterrupted: 'skip'` that is in progress or was interrupted. */
+  readonly outcome: 'started' | 'completed' | 'failed';
+  readonly owner?: string | undefined;
+  readonly startedAt?: number | undefined;
+  readonly durationMs?: number | undefined;
+  readonly error?: string | undefined;
+}
+
+const maxErrorLength = 200;
+
+/** Describes anything that a job can throw, in a bounded length. */
+export function errorText(error: unknown): string {
+  try {
+    return String(error).slice(0, maxErrorLength);
+  } catch {
+    return Object.prototype.toString.call(error);
+  }
+}
+
+export function encodeRecord(record: CronRecord | OnceRecord): Uint8Array {
+  return new TextEncoder().encode(JSON.stringify(record));
+}
+
+/** Returns undefined if the value is not a valid record. Any client can write to these keys. */
+export function decodeCronRecord(value: Uint8Array): CronRecord | undefined {
+  const record = parse(new TextDecoder().decode(value));
+  return isCronRecord(record) ? (record as CronRecord) : undefined;
+}
+
+/** Returns undefined if the value is not a valid record. */
+export function decodeOnceRecord(value: Uint8Array): OnceRecord | undefined {
+  const text = new TextDecoder().decode(value);
+  if (text === 'done') return { outcome: 'completed' };
+  if (text === 'started') return { outcome: 'started' };
+  const record = parse(text);
+  return isOnceRecord(record) ? (record as OnceRecord) : undefined;
+}
+
+function parse(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+type Check = (value: unknown) => boolean;
+
+const isText: Check = (value) => typeof value === 'string';
+/** Also a time that `Date` can represent. */
+const isNumber: Check = (value) => typeof value === 'number' && Math.abs(value) <= 8.64e15;
+
+function optional(check: Check): Check {
+  return (value) => value === undefined || check(value);
+}
+
+function oneOf(...values: unknown[]): Check {
+  return (value) => values.includes(value);
+}
+
+function listOf(check: Check): Check {
+  return (value) => Array.isArray(value) && value.every(check);
+}
+
+function shape(fields: Record<string, Check>): Check {
+  return (value) =>
+    typeof value === 'object' &&
+    value !== null &&
+    Object.entries(fields).every(([name, check]) => check((value as Record<string, unknown>)[name]));
+}
+
+const start = {
+  scheduledAt: isNumber,
+  attempt: isNumber,
+  owner: isText,
+  startedAt: isNumber,
+  skippedFrom: optional(isNumber),
+};
+const end = { durationMs: optional(isNumber), error: optional(isText) };
+
+const isCronRecord = shape({
+  pattern: isText,
+  timezone: isText,
+  since: isNumber,
+  claimed: listOf((span) => Array.isArray(span) && span.length === 2 && span.every(isNumber)),
+  nextAt: optional(isNumber),
+  running: listOf(
+    shape({ ...start, state: oneOf('running', 'stopping', 'waiting'), failures: isNumber, crashes: isNumber }),
+  ),
+  recent: listOf(shape({ ...start, ...end, outcome: oneOf('completed', 'failed', 'interrupted') })),
+  totals: shape({ completed: isNumber, failed: isNumber, interrupted: isNumber }),
+});
+
+const isOnceRecord = shape({
+  ...end,
+  outcome: oneOf('started', 'completed', 'failed'),
+  owner: optional(isText),
+  startedAt: optional(isNumber),
+});
