@@ -38,6 +38,7 @@ const Response = {
   commandVersion: 0x30,
   promiseMs: 0x38,
   clockDriftPpm: 0x40,
+  wantedVersion: 0x48,
 } as const;
 const Member = { id: 0x0a, commandVersion: 0x10 } as const;
 const Rejected = { prevLogIndex: 0x08, hintIndex: 0x10, hintTerm: 0x18 } as const;
@@ -102,7 +103,8 @@ export function appendResponseBytes(message: AppendEntriesResponse): number {
     varintFieldBytes(message.priority) +
     varintFieldBytes(message.commandVersion ?? 0) +
     (message.promiseMs === undefined ? 0 : 1 + varintBytes(message.promiseMs)) +
-    varintFieldBytes(message.clockDriftPpm ?? 0)
+    varintFieldBytes(message.clockDriftPpm ?? 0) +
+    varintFieldBytes(message.wantedVersion ?? 0)
   );
 }
 
@@ -129,7 +131,8 @@ export function writeAppendResponse(out: Uint8Array, start: number, message: App
     out[at] = Response.promiseMs;
     at = writeVarint(out, at + 1, message.promiseMs);
   }
-  return writeVarintField(out, at, Response.clockDriftPpm, message.clockDriftPpm ?? 0);
+  at = writeVarintField(out, at, Response.clockDriftPpm, message.clockDriftPpm ?? 0);
+  return writeVarintField(out, at, Response.wantedVersion, message.wantedVersion ?? 0);
 }
 
 /** Reads the fields in the order in which they are written. Any others are left in `body`. */
@@ -181,5 +184,7 @@ export function readAppendResponse(
   if (body.take(Response.promiseMs)) response.promiseMs = body.varint();
   const clockDriftPpm = body.varintField(Response.clockDriftPpm);
   if (clockDriftPpm !== 0) response.clockDriftPpm = clockDriftPpm;
+  const wantedVersion = body.varintField(Response.wantedVersion);
+  if (wantedVersion !== 0) response.wantedVersion = wantedVersion;
   return response;
 }

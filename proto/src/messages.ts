@@ -167,6 +167,7 @@ function appendResponseFrom(
     commandVersion,
     promiseMs,
     clockDriftPpm,
+    wantedVersion,
   }: raftV1.AppendEntriesResponse,
 ): AppendEntriesResponse {
   const response: Writable<AppendEntriesResponse> = {
@@ -184,6 +185,7 @@ function appendResponseFrom(
   if (commandVersion !== 0) response.commandVersion = commandVersion;
   if (typeof promiseMs === 'number') response.promiseMs = promiseMs;
   if (clockDriftPpm !== 0) response.clockDriftPpm = clockDriftPpm;
+  if (wantedVersion !== 0) response.wantedVersion = wantedVersion;
   return response;
 }
 

@@ -83,6 +83,7 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
     commandVersion: fc.option(version, { nil: undefined }),
     promiseMs: fc.option(integer, { nil: undefined }),
     clockDriftPpm: fc.option(version, { nil: undefined }),
+    wantedVersion: fc.option(version, { nil: undefined }),
   }),
   fc.record({
     ...header,

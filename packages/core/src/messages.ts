@@ -101,6 +101,8 @@ export interface AppendEntriesResponse extends Header {
   readonly priority: number;
   /** The highest command version that the follower's state machine supports. Default 0. */
   readonly commandVersion?: number | undefined;
+  /** Asks the leader to enable this command version, because a command that needs it is waiting on the follower. */
+  readonly wantedVersion?: number | undefined;
   /**
    * For how many milliseconds after it received `round` the follower will not vote, even if it restarts. The leader
    * lease is built from these promises. Absent if the sender's version does not support it.

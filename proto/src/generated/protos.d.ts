@@ -619,6 +619,9 @@ export namespace raft {
             /** AppendEntriesResponse clockDriftPpm. */
             clockDriftPpm: number;
 
+            /** AppendEntriesResponse wantedVersion. */
+            wantedVersion: number;
+
             /**
              * Encodes the specified AppendEntriesResponse message. Does not implicitly {@link raft.v1.AppendEntriesResponse.verify|verify} messages.
              * @param message AppendEntriesResponse message or plain object to encode
@@ -666,6 +669,9 @@ export namespace raft {
 
                 /** AppendEntriesResponse clockDriftPpm */
                 clockDriftPpm?: (number|null);
+
+                /** AppendEntriesResponse wantedVersion */
+                wantedVersion?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -3359,6 +3365,12 @@ export namespace kv {
             /** Request batch. */
             batch?: (kv.v1.BatchRequest.$Properties|null);
 
+            /** Request grantPermit. */
+            grantPermit?: (kv.v1.GrantPermitRequest.$Properties|null);
+
+            /** Request listLocks. */
+            listLocks?: (kv.v1.ListLocksRequest.$Properties|null);
+
             /** Request autopilot. */
             autopilot?: (kv.v1.InstanceReport.$Properties|null);
 
@@ -3372,7 +3384,7 @@ export namespace kv {
             historyId?: (number|null);
 
             /** Request body. */
-            body?: ("get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check"|"getMany"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"listLeases"|"waitForLock"|"batch"|"autopilot");
+            body?: ("get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check"|"getMany"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"listLeases"|"waitForLock"|"batch"|"grantPermit"|"listLocks"|"autopilot");
 
             /**
              * Encodes the specified Request message. Does not implicitly {@link kv.v1.Request.verify|verify} messages.
@@ -3482,6 +3494,12 @@ export namespace kv {
                 /** Request batch */
                 batch?: (kv.v1.BatchRequest.$Properties|null);
 
+                /** Request grantPermit */
+                grantPermit?: (kv.v1.GrantPermitRequest.$Properties|null);
+
+                /** Request listLocks */
+                listLocks?: (kv.v1.ListLocksRequest.$Properties|null);
+
                 /** Request autopilot */
                 autopilot?: (kv.v1.InstanceReport.$Properties|null);
 
@@ -3495,7 +3513,7 @@ export namespace kv {
                 historyId?: (number|null);
 
                 /** Request body */
-                body?: ("get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check"|"getMany"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"listLeases"|"waitForLock"|"batch"|"autopilot");
+                body?: ("get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check"|"getMany"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"listLeases"|"waitForLock"|"batch"|"grantPermit"|"listLocks"|"autopilot");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -3531,13 +3549,15 @@ export namespace kv {
               listLeases?: kv.v1.ListLeasesRequest.$Shape|null;
               waitForLock?: kv.v1.WaitForLockRequest.$Shape|null;
               batch?: kv.v1.BatchRequest.$Shape|null;
+              grantPermit?: kv.v1.GrantPermitRequest.$Shape|null;
+              listLocks?: kv.v1.ListLocksRequest.$Shape|null;
               autopilot?: kv.v1.InstanceReport.$Shape|null;
               session?: kv.v1.Session.$Shape|null;
               forward?: boolean|null;
               historyId?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "get"; get: kv.v1.GetRequest.$Shape; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "set"; get?: null; set: kv.v1.SetRequest.$Shape; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "delete"; get?: null; set?: null; "delete": kv.v1.DeleteRequest.$Shape; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "compareAndSet"; get?: null; set?: null; "delete"?: null; compareAndSet: kv.v1.CompareAndSetRequest.$Shape; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "list"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list: kv.v1.ListRequest.$Shape; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "status"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status: kv.v1.StatusRequest.$Shape; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "watch"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch: kv.v1.WatchRequest.$Shape; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "openSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession: kv.v1.OpenSessionRequest.$Shape; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "keepSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession: kv.v1.KeepSessionRequest.$Shape; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "closeSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession: kv.v1.CloseSessionRequest.$Shape; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "members"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members: kv.v1.MembersRequest.$Shape; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "previewMembers"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers: kv.v1.PreviewMembersRequest.$Shape; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "changeMembers"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers: kv.v1.ChangeMembersRequest.$Shape; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "transferLeadership"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership: kv.v1.TransferLeadershipRequest.$Shape; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "snapshot"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot: kv.v1.SnapshotRequest.$Shape; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "configure"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure: kv.v1.ConfigureRequest.$Shape; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "propose"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose: kv.v1.ProposeRequest.$Shape; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "read"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read: kv.v1.ReadRequest.$Shape; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "check"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check: kv.v1.CheckRequest.$Shape; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "getMany"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany: kv.v1.GetManyRequest.$Shape; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "transaction"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction: kv.v1.TransactionRequest.$Shape; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "grantLease"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease: kv.v1.GrantLeaseRequest.$Shape; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "renewLeases"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases: kv.v1.RenewLeasesRequest.$Shape; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "revokeLease"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease: kv.v1.RevokeLeaseRequest.$Shape; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "listLeases"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases: kv.v1.ListLeasesRequest.$Shape; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "waitForLock"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock: kv.v1.WaitForLockRequest.$Shape; batch?: null; autopilot?: null }|{ body?: "batch"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch: kv.v1.BatchRequest.$Shape; autopilot?: null }|{ body?: "autopilot"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot: kv.v1.InstanceReport.$Shape })
+              ({ body?: undefined; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "get"; get: kv.v1.GetRequest.$Shape; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "set"; get?: null; set: kv.v1.SetRequest.$Shape; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "delete"; get?: null; set?: null; "delete": kv.v1.DeleteRequest.$Shape; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "compareAndSet"; get?: null; set?: null; "delete"?: null; compareAndSet: kv.v1.CompareAndSetRequest.$Shape; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "list"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list: kv.v1.ListRequest.$Shape; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "status"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status: kv.v1.StatusRequest.$Shape; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "watch"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch: kv.v1.WatchRequest.$Shape; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "openSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession: kv.v1.OpenSessionRequest.$Shape; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "keepSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession: kv.v1.KeepSessionRequest.$Shape; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "closeSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession: kv.v1.CloseSessionRequest.$Shape; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "members"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members: kv.v1.MembersRequest.$Shape; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "previewMembers"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers: kv.v1.PreviewMembersRequest.$Shape; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "changeMembers"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers: kv.v1.ChangeMembersRequest.$Shape; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "transferLeadership"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership: kv.v1.TransferLeadershipRequest.$Shape; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "snapshot"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot: kv.v1.SnapshotRequest.$Shape; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "configure"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure: kv.v1.ConfigureRequest.$Shape; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "propose"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose: kv.v1.ProposeRequest.$Shape; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "read"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read: kv.v1.ReadRequest.$Shape; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "check"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check: kv.v1.CheckRequest.$Shape; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "getMany"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany: kv.v1.GetManyRequest.$Shape; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "transaction"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction: kv.v1.TransactionRequest.$Shape; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "grantLease"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease: kv.v1.GrantLeaseRequest.$Shape; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "renewLeases"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases: kv.v1.RenewLeasesRequest.$Shape; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "revokeLease"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease: kv.v1.RevokeLeaseRequest.$Shape; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "listLeases"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases: kv.v1.ListLeasesRequest.$Shape; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "waitForLock"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock: kv.v1.WaitForLockRequest.$Shape; batch?: null; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "batch"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch: kv.v1.BatchRequest.$Shape; grantPermit?: null; listLocks?: null; autopilot?: null }|{ body?: "grantPermit"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit: kv.v1.GrantPermitRequest.$Shape; listLocks?: null; autopilot?: null }|{ body?: "listLocks"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks: kv.v1.ListLocksRequest.$Shape; autopilot?: null }|{ body?: "autopilot"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; grantPermit?: null; listLocks?: null; autopilot: kv.v1.InstanceReport.$Shape })
             );
         }
 
@@ -3644,11 +3664,14 @@ export namespace kv {
             /** Response batch. */
             batch?: (kv.v1.BatchResponse.$Properties|null);
 
+            /** Response listLocks. */
+            listLocks?: (kv.v1.ListLocksResponse.$Properties|null);
+
             /** Response autopilot. */
             autopilot?: (kv.v1.InstanceReport.$Properties|null);
 
             /** Response body. */
-            body?: ("error"|"get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check"|"getMany"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"listLeases"|"waitForLock"|"batch"|"autopilot");
+            body?: ("error"|"get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check"|"getMany"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"listLeases"|"waitForLock"|"batch"|"listLocks"|"autopilot");
 
             /**
              * Encodes the specified Response message. Does not implicitly {@link kv.v1.Response.verify|verify} messages.
@@ -3758,11 +3781,14 @@ export namespace kv {
                 /** Response batch */
                 batch?: (kv.v1.BatchResponse.$Properties|null);
 
+                /** Response listLocks */
+                listLocks?: (kv.v1.ListLocksResponse.$Properties|null);
+
                 /** Response autopilot */
                 autopilot?: (kv.v1.InstanceReport.$Properties|null);
 
                 /** Response body */
-                body?: ("error"|"get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check"|"getMany"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"listLeases"|"waitForLock"|"batch"|"autopilot");
+                body?: ("error"|"get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check"|"getMany"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"listLeases"|"waitForLock"|"batch"|"listLocks"|"autopilot");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -3798,10 +3824,11 @@ export namespace kv {
               listLeases?: kv.v1.ListLeasesResponse.$Shape|null;
               waitForLock?: kv.v1.WaitForLockResponse.$Shape|null;
               batch?: kv.v1.BatchResponse.$Shape|null;
+              listLocks?: kv.v1.ListLocksResponse.$Shape|null;
               autopilot?: kv.v1.InstanceReport.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "error"; error: kv.v1.Error.$Shape; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "get"; error?: null; get: kv.v1.GetResponse.$Shape; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "set"; error?: null; get?: null; set: kv.v1.SetResponse.$Shape; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "delete"; error?: null; get?: null; set?: null; "delete": kv.v1.DeleteResponse.$Shape; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "compareAndSet"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet: kv.v1.CompareAndSetResponse.$Shape; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "list"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list: kv.v1.ListResponse.$Shape; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "status"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status: kv.v1.StatusResponse.$Shape; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "watch"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch: kv.v1.WatchResponse.$Shape; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "openSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession: kv.v1.OpenSessionResponse.$Shape; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "keepSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession: kv.v1.KeepSessionResponse.$Shape; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "closeSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession: kv.v1.CloseSessionResponse.$Shape; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "members"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members: kv.v1.MembersResponse.$Shape; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "previewMembers"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers: kv.v1.PreviewMembersResponse.$Shape; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "changeMembers"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers: kv.v1.ChangeMembersResponse.$Shape; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "transferLeadership"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership: kv.v1.TransferLeadershipResponse.$Shape; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "snapshot"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot: kv.v1.SnapshotResponse.$Shape; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "configure"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure: kv.v1.ConfigureResponse.$Shape; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "propose"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose: kv.v1.ProposeResponse.$Shape; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "read"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read: kv.v1.ReadResponse.$Shape; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "check"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check: kv.v1.CheckResponse.$Shape; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "getMany"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany: kv.v1.GetManyResponse.$Shape; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "transaction"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction: kv.v1.TransactionResponse.$Shape; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "grantLease"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease: kv.v1.GrantLeaseResponse.$Shape; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "renewLeases"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases: kv.v1.RenewLeasesResponse.$Shape; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "revokeLease"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease: kv.v1.RevokeLeaseResponse.$Shape; listLeases?: null; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "listLeases"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases: kv.v1.ListLeasesResponse.$Shape; waitForLock?: null; batch?: null; autopilot?: null }|{ body?: "waitForLock"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock: kv.v1.WaitForLockResponse.$Shape; batch?: null; autopilot?: null }|{ body?: "batch"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch: kv.v1.BatchResponse.$Shape; autopilot?: null }|{ body?: "autopilot"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; autopilot: kv.v1.InstanceReport.$Shape })
+              ({ body?: undefined; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "error"; error: kv.v1.Error.$Shape; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "get"; error?: null; get: kv.v1.GetResponse.$Shape; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "set"; error?: null; get?: null; set: kv.v1.SetResponse.$Shape; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "delete"; error?: null; get?: null; set?: null; "delete": kv.v1.DeleteResponse.$Shape; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "compareAndSet"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet: kv.v1.CompareAndSetResponse.$Shape; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "list"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list: kv.v1.ListResponse.$Shape; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "status"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status: kv.v1.StatusResponse.$Shape; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "watch"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch: kv.v1.WatchResponse.$Shape; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "openSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession: kv.v1.OpenSessionResponse.$Shape; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "keepSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession: kv.v1.KeepSessionResponse.$Shape; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "closeSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession: kv.v1.CloseSessionResponse.$Shape; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "members"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members: kv.v1.MembersResponse.$Shape; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "previewMembers"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers: kv.v1.PreviewMembersResponse.$Shape; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "changeMembers"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers: kv.v1.ChangeMembersResponse.$Shape; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "transferLeadership"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership: kv.v1.TransferLeadershipResponse.$Shape; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "snapshot"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot: kv.v1.SnapshotResponse.$Shape; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "configure"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure: kv.v1.ConfigureResponse.$Shape; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "propose"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose: kv.v1.ProposeResponse.$Shape; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "read"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read: kv.v1.ReadResponse.$Shape; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "check"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check: kv.v1.CheckResponse.$Shape; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "getMany"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany: kv.v1.GetManyResponse.$Shape; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "transaction"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction: kv.v1.TransactionResponse.$Shape; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "grantLease"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease: kv.v1.GrantLeaseResponse.$Shape; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "renewLeases"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases: kv.v1.RenewLeasesResponse.$Shape; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "revokeLease"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease: kv.v1.RevokeLeaseResponse.$Shape; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "listLeases"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases: kv.v1.ListLeasesResponse.$Shape; waitForLock?: null; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "waitForLock"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock: kv.v1.WaitForLockResponse.$Shape; batch?: null; listLocks?: null; autopilot?: null }|{ body?: "batch"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch: kv.v1.BatchResponse.$Shape; listLocks?: null; autopilot?: null }|{ body?: "listLocks"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks: kv.v1.ListLocksResponse.$Shape; autopilot?: null }|{ body?: "autopilot"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null; batch?: null; listLocks?: null; autopilot: kv.v1.InstanceReport.$Shape })
             );
         }
 
@@ -4145,8 +4172,11 @@ export namespace kv {
             /** Command tick. */
             tick?: (kv.v1.TickCommand.$Properties|null);
 
+            /** Command grantPermit. */
+            grantPermit?: (kv.v1.GrantPermitRequest.$Properties|null);
+
             /** Command body. */
-            body?: ("set"|"delete"|"compareAndSet"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"expire"|"tick");
+            body?: ("set"|"delete"|"compareAndSet"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"expire"|"tick"|"grantPermit");
 
             /**
              * Encodes the specified Command message. Does not implicitly {@link kv.v1.Command.verify|verify} messages.
@@ -4199,8 +4229,11 @@ export namespace kv {
                 /** Command tick */
                 tick?: (kv.v1.TickCommand.$Properties|null);
 
+                /** Command grantPermit */
+                grantPermit?: (kv.v1.GrantPermitRequest.$Properties|null);
+
                 /** Command body */
-                body?: ("set"|"delete"|"compareAndSet"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"expire"|"tick");
+                body?: ("set"|"delete"|"compareAndSet"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"expire"|"tick"|"grantPermit");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -4217,9 +4250,10 @@ export namespace kv {
               revokeLease?: kv.v1.RevokeLeaseRequest.$Shape|null;
               expire?: kv.v1.ExpireCommand.$Shape|null;
               tick?: kv.v1.TickCommand.$Shape|null;
+              grantPermit?: kv.v1.GrantPermitRequest.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null }|{ body?: "set"; set: kv.v1.SetRequest.$Shape; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null }|{ body?: "delete"; set?: null; "delete": kv.v1.DeleteRequest.$Shape; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null }|{ body?: "compareAndSet"; set?: null; "delete"?: null; compareAndSet: kv.v1.CompareAndSetRequest.$Shape; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null }|{ body?: "transaction"; set?: null; "delete"?: null; compareAndSet?: null; transaction: kv.v1.TransactionRequest.$Shape; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null }|{ body?: "grantLease"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease: kv.v1.GrantLeaseRequest.$Shape; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null }|{ body?: "renewLeases"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases: kv.v1.RenewLeasesRequest.$Shape; revokeLease?: null; expire?: null; tick?: null }|{ body?: "revokeLease"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease: kv.v1.RevokeLeaseRequest.$Shape; expire?: null; tick?: null }|{ body?: "expire"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire: kv.v1.ExpireCommand.$Shape; tick?: null }|{ body?: "tick"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick: kv.v1.TickCommand.$Shape })
+              ({ body?: undefined; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null; grantPermit?: null }|{ body?: "set"; set: kv.v1.SetRequest.$Shape; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null; grantPermit?: null }|{ body?: "delete"; set?: null; "delete": kv.v1.DeleteRequest.$Shape; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null; grantPermit?: null }|{ body?: "compareAndSet"; set?: null; "delete"?: null; compareAndSet: kv.v1.CompareAndSetRequest.$Shape; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null; grantPermit?: null }|{ body?: "transaction"; set?: null; "delete"?: null; compareAndSet?: null; transaction: kv.v1.TransactionRequest.$Shape; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null; grantPermit?: null }|{ body?: "grantLease"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease: kv.v1.GrantLeaseRequest.$Shape; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null; grantPermit?: null }|{ body?: "renewLeases"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases: kv.v1.RenewLeasesRequest.$Shape; revokeLease?: null; expire?: null; tick?: null; grantPermit?: null }|{ body?: "revokeLease"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease: kv.v1.RevokeLeaseRequest.$Shape; expire?: null; tick?: null; grantPermit?: null }|{ body?: "expire"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire: kv.v1.ExpireCommand.$Shape; tick?: null; grantPermit?: null }|{ body?: "tick"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick: kv.v1.TickCommand.$Shape; grantPermit?: null }|{ body?: "grantPermit"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null; grantPermit: kv.v1.GrantPermitRequest.$Shape })
             );
         }
 
@@ -6138,6 +6172,9 @@ export namespace kv {
             /** GrantLeaseRequest ifFree. */
             ifFree: boolean;
 
+            /** GrantLeaseRequest owner. */
+            owner: string;
+
             /** GrantLeaseRequest session. */
             session?: (kv.v1.Session.$Properties|null);
 
@@ -6174,6 +6211,9 @@ export namespace kv {
                 /** GrantLeaseRequest ifFree */
                 ifFree?: (boolean|null);
 
+                /** GrantLeaseRequest owner */
+                owner?: (string|null);
+
                 /** GrantLeaseRequest session */
                 session?: (kv.v1.Session.$Properties|null);
 
@@ -6183,6 +6223,93 @@ export namespace kv {
 
             /** Shape of a GrantLeaseRequest. */
             type $Shape = kv.v1.GrantLeaseRequest.$Properties;
+        }
+
+        /**
+         * Properties of a GrantPermitRequest.
+         * @deprecated Use kv.v1.GrantPermitRequest.$Properties instead.
+         */
+        interface IGrantPermitRequest extends kv.v1.GrantPermitRequest.$Properties {
+        }
+
+        /** Represents a GrantPermitRequest. */
+        class GrantPermitRequest {
+
+            /**
+             * Constructs a new GrantPermitRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.GrantPermitRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GrantPermitRequest ttlMs. */
+            ttlMs: number;
+
+            /** GrantPermitRequest lock. */
+            lock: Uint8Array;
+
+            /** GrantPermitRequest ifFree. */
+            ifFree: boolean;
+
+            /** GrantPermitRequest owner. */
+            owner: string;
+
+            /** GrantPermitRequest permits. */
+            permits: number;
+
+            /** GrantPermitRequest session. */
+            session?: (kv.v1.Session.$Properties|null);
+
+            /**
+             * Encodes the specified GrantPermitRequest message. Does not implicitly {@link kv.v1.GrantPermitRequest.verify|verify} messages.
+             * @param message GrantPermitRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.GrantPermitRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GrantPermitRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.GrantPermitRequest & kv.v1.GrantPermitRequest.$Shape} GrantPermitRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.GrantPermitRequest & kv.v1.GrantPermitRequest.$Shape;
+        }
+
+        namespace GrantPermitRequest {
+
+            /** Properties of a GrantPermitRequest. */
+            interface $Properties {
+
+                /** GrantPermitRequest ttlMs */
+                ttlMs?: (number|null);
+
+                /** GrantPermitRequest lock */
+                lock?: (Uint8Array|null);
+
+                /** GrantPermitRequest ifFree */
+                ifFree?: (boolean|null);
+
+                /** GrantPermitRequest owner */
+                owner?: (string|null);
+
+                /** GrantPermitRequest permits */
+                permits?: (number|null);
+
+                /** GrantPermitRequest session */
+                session?: (kv.v1.Session.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GrantPermitRequest. */
+            type $Shape = kv.v1.GrantPermitRequest.$Properties;
         }
 
         /**
@@ -6270,6 +6397,15 @@ export namespace kv {
             /** RenewLeasesRequest ids. */
             ids: number[];
 
+            /** RenewLeasesRequest owner. */
+            owner: string;
+
+            /** RenewLeasesRequest agesMs. */
+            agesMs: number[];
+
+            /** RenewLeasesRequest heldMs. */
+            heldMs: number[];
+
             /**
              * Encodes the specified RenewLeasesRequest message. Does not implicitly {@link kv.v1.RenewLeasesRequest.verify|verify} messages.
              * @param message RenewLeasesRequest message or plain object to encode
@@ -6296,6 +6432,15 @@ export namespace kv {
 
                 /** RenewLeasesRequest ids */
                 ids?: (number[]|null);
+
+                /** RenewLeasesRequest owner */
+                owner?: (string|null);
+
+                /** RenewLeasesRequest agesMs */
+                agesMs?: (number[]|null);
+
+                /** RenewLeasesRequest heldMs */
+                heldMs?: (number[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -6641,6 +6786,15 @@ export namespace kv {
                 /** Lease holdsLock. */
                 holdsLock: boolean;
 
+                /** Lease owner. */
+                owner: string;
+
+                /** Lease ageMs. */
+                ageMs?: (number|null);
+
+                /** Lease heldMs. */
+                heldMs?: (number|null);
+
                 /**
                  * Encodes the specified Lease message. Does not implicitly {@link kv.v1.ListLeasesResponse.Lease.verify|verify} messages.
                  * @param message Lease message or plain object to encode
@@ -6680,12 +6834,285 @@ export namespace kv {
                     /** Lease holdsLock */
                     holdsLock?: (boolean|null);
 
+                    /** Lease owner */
+                    owner?: (string|null);
+
+                    /** Lease ageMs */
+                    ageMs?: (number|null);
+
+                    /** Lease heldMs */
+                    heldMs?: (number|null);
+
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
                 }
 
                 /** Shape of a Lease. */
                 type $Shape = kv.v1.ListLeasesResponse.Lease.$Properties;
+            }
+        }
+
+        /**
+         * Properties of a ListLocksRequest.
+         * @deprecated Use kv.v1.ListLocksRequest.$Properties instead.
+         */
+        interface IListLocksRequest extends kv.v1.ListLocksRequest.$Properties {
+        }
+
+        /** Represents a ListLocksRequest. */
+        class ListLocksRequest {
+
+            /**
+             * Constructs a new ListLocksRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.ListLocksRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ListLocksRequest prefix. */
+            prefix: Uint8Array;
+
+            /** ListLocksRequest after. */
+            after: Uint8Array;
+
+            /**
+             * Encodes the specified ListLocksRequest message. Does not implicitly {@link kv.v1.ListLocksRequest.verify|verify} messages.
+             * @param message ListLocksRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.ListLocksRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListLocksRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.ListLocksRequest & kv.v1.ListLocksRequest.$Shape} ListLocksRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.ListLocksRequest & kv.v1.ListLocksRequest.$Shape;
+        }
+
+        namespace ListLocksRequest {
+
+            /** Properties of a ListLocksRequest. */
+            interface $Properties {
+
+                /** ListLocksRequest prefix */
+                prefix?: (Uint8Array|null);
+
+                /** ListLocksRequest after */
+                after?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListLocksRequest. */
+            type $Shape = kv.v1.ListLocksRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ListLocksResponse.
+         * @deprecated Use kv.v1.ListLocksResponse.$Properties instead.
+         */
+        interface IListLocksResponse extends kv.v1.ListLocksResponse.$Properties {
+        }
+
+        /** Represents a ListLocksResponse. */
+        class ListLocksResponse {
+
+            /**
+             * Constructs a new ListLocksResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.ListLocksResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ListLocksResponse locks. */
+            locks: kv.v1.ListLocksResponse.Lock.$Properties[];
+
+            /** ListLocksResponse more. */
+            more: boolean;
+
+            /**
+             * Encodes the specified ListLocksResponse message. Does not implicitly {@link kv.v1.ListLocksResponse.verify|verify} messages.
+             * @param message ListLocksResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.ListLocksResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListLocksResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.ListLocksResponse & kv.v1.ListLocksResponse.$Shape} ListLocksResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.ListLocksResponse & kv.v1.ListLocksResponse.$Shape;
+        }
+
+        namespace ListLocksResponse {
+
+            /** Properties of a ListLocksResponse. */
+            interface $Properties {
+
+                /** ListLocksResponse locks */
+                locks?: (kv.v1.ListLocksResponse.Lock.$Properties[]|null);
+
+                /** ListLocksResponse more */
+                more?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListLocksResponse. */
+            type $Shape = kv.v1.ListLocksResponse.$Properties;
+
+            /**
+             * Properties of a Holder.
+             * @deprecated Use kv.v1.ListLocksResponse.Holder.$Properties instead.
+             */
+            interface IHolder extends kv.v1.ListLocksResponse.Holder.$Properties {
+            }
+
+            /** Represents a Holder. */
+            class Holder {
+
+                /**
+                 * Constructs a new Holder.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kv.v1.ListLocksResponse.Holder.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Holder token. */
+                token: number;
+
+                /** Holder owner. */
+                owner: string;
+
+                /** Holder heldMs. */
+                heldMs: number;
+
+                /**
+                 * Encodes the specified Holder message. Does not implicitly {@link kv.v1.ListLocksResponse.Holder.verify|verify} messages.
+                 * @param message Holder message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: kv.v1.ListLocksResponse.Holder.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Holder message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {kv.v1.ListLocksResponse.Holder & kv.v1.ListLocksResponse.Holder.$Shape} Holder
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.ListLocksResponse.Holder & kv.v1.ListLocksResponse.Holder.$Shape;
+            }
+
+            namespace Holder {
+
+                /** Properties of a Holder. */
+                interface $Properties {
+
+                    /** Holder token */
+                    token?: (number|null);
+
+                    /** Holder owner */
+                    owner?: (string|null);
+
+                    /** Holder heldMs */
+                    heldMs?: (number|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Holder. */
+                type $Shape = kv.v1.ListLocksResponse.Holder.$Properties;
+            }
+
+            /**
+             * Properties of a Lock.
+             * @deprecated Use kv.v1.ListLocksResponse.Lock.$Properties instead.
+             */
+            interface ILock extends kv.v1.ListLocksResponse.Lock.$Properties {
+            }
+
+            /** Represents a Lock. */
+            class Lock {
+
+                /**
+                 * Constructs a new Lock.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kv.v1.ListLocksResponse.Lock.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Lock name. */
+                name: Uint8Array;
+
+                /** Lock holders. */
+                holders: kv.v1.ListLocksResponse.Holder.$Properties[];
+
+                /** Lock waiters. */
+                waiters: number;
+
+                /**
+                 * Encodes the specified Lock message. Does not implicitly {@link kv.v1.ListLocksResponse.Lock.verify|verify} messages.
+                 * @param message Lock message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: kv.v1.ListLocksResponse.Lock.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Lock message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {kv.v1.ListLocksResponse.Lock & kv.v1.ListLocksResponse.Lock.$Shape} Lock
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.ListLocksResponse.Lock & kv.v1.ListLocksResponse.Lock.$Shape;
+            }
+
+            namespace Lock {
+
+                /** Properties of a Lock. */
+                interface $Properties {
+
+                    /** Lock name */
+                    name?: (Uint8Array|null);
+
+                    /** Lock holders */
+                    holders?: (kv.v1.ListLocksResponse.Holder.$Properties[]|null);
+
+                    /** Lock waiters */
+                    waiters?: (number|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Lock. */
+                type $Shape = kv.v1.ListLocksResponse.Lock.$Properties;
             }
         }
 

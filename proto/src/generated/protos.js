@@ -946,6 +946,7 @@ export const raft = $root.raft = (() => {
             AppendEntriesResponse.prototype.commandVersion = 0;
             AppendEntriesResponse.prototype.promiseMs = null;
             AppendEntriesResponse.prototype.clockDriftPpm = 0;
+            AppendEntriesResponse.prototype.wantedVersion = 0;
 
             let $oneOfFields;
 
@@ -978,6 +979,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(56).uint64(message.promiseMs);
                 if (message.clockDriftPpm != null && $Object.hasOwnProperty.call(message, "clockDriftPpm") && (typeof message.clockDriftPpm === "object" ? message.clockDriftPpm.low || message.clockDriftPpm.high : message.clockDriftPpm !== 0))
                     writer.uint32(64).uint64(message.clockDriftPpm);
+                if (message.wantedVersion != null && $Object.hasOwnProperty.call(message, "wantedVersion") && (typeof message.wantedVersion === "object" ? message.wantedVersion.low || message.wantedVersion.high : message.wantedVersion !== 0))
+                    writer.uint32(72).uint64(message.wantedVersion);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1076,6 +1079,15 @@ export const raft = $root.raft = (() => {
                                 message.clockDriftPpm = value;
                             else
                                 delete message.clockDriftPpm;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.wantedVersion = value;
+                            else
+                                delete message.wantedVersion;
                             continue;
                         }
                     }
@@ -5087,6 +5099,8 @@ export const kv = $root.kv = (() => {
             Request.prototype.listLeases = null;
             Request.prototype.waitForLock = null;
             Request.prototype.batch = null;
+            Request.prototype.grantPermit = null;
+            Request.prototype.listLocks = null;
             Request.prototype.autopilot = null;
             Request.prototype.session = null;
             Request.prototype.forward = false;
@@ -5095,7 +5109,7 @@ export const kv = $root.kv = (() => {
             let $oneOfFields;
 
             $Object.defineProperty(Request.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "autopilot"]),
+                get: $util.oneOfGetter($oneOfFields = ["get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "grantPermit", "listLocks", "autopilot"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -5174,6 +5188,10 @@ export const kv = $root.kv = (() => {
                     $root.kv.v1.WaitForLockRequest.encode(message.waitForLock, writer.uint32(242).fork(), _depth + 1).ldelim();
                 if (message.batch != null && $Object.hasOwnProperty.call(message, "batch"))
                     $root.kv.v1.BatchRequest.encode(message.batch, writer.uint32(266).fork(), _depth + 1).ldelim();
+                if (message.grantPermit != null && $Object.hasOwnProperty.call(message, "grantPermit"))
+                    $root.kv.v1.GrantPermitRequest.encode(message.grantPermit, writer.uint32(274).fork(), _depth + 1).ldelim();
+                if (message.listLocks != null && $Object.hasOwnProperty.call(message, "listLocks"))
+                    $root.kv.v1.ListLocksRequest.encode(message.listLocks, writer.uint32(282).fork(), _depth + 1).ldelim();
                 if (message.autopilot != null && $Object.hasOwnProperty.call(message, "autopilot"))
                     $root.kv.v1.InstanceReport.encode(message.autopilot, writer.uint32(322).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -5407,6 +5425,20 @@ export const kv = $root.kv = (() => {
                             message.body = "batch";
                             continue;
                         }
+                    case 34: {
+                            if (wireType !== 2)
+                                break;
+                            message.grantPermit = $root.kv.v1.GrantPermitRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.grantPermit);
+                            message.body = "grantPermit";
+                            continue;
+                        }
+                    case 35: {
+                            if (wireType !== 2)
+                                break;
+                            message.listLocks = $root.kv.v1.ListLocksRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.listLocks);
+                            message.body = "listLocks";
+                            continue;
+                        }
                     case 40: {
                             if (wireType !== 2)
                                 break;
@@ -5493,12 +5525,13 @@ export const kv = $root.kv = (() => {
             Response.prototype.listLeases = null;
             Response.prototype.waitForLock = null;
             Response.prototype.batch = null;
+            Response.prototype.listLocks = null;
             Response.prototype.autopilot = null;
 
             let $oneOfFields;
 
             $Object.defineProperty(Response.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["error", "get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "autopilot"]),
+                get: $util.oneOfGetter($oneOfFields = ["error", "get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "listLocks", "autopilot"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -5565,6 +5598,8 @@ export const kv = $root.kv = (() => {
                     $root.kv.v1.WaitForLockResponse.encode(message.waitForLock, writer.uint32(242).fork(), _depth + 1).ldelim();
                 if (message.batch != null && $Object.hasOwnProperty.call(message, "batch"))
                     $root.kv.v1.BatchResponse.encode(message.batch, writer.uint32(266).fork(), _depth + 1).ldelim();
+                if (message.listLocks != null && $Object.hasOwnProperty.call(message, "listLocks"))
+                    $root.kv.v1.ListLocksResponse.encode(message.listLocks, writer.uint32(282).fork(), _depth + 1).ldelim();
                 if (message.autopilot != null && $Object.hasOwnProperty.call(message, "autopilot"))
                     $root.kv.v1.InstanceReport.encode(message.autopilot, writer.uint32(322).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -5794,6 +5829,13 @@ export const kv = $root.kv = (() => {
                                 break;
                             message.batch = $root.kv.v1.BatchResponse.decode(reader, reader.size(), $undefined, _depth + 1, message.batch);
                             message.body = "batch";
+                            continue;
+                        }
+                    case 35: {
+                            if (wireType !== 2)
+                                break;
+                            message.listLocks = $root.kv.v1.ListLocksResponse.decode(reader, reader.size(), $undefined, _depth + 1, message.listLocks);
+                            message.body = "listLocks";
                             continue;
                         }
                     case 40: {
@@ -6303,11 +6345,12 @@ export const kv = $root.kv = (() => {
             Command.prototype.revokeLease = null;
             Command.prototype.expire = null;
             Command.prototype.tick = null;
+            Command.prototype.grantPermit = null;
 
             let $oneOfFields;
 
             $Object.defineProperty(Command.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["set", "delete", "compareAndSet", "transaction", "grantLease", "renewLeases", "revokeLease", "expire", "tick"]),
+                get: $util.oneOfGetter($oneOfFields = ["set", "delete", "compareAndSet", "transaction", "grantLease", "renewLeases", "revokeLease", "expire", "tick", "grantPermit"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -6336,6 +6379,8 @@ export const kv = $root.kv = (() => {
                     $root.kv.v1.ExpireCommand.encode(message.expire, writer.uint32(250).fork(), _depth + 1).ldelim();
                 if (message.tick != null && $Object.hasOwnProperty.call(message, "tick"))
                     $root.kv.v1.TickCommand.encode(message.tick, writer.uint32(258).fork(), _depth + 1).ldelim();
+                if (message.grantPermit != null && $Object.hasOwnProperty.call(message, "grantPermit"))
+                    $root.kv.v1.GrantPermitRequest.encode(message.grantPermit, writer.uint32(274).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6430,6 +6475,13 @@ export const kv = $root.kv = (() => {
                                 break;
                             message.tick = $root.kv.v1.TickCommand.decode(reader, reader.size(), $undefined, _depth + 1, message.tick);
                             message.body = "tick";
+                            continue;
+                        }
+                    case 34: {
+                            if (wireType !== 2)
+                                break;
+                            message.grantPermit = $root.kv.v1.GrantPermitRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.grantPermit);
+                            message.body = "grantPermit";
                             continue;
                         }
                     }
@@ -9208,6 +9260,7 @@ export const kv = $root.kv = (() => {
             GrantLeaseRequest.prototype.ttlMs = 0;
             GrantLeaseRequest.prototype.lock = $util.newBuffer([]);
             GrantLeaseRequest.prototype.ifFree = false;
+            GrantLeaseRequest.prototype.owner = "";
             GrantLeaseRequest.prototype.session = null;
 
             GrantLeaseRequest.encode = function (message, writer, _depth) {
@@ -9223,6 +9276,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(18).bytes(message.lock);
                 if (message.ifFree != null && $Object.hasOwnProperty.call(message, "ifFree") && message.ifFree !== false)
                     writer.uint32(24).bool(message.ifFree);
+                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
+                    writer.uint32(34).string(message.owner);
                 if (message.session != null && $Object.hasOwnProperty.call(message, "session"))
                     $root.kv.v1.Session.encode(message.session, writer.uint32(122).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -9285,6 +9340,15 @@ export const kv = $root.kv = (() => {
                                 delete message.ifFree;
                             continue;
                         }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.owner = value;
+                            else
+                                delete message.owner;
+                            continue;
+                        }
                     case 15: {
                             if (wireType !== 2)
                                 break;
@@ -9309,6 +9373,145 @@ export const kv = $root.kv = (() => {
             };
 
             return GrantLeaseRequest;
+        })();
+
+        v1.GrantPermitRequest = (function() {
+
+            const GrantPermitRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            GrantPermitRequest.prototype.ttlMs = 0;
+            GrantPermitRequest.prototype.lock = $util.newBuffer([]);
+            GrantPermitRequest.prototype.ifFree = false;
+            GrantPermitRequest.prototype.owner = "";
+            GrantPermitRequest.prototype.permits = 0;
+            GrantPermitRequest.prototype.session = null;
+
+            GrantPermitRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.ttlMs != null && $Object.hasOwnProperty.call(message, "ttlMs") && (typeof message.ttlMs === "object" ? message.ttlMs.low || message.ttlMs.high : message.ttlMs !== 0))
+                    writer.uint32(8).uint64(message.ttlMs);
+                if (message.lock != null && $Object.hasOwnProperty.call(message, "lock") && message.lock.length)
+                    writer.uint32(18).bytes(message.lock);
+                if (message.ifFree != null && $Object.hasOwnProperty.call(message, "ifFree") && message.ifFree !== false)
+                    writer.uint32(24).bool(message.ifFree);
+                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
+                    writer.uint32(34).string(message.owner);
+                if (message.permits != null && $Object.hasOwnProperty.call(message, "permits") && message.permits !== 0)
+                    writer.uint32(40).uint32(message.permits);
+                if (message.session != null && $Object.hasOwnProperty.call(message, "session"))
+                    $root.kv.v1.Session.encode(message.session, writer.uint32(122).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            GrantPermitRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.kv.v1.GrantPermitRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.ttlMs = value;
+                            else
+                                delete message.ttlMs;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.lock = value;
+                            else
+                                delete message.lock;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.ifFree = value;
+                            else
+                                delete message.ifFree;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.owner = value;
+                            else
+                                delete message.owner;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.permits = value;
+                            else
+                                delete message.permits;
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 2)
+                                break;
+                            message.session = $root.kv.v1.Session.decode(reader, reader.size(), $undefined, _depth + 1, message.session);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return GrantPermitRequest;
         })();
 
         v1.GrantLeaseResponse = (function() {
@@ -9409,6 +9612,8 @@ export const kv = $root.kv = (() => {
 
             const RenewLeasesRequest = function (properties) {
                 this.ids = [];
+                this.agesMs = [];
+                this.heldMs = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -9416,6 +9621,9 @@ export const kv = $root.kv = (() => {
             };
 
             RenewLeasesRequest.prototype.ids = $util.emptyArray;
+            RenewLeasesRequest.prototype.owner = "";
+            RenewLeasesRequest.prototype.agesMs = $util.emptyArray;
+            RenewLeasesRequest.prototype.heldMs = $util.emptyArray;
 
             RenewLeasesRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -9426,6 +9634,12 @@ export const kv = $root.kv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.ids != null && message.ids.length)
                     writer.uint32(10).uint64s(message.ids);
+                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
+                    writer.uint32(18).string(message.owner);
+                if (message.agesMs != null && message.agesMs.length)
+                    writer.uint32(26).uint64s(message.agesMs);
+                if (message.heldMs != null && message.heldMs.length)
+                    writer.uint32(34).uint64s(message.heldMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -9439,7 +9653,7 @@ export const kv = $root.kv = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message;
+                let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -9471,6 +9685,43 @@ export const kv = $root.kv = (() => {
                             if (!(message.ids && message.ids.length))
                                 message.ids = [];
                             message.ids.push($readUint64(reader));
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.owner = value;
+                            else
+                                delete message.owner;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType === 2) {
+                                if (!(message.agesMs && message.agesMs.length))
+                                    message.agesMs = [];
+                                $readUint64s(reader, message.agesMs);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.agesMs && message.agesMs.length))
+                                message.agesMs = [];
+                            message.agesMs.push($readUint64(reader));
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType === 2) {
+                                if (!(message.heldMs && message.heldMs.length))
+                                    message.heldMs = [];
+                                $readUint64s(reader, message.heldMs);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.heldMs && message.heldMs.length))
+                                message.heldMs = [];
+                            message.heldMs.push($readUint64(reader));
                             continue;
                         }
                     }
@@ -9954,6 +10205,23 @@ export const kv = $root.kv = (() => {
                 Lease.prototype.keys = 0;
                 Lease.prototype.lock = $util.newBuffer([]);
                 Lease.prototype.holdsLock = false;
+                Lease.prototype.owner = "";
+                Lease.prototype.ageMs = null;
+                Lease.prototype.heldMs = null;
+
+                let $oneOfFields;
+
+                // Virtual OneOf for proto3 optional field
+                $Object.defineProperty(Lease.prototype, "_ageMs", {
+                    get: $util.oneOfGetter($oneOfFields = ["ageMs"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                // Virtual OneOf for proto3 optional field
+                $Object.defineProperty(Lease.prototype, "_heldMs", {
+                    get: $util.oneOfGetter($oneOfFields = ["heldMs"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
 
                 Lease.encode = function (message, writer, _depth) {
                     if (!writer)
@@ -9972,6 +10240,12 @@ export const kv = $root.kv = (() => {
                         writer.uint32(34).bytes(message.lock);
                     if (message.holdsLock != null && $Object.hasOwnProperty.call(message, "holdsLock") && message.holdsLock !== false)
                         writer.uint32(40).bool(message.holdsLock);
+                    if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
+                        writer.uint32(50).string(message.owner);
+                    if (message.ageMs != null && $Object.hasOwnProperty.call(message, "ageMs"))
+                        writer.uint32(56).uint64(message.ageMs);
+                    if (message.heldMs != null && $Object.hasOwnProperty.call(message, "heldMs"))
+                        writer.uint32(64).uint64(message.heldMs);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -10050,6 +10324,29 @@ export const kv = $root.kv = (() => {
                                     delete message.holdsLock;
                                 continue;
                             }
+                        case 6: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.owner = value;
+                                else
+                                    delete message.owner;
+                                continue;
+                            }
+                        case 7: {
+                                if (wireType !== 0)
+                                    break;
+                                message.ageMs = $readUint64(reader);
+                                message._ageMs = "ageMs";
+                                continue;
+                            }
+                        case 8: {
+                                if (wireType !== 0)
+                                    break;
+                                message.heldMs = $readUint64(reader);
+                                message._heldMs = "heldMs";
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -10071,6 +10368,408 @@ export const kv = $root.kv = (() => {
             })();
 
             return ListLeasesResponse;
+        })();
+
+        v1.ListLocksRequest = (function() {
+
+            const ListLocksRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ListLocksRequest.prototype.prefix = $util.newBuffer([]);
+            ListLocksRequest.prototype.after = $util.newBuffer([]);
+
+            ListLocksRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.prefix != null && $Object.hasOwnProperty.call(message, "prefix") && message.prefix.length)
+                    writer.uint32(10).bytes(message.prefix);
+                if (message.after != null && $Object.hasOwnProperty.call(message, "after") && message.after.length)
+                    writer.uint32(18).bytes(message.after);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ListLocksRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.kv.v1.ListLocksRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.prefix = value;
+                            else
+                                delete message.prefix;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.after = value;
+                            else
+                                delete message.after;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ListLocksRequest;
+        })();
+
+        v1.ListLocksResponse = (function() {
+
+            const ListLocksResponse = function (properties) {
+                this.locks = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ListLocksResponse.prototype.locks = $util.emptyArray;
+            ListLocksResponse.prototype.more = false;
+
+            ListLocksResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.locks != null && message.locks.length)
+                    for (let i = 0; i < message.locks.length; ++i)
+                        $root.kv.v1.ListLocksResponse.Lock.encode(message.locks[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.more != null && $Object.hasOwnProperty.call(message, "more") && message.more !== false)
+                    writer.uint32(16).bool(message.more);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ListLocksResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.kv.v1.ListLocksResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.locks && message.locks.length))
+                                message.locks = [];
+                            message.locks.push($root.kv.v1.ListLocksResponse.Lock.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.more = value;
+                            else
+                                delete message.more;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            ListLocksResponse.Holder = (function() {
+
+                const Holder = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                Holder.prototype.token = 0;
+                Holder.prototype.owner = "";
+                Holder.prototype.heldMs = 0;
+
+                Holder.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.token != null && $Object.hasOwnProperty.call(message, "token") && (typeof message.token === "object" ? message.token.low || message.token.high : message.token !== 0))
+                        writer.uint32(8).uint64(message.token);
+                    if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
+                        writer.uint32(18).string(message.owner);
+                    if (message.heldMs != null && $Object.hasOwnProperty.call(message, "heldMs") && (typeof message.heldMs === "object" ? message.heldMs.low || message.heldMs.high : message.heldMs !== 0))
+                        writer.uint32(24).uint64(message.heldMs);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                Holder.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.kv.v1.ListLocksResponse.Holder();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 0)
+                                    break;
+                                if ((value = $readUint64(reader)) !== 0)
+                                    message.token = value;
+                                else
+                                    delete message.token;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.owner = value;
+                                else
+                                    delete message.owner;
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 0)
+                                    break;
+                                if ((value = $readUint64(reader)) !== 0)
+                                    message.heldMs = value;
+                                else
+                                    delete message.heldMs;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return Holder;
+            })();
+
+            ListLocksResponse.Lock = (function() {
+
+                const Lock = function (properties) {
+                    this.holders = [];
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                Lock.prototype.name = $util.newBuffer([]);
+                Lock.prototype.holders = $util.emptyArray;
+                Lock.prototype.waiters = 0;
+
+                Lock.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name.length)
+                        writer.uint32(10).bytes(message.name);
+                    if (message.holders != null && message.holders.length)
+                        for (let i = 0; i < message.holders.length; ++i)
+                            $root.kv.v1.ListLocksResponse.Holder.encode(message.holders[i], writer.uint32(18).fork(), _depth + 1).ldelim();
+                    if (message.waiters != null && $Object.hasOwnProperty.call(message, "waiters") && (typeof message.waiters === "object" ? message.waiters.low || message.waiters.high : message.waiters !== 0))
+                        writer.uint32(24).uint64(message.waiters);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                Lock.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.kv.v1.ListLocksResponse.Lock();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.bytes()).length)
+                                    message.name = value;
+                                else
+                                    delete message.name;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.holders && message.holders.length))
+                                    message.holders = [];
+                                message.holders.push($root.kv.v1.ListLocksResponse.Holder.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 0)
+                                    break;
+                                if ((value = $readUint64(reader)) !== 0)
+                                    message.waiters = value;
+                                else
+                                    delete message.waiters;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return Lock;
+            })();
+
+            return ListLocksResponse;
         })();
 
         v1.WaitForLockRequest = (function() {

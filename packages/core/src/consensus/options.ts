@@ -34,6 +34,8 @@ export interface RaftOptions {
   readonly storeId: string;
   /** The highest command version that this node supports. Default 0. */
   readonly commandVersion?: number | undefined;
+  /** The highest command version that this node enables as the leader without a request. Default `commandVersion`. */
+  readonly automaticVersion?: number | undefined;
   readonly random: Random;
 }
 

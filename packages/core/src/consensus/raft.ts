@@ -7,7 +7,7 @@ import type { ChangeRejection, Effects, LoadRequest, ProposalRejection } from '.
 import { followLaterTerm, ownVoteDurable, receiveRequestVote, receiveRequestVoteResponse } from './election.js';
 import { recordApplyWait } from './extensions/apply-health.js';
 import { expectCluster, isFromOtherCluster } from './extensions/cluster-uuid.js';
-import { recordInitialVersions } from './extensions/command-version.js';
+import { recordInitialVersions, requestCommandVersion } from './extensions/command-version.js';
 import { diskIsFull, writeCompleted } from './extensions/disk-health.js';
 import { forward, receivePropose } from './extensions/forwarding.js';
 import { campaignSoon, pollMember, receiveWhileFounding, startFounding } from './extensions/founding.js';
@@ -164,6 +164,14 @@ export class Raft extends RaftStatus {
   /** Returns the reason a command of this size cannot be proposed now, or undefined if it can. */
   validateProposal(bytes: number): ProposalRejection | undefined {
     return validateProposal(this.state, bytes);
+  }
+
+  /**
+   * Asks the leader to enable a command version above `automaticVersion`. Returns false if a command of that version
+   * should not wait for it. Otherwise, call this again in each step until `commandVersion` has risen.
+   */
+  requestCommandVersion(version: number, now: number): boolean {
+    return requestCommandVersion(this.#atBusy(now), version);
   }
 
   /**

@@ -86,6 +86,7 @@ export function replyToLeader(state: RaftState): void {
   if (!state.follower.mustReply && matchIndex <= state.follower.repliedMatchIndex) return;
   reply(state, state.leaderId, state.follower.receivedRound, matchIndex, rejectionOf(state));
   state.follower.mustReply = false;
+  state.follower.wantedVersion = undefined;
   state.follower.rejectedAppend = undefined;
   state.follower.repliedMatchIndex = Math.max(state.follower.repliedMatchIndex, matchIndex);
 }
@@ -122,6 +123,7 @@ function reply(
     clusterUuid: state.clusterUuid,
     priority: reportedPriority(state, canCampaign(state)),
     commandVersion: state.options.commandVersion,
+    wantedVersion: state.follower?.wantedVersion,
     promiseMs: promiseMs(state),
     clockDriftPpm: clockDriftPpm(state),
   });
@@ -200,7 +202,7 @@ export function sendAppend(state: Leader, to: NodeId, progress: Progress, entrie
     entries,
     quiesce: announcesQuiescence(state, progress),
     ...(inOrder ? { inOrder } : {}),
-    ...versionsFor(state, progress),
+    ...versionsFor(state, progress, entries.length === 0 && !inOrder),
   });
   if (entries.length === 0 && !inOrder) progress.signOfLifeAt = state.now;
   // Entries can be slow to arrive, so they replace this round's heartbeat only if an unordered one was sent recently.

@@ -55,6 +55,10 @@ export interface LeaderState {
   /** The UUID that the first leader of a new cluster has chosen, until the configuration has it. */
   newClusterUuid: string;
 
+  // `extensions/command-version.ts`
+  /** The command version that members have asked for in this term. */
+  wantedVersion: number;
+
   // `extensions/priority.ts`
   /** When the leader next looks for a voter with a higher priority. */
   priorityCheckAt: number;
@@ -85,6 +89,7 @@ export function newLeaderState(emptyEntryIndex: LogIndex, now: number): LeaderSt
     idleSince: Number.POSITIVE_INFINITY,
     mustRecord: false,
     newClusterUuid: '',
+    wantedVersion: 0,
     priorityCheckAt: now,
   };
 }
@@ -104,6 +109,10 @@ export interface FollowerState {
   installedReplies: InstallSnapshotResponse[];
   /** This leader has sent its members' command versions (`extensions/command-version.ts`). */
   hasLeaderVersions: boolean;
+  /** When the first AppendEntries of this leader arrived. */
+  since: number | undefined;
+  /** The command version to ask for in the next reply. */
+  wantedVersion: number | undefined;
 }
 
 /** Committed entries are in every leader's log (section 5.4), so the logs match up to the commit index. */
@@ -116,6 +125,8 @@ export function newFollowerState(commitIndex: LogIndex): FollowerState {
     repliedMatchIndex: 0,
     installedReplies: [],
     hasLeaderVersions: false,
+    since: undefined,
+    wantedVersion: undefined,
   };
 }
 

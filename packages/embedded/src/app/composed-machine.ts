@@ -63,8 +63,10 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
     this.#token = (app as { [STATE_TOKEN]?: object })[STATE_TOKEN] ?? app;
     Object.assign(this, { [STATE_TOKEN]: this.#token });
     this.formats = valueFormats(codecsOf(app));
+    const { latest = 0, automatic = latest } = app.commandVersions ?? {};
     this.commandVersions = {
-      latest: versionPair(store.commandVersions.latest, app.commandVersions?.latest ?? 0),
+      latest: versionPair(store.commandVersions.latest, latest),
+      automatic: versionPair(store.commandVersions.automatic ?? store.commandVersions.latest, automatic),
       of(command) {
         if (!(command instanceof AppCall)) return store.commandVersions.of(command);
         const version = app.commandVersions === undefined ? 0 : app.commandVersions.of(command.value);

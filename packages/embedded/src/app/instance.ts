@@ -27,6 +27,7 @@ export function instanceOf(option: AppStateMachine): AppMachine {
   if (commandVersions !== undefined) {
     checkObject('stateMachine.commandVersions', commandVersions);
     checkInteger('stateMachine.commandVersions.latest', commandVersions.latest, 0, MAX_SECOND_VERSION);
+    checkInteger('stateMachine.commandVersions.automatic', commandVersions.automatic ?? 0, 0, MAX_SECOND_VERSION);
     checkType('stateMachine.commandVersions.of', Reflect.get(commandVersions, 'of'), 'function');
   }
   return machine;

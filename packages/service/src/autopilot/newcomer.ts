@@ -129,13 +129,17 @@ export class Newcomer {
   }
 
   #propose(instances: readonly Report[]): Formation {
-    const { clock, random, settings } = this.#context;
+    const { clock, control, random, settings } = this.#context;
+    const automatic = control.options.automaticVersion ?? control.options.commandVersion ?? 0;
     return {
       clusterUuid: newUuid(random),
       // Revisions and fencing tokens are log indexes. Starting at the clock in microseconds keeps them above those of
       // any cluster that this one replaces.
       index: Math.max(2, Math.floor((clock.wallNow?.() ?? clock.now()) * 1000)),
-      commandVersion: instances.map(({ commandVersion }) => commandVersion).reduce((a, b) => commonVersion(a, b)),
+      commandVersion: instances.reduce(
+        (common, { commandVersion }) => commonVersion(common, commandVersion),
+        automatic,
+      ),
       founders: instances.map(({ id, address, viewId }, position) => ({
         id,
         address,

@@ -1,6 +1,6 @@
 import type { AppendEntries, MemberVersion, RequestVote, RequestVoteResponse } from '../../messages.js';
 import type { Configuration, NodeId } from '../../types.js';
-import { commonVersion, supportsVersion } from '../../version-pairs.js';
+import { commonVersion, coveringVersion, supportsVersion } from '../../version-pairs.js';
 import { membersOf } from '../configuration.js';
 import type { Progress } from '../progress.js';
 import type { Follower, Leader, RaftState } from '../state.js';
@@ -8,6 +8,9 @@ import type { Follower, Leader, RaftState } from '../state.js';
 // During a rolling upgrade, members that run different versions apply the same log. Each member reports the highest
 // command version that its state machine supports. Once all of them support a newer version, the leader records it in a
 // configuration entry. Commands of that version come later in the log, so a member always sees the entry first.
+//
+// The entry ends the option to roll back. So above `automaticVersion`, the leader writes it only on request: from its own
+// host, or in the reply of a follower that has a command of that version waiting.
 //
 // The first entry of a cluster cannot carry a version, because every node writes it independently and they may run
 // different releases. Instead, the first leader holds back commands until it has heard from the members. A member
@@ -36,16 +39,47 @@ function commonCommandVersion(state: Leader): number {
   return common;
 }
 
+const automaticVersion = ({ options }: RaftState): number => options.automaticVersion ?? options.commandVersion ?? 0;
+
 /** Returns the configuration with a higher command version, or the same object if the version cannot rise. */
 export function withCommonCommandVersion(state: Leader): Configuration {
   const { configuration } = state;
   const inUse = configuration.commandVersion ?? 0;
-  // This runs on every leader flush, so the common case returns after one comparison.
-  if ((state.options.commandVersion ?? 0) <= inUse) return configuration;
-  const commandVersion = commonCommandVersion(state);
+  // This runs on every leader flush, so the common case returns without looking at the members.
+  const wanted = coveringVersion(automaticVersion(state), state.leader.wantedVersion);
+  if (supportsVersion(inUse, wanted)) return configuration;
+  const commandVersion = commonVersion(commonCommandVersion(state), coveringVersion(inUse, wanted));
   return commandVersion > inUse && supportsVersion(commandVersion, inUse)
     ? { ...configuration, commandVersion }
     : configuration;
+}
+
+/** Ignores a request that cannot be met now. Its command fails, so it must not cause a switch after a later upgrade. */
+export function recordWantedVersion(state: Leader, version: number): void {
+  if (!supportsVersion(commonCommandVersion(state), version)) return;
+  state.leader.wantedVersion = coveringVersion(state.leader.wantedVersion, version);
+}
+
+/**
+ * Asks for a version that is enabled on demand. Returns whether a command should wait for it: either all members support
+ * it, or the leader is new and may still hear from the others. The host repeats the call in each step while it waits,
+ * which covers lost messages and elections.
+ */
+export function requestCommandVersion(state: RaftState, version: number): boolean {
+  if (supportsVersion(automaticVersion(state), version)) return false;
+  const versions = [...(versionsOfMembers(state)?.values() ?? [undefined])];
+  if (versions.some((supported) => supported !== undefined && !supportsVersion(supported, version))) return false;
+  if (versions.includes(undefined)) {
+    const since = state.leader?.since ?? state.follower?.since ?? state.now;
+    return state.now < since + state.options.electionTimeoutMs.max;
+  }
+  if (state.isLeader()) {
+    recordWantedVersion(state, version);
+  } else if (state.isFollower()) {
+    state.follower.wantedVersion = coveringVersion(state.follower.wantedVersion ?? 0, version);
+    state.follower.mustReply = true;
+  }
+  return true;
 }
 
 /** Whether the log has only the bootstrap configuration and the empty entries of leaders, at most one per term. */
@@ -58,7 +92,7 @@ const isNewCluster = ({ configurationIndex, currentTerm, log }: RaftState): bool
  */
 export function isChoosingCommandVersion(state: Leader): boolean {
   const { leader, log, now, options } = state;
-  if (!isNewCluster(state) || (options.commandVersion ?? 0) === 0) return false;
+  if (!isNewCluster(state) || automaticVersion(state) === 0) return false;
   if (log.commitIndex < leader.emptyEntryIndex || commonCommandVersion(state) > 0) return true;
   const hasOldMember = [...leader.progress.values()].some((each) => each.hasAnswered && each.commandVersion === 0);
   return !hasOldMember && now < leader.since + options.electionTimeoutMs.max;
@@ -108,12 +142,17 @@ export function recordInitialVersions(state: RaftState, message: RequestVote | R
 }
 
 /** The versions to send to a follower that may have to reject a command, so that it can name the members at fault. */
-export function versionsFor(state: Leader, { commandVersion, hasAnswered }: Progress): Versions {
-  const supported = hasAnswered ? commandVersion : (state.options.commandVersion ?? 0);
-  return supported > (state.configuration.commandVersion ?? 0) ? knownVersions(state) : undefined;
+export function versionsFor(state: Leader, { commandVersion, hasAnswered }: Progress, isHeartbeat: boolean): Versions {
+  const own = state.options.commandVersion ?? 0;
+  const inUse = state.configuration.commandVersion ?? 0;
+  if ((hasAnswered ? commandVersion : own) <= inUse) return undefined;
+  // A cluster may stay below a version that is enabled on demand forever, so keep the list off the write path.
+  const isOnDemand = own > inUse && supportsVersion(inUse, automaticVersion(state));
+  return isHeartbeat || !isOnDemand ? knownVersions(state) : undefined;
 }
 
 export function adoptLeaderVersions(state: Follower, { memberVersions }: AppendEntries): void {
+  state.follower.since ??= state.now;
   if (memberVersions === undefined) return;
   // Keep the reports from the bootstrap for as long as this node may need them as the next leader.
   if (!isForming(state)) state.memberVersions.clear();

@@ -2,6 +2,7 @@ import type { AppendEntriesResponse } from '../../messages.js';
 import { recordPromise } from '../lease.js';
 import type { Progress } from '../progress.js';
 import type { Leader } from '../state.js';
+import { recordWantedVersion } from './command-version.js';
 import { recordClusterUuid, recordContact } from './store-identity.js';
 
 /** Records the status that a follower includes in each response, in addition to the fields in the Raft paper. */
@@ -12,4 +13,5 @@ export function recordReport(state: Leader, progress: Progress, message: AppendE
   recordPromise(state, progress, message);
   progress.priority = priority;
   progress.commandVersion = commandVersion;
+  if (message.wantedVersion !== undefined) recordWantedVersion(state, message.wantedVersion);
 }

@@ -11,6 +11,12 @@ export interface CommandVersions<Command> {
    * kind of command.
    */
   readonly latest: number;
+  /**
+   * The highest version that the cluster switches to as soon as all members support it. A higher one is enabled when a
+   * command first needs it, so the application can be rolled back until then. That command waits for the switch.
+   * @defaultValue `latest`
+   */
+  readonly automatic?: number | undefined;
   /** Returns the version that introduced this kind of command, or 0 for the original commands. */
   of(command: Command): number;
 }
@@ -41,6 +47,12 @@ const lacksStateMachine = (supported: number, needed: number): boolean =>
   secondVersion(supported) < 0 && secondVersion(needed) >= 0;
 
 type VersionStatus = Pick<Raft, 'commandVersion' | 'leaderId' | 'memberVersions'>;
+
+export function isSupportedByAll(version: number, { memberVersions }: VersionStatus): boolean {
+  return (
+    memberVersions !== undefined && [...memberVersions.values()].every((each) => supportsVersion(each ?? 0, version))
+  );
+}
 
 function causesOf(version: number, { leaderId, memberVersions }: VersionStatus): string[] {
   if (memberVersions === undefined) {

@@ -14,7 +14,7 @@ import type { ProposeOptions } from '../api.js';
 import { diskFullError } from '../calls/errors.js';
 import type { Expiry, PendingCalls } from '../calls/pending-calls.js';
 import { OutOfOrderError, SessionOrder } from '../sessions/order.js';
-import { versionNotEnabledError } from './command-versions.js';
+import { isSupportedByAll, versionNotEnabledError } from './command-versions.js';
 import { Forwarding } from './forwarding.js';
 import type { ForwardingOptions } from './forwarding.js';
 import { LoadShedder } from './load-shedder.js';
@@ -93,7 +93,7 @@ export class Proposals {
     if (this.#forwarding.inflight > 0) this.#failForwarded(raft.term, leaderChangedError);
     this.#isHeld = false;
     if (this.#queue.size === 0) return;
-    const isTooEarly = !this.#checkVersions(raft);
+    const isTooEarly = !this.#checkVersions(raft, now);
     if (raft.role === 'leader') this.#isHeld = isTooEarly || raft.validateProposal(0) === 'transferring';
     else this.#isHeld = isTooEarly && this.#options.forward;
     if (this.#isHeld) return;
@@ -103,20 +103,23 @@ export class Proposals {
   }
 
   /**
-   * Rejects the commands that some member may not support. Returns false if it is too early to tell. In that case the
-   * whole queue waits, so that commands keep their order.
+   * Rejects the commands that some member may not support. Returns false if it is too early to tell, or if their
+   * version is being enabled. In that case the whole queue waits, so that commands keep their order.
    */
-  #checkVersions(raft: Raft): boolean {
+  #checkVersions(raft: Raft, now: number): boolean {
     if (this.#uncheckedVersion === 0) return true;
     const inUse = raft.commandVersion;
     if (!supportsVersion(inUse, this.#uncheckedVersion)) {
       const isKnown = raft.isCommandVersionKnown;
+      const mayPropose = raft.role === 'leader' || this.#options.forward;
       for (const proposal of this.#queue.list()) {
         const { versions = [] } = proposal;
         for (let position = proposal.next; position < versions.length; position++) {
           const version = versions[position] as number;
           if (supportsVersion(inUse, version)) continue;
           if (!isKnown) return false;
+          // A follower that does not forward redirects the caller, so the request is left to the leader.
+          if (mayPropose ? raft.requestCommandVersion(version, now) : isSupportedByAll(version, raft)) return false;
           proposal.fail(position, position + 1, versionNotEnabledError(version, raft));
         }
         if (!proposal.hasPending(proposal.next, proposal.data.length)) this.#queue.delete(proposal);

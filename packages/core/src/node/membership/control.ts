@@ -58,7 +58,7 @@ export class MembershipControl {
     return this.#host.storeId;
   }
 
-  get options(): Pick<ResolvedOptions['raft'], 'id' | 'electionTimeoutMs' | 'commandVersion'> {
+  get options(): Pick<ResolvedOptions['raft'], 'id' | 'electionTimeoutMs' | 'commandVersion' | 'automaticVersion'> {
     return this.#host.options.raft;
   }
 

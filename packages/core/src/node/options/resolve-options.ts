@@ -6,6 +6,7 @@ import type { RaftOptions } from '../../consensus/options.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
 import type { Address, NodeId } from '../../types.js';
+import { commonVersion } from '../../version-pairs.js';
 import type { RaftNodeOptions } from './options.js';
 import type { SnapshotOptions } from '../snapshots/snapshots.js';
 
@@ -62,6 +63,8 @@ export function resolveOptions(
     throw new InvalidArgumentError('commandVersions.of must be a function that returns the version of a command');
   }
   checkOptional('logger', options.logger ?? undefined, 'function');
+  const commandVersion = wholeNumber('commandVersions.latest', options.commandVersions?.latest ?? 0);
+  const automatic = wholeNumber('commandVersions.automatic', options.commandVersions?.automatic ?? commandVersion);
   const clock = options.clock ?? systemClock();
   checkType('clock.now', clock.now, 'function');
   const random = options.random ?? Math.random;
@@ -97,7 +100,9 @@ export function resolveOptions(
       retainedBytes: wholeNumber('retainedBytes', options.retainedBytes ?? 64 * MiB),
       maxClockDrift: fraction('maxClockDrift', options.maxClockDrift ?? 0.1),
       priority: wholeNumber('priority', options.priority ?? 1),
-      commandVersion: wholeNumber('commandVersions.latest', options.commandVersions?.latest ?? 0),
+      commandVersion,
+      // An application may lower `latest` alone, to hold the cluster at a version.
+      automaticVersion: commonVersion(automatic, commandVersion),
       quiesce: checkFlag('quiesce', options.quiesce, false),
       diskRetryMs: 500,
       // Filled in once the storage is open.
