@@ -14,6 +14,12 @@ export const defaultLimits: KvLimits = { maxKeyBytes: 4096, maxValueBytes: 1024 
 /** The maximum length of each list in a transaction, and of the keys of a `getMany`. */
 export const maxListItems = 128;
 
+/** The most leases that can hold one lock. It bounds the work of a command, and replicas would diverge if it differed. */
+export const maxPermits = 1000;
+
+/** The maximum size of a lease's owner label in UTF-8. */
+export const maxOwnerBytes = 128;
+
 /** Missing limits take their defaults. */
 export type KvLimitOptions = { readonly [Name in keyof KvLimits]?: KvLimits[Name] | undefined };
 

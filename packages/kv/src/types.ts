@@ -78,6 +78,22 @@ export interface LeaseInfo {
   /** The name of the lock that the lease holds or waits for. */
   readonly lock: Uint8Array | undefined;
   readonly holdsLock: boolean;
+  /** The label that its client gave it. Empty if unknown. Older servers report neither this nor the times below. */
+  readonly owner?: string;
+  /** Milliseconds since the grant. After a server restart, it may be too low until the lease is renewed. */
+  readonly ageMs?: number;
+  /** Like `ageMs`, since the lease got its lock. Absent unless it holds one. */
+  readonly heldMs?: number;
+}
+
+/** A lock in a page of the lock list. */
+export interface StoredLock {
+  readonly name: Uint8Array;
+  readonly holders: readonly { readonly owner: string; readonly token: LogIndex; readonly heldMs: number }[];
+  /** The number of other leases in the queue. */
+  readonly waiters: number;
+  /** How long the first waiter has waited. Not sent to clients. */
+  readonly waitedMs?: number;
 }
 
 export interface SetResult {
@@ -141,8 +157,15 @@ export type StoreResult =
 
 export type StoreQuery =
   | { readonly type: 'getMany'; readonly keys: readonly Uint8Array[] }
-  /** Lists at most 1000 leases whose id is greater than `after`. */
-  | { readonly type: 'listLeases'; readonly after: LogIndex }
+  /** Lists at most 1000 leases whose id is greater than `after`. `withLabels` adds owners and ages, which vary by replica. */
+  | { readonly type: 'listLeases'; readonly after: LogIndex; readonly withLabels?: boolean }
+  /** Lists at most 1000 locks in order of name. `onlyContended` skips those without waiters. */
+  | {
+      readonly type: 'listLocks';
+      readonly prefix?: Uint8Array | undefined;
+      readonly after?: Uint8Array | undefined;
+      readonly onlyContended?: boolean;
+    }
   | { readonly type: 'lease'; readonly id: LogIndex }
   /** Lists the leases that got a lock or left its queue. `from` is 0, or the `next` of this node's previous answer. */
   | { readonly type: 'lockChanges'; readonly from: number }
@@ -196,6 +219,7 @@ export type StoreQuery =
 export type StoreAnswer =
   | ({ readonly type: 'getMany' } & GetManyResult)
   | { readonly type: 'listLeases'; readonly leases: readonly LeaseInfo[]; readonly more: boolean }
+  | { readonly type: 'listLocks'; readonly locks: readonly StoredLock[]; readonly more: boolean }
   | { readonly type: 'lease'; readonly lease: LeaseInfo | undefined }
   /** `leases` is undefined if the changes are no longer known, so any lease may be affected. */
   | { readonly type: 'lockChanges'; readonly leases: readonly LogIndex[] | undefined; readonly next: number }

@@ -7,7 +7,18 @@ import { ask, FakeNode } from './support/node.js';
 import { routes } from './support/wire.js';
 
 const needed: Readonly<Record<string, readonly string[]>> = {
-  read: ['get', 'list', 'watch', 'status', 'members', 'previewMembers', 'getMany', 'listLeases', 'waitForLock'],
+  read: [
+    'get',
+    'list',
+    'watch',
+    'status',
+    'members',
+    'previewMembers',
+    'getMany',
+    'listLeases',
+    'listLocks',
+    'waitForLock',
+  ],
   write: [
     'set',
     'delete',
@@ -17,6 +28,7 @@ const needed: Readonly<Record<string, readonly string[]>> = {
     'closeSession',
     'transaction',
     'grantLease',
+    'grantPermit',
     'renewLeases',
     'revokeLease',
   ],

@@ -67,10 +67,7 @@ export const kvSnapshot: Parser<Snapshot> = {
     return whole;
   },
   async read(input) {
-    const { isUpgraded, map, leases, expirations, latest, latestDeletion } = await readSnapshot(
-      inHalves(input),
-      () => {},
-    );
+    const { version, map, leases, expirations, latest, latestDeletion } = await readSnapshot(inHalves(input), () => {});
     const lifetimeOf = (id: number | string): Lifetime => {
       const { ttlMs, renewedIndex, stamp = 0 } = expirations.get(id)!;
       return [ttlMs, renewedIndex, stamp];
@@ -80,9 +77,8 @@ export const kvSnapshot: Parser<Snapshot> = {
     const cursor = map.seek(new Uint8Array(0));
     for (let stored = cursor.next(); stored !== undefined; stored = cursor.next()) records.push(stored);
     return {
-      globals: isUpgraded
-        ? [clock, tickIndex, leases.recoveredIndex, leases.longestLockTtlMs, latestDeletion]
-        : undefined,
+      globals:
+        version >= 1 ? [clock, tickIndex, leases.recoveredIndex, leases.longestLockTtlMs, latestDeletion] : undefined,
       leases: [...leases.from(0)].map(({ id, lock }) => ({ id, lifetime: lifetimeOf(id), lock })),
       items: records.map(({ key, value, revision, createRevision, version, lease }) => ({
         key,

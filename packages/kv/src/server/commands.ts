@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from '@raft/core';
 import { decodeMessage, kvV1 } from '@raft/proto';
-import { checkKeyBytes, checkValueBytes, type KvLimits, maxListItems } from '../limits.js';
+import { toBytes } from '../bytes.js';
+import { checkKeyBytes, checkValueBytes, type KvLimits, maxListItems, maxOwnerBytes, maxPermits } from '../limits.js';
 import { checkRepeated } from '../wire/request.js';
 
 const maxRenewedLeases = 1000;
@@ -30,21 +31,51 @@ export const checkTransaction: CheckCommand = (body, limits) => {
 };
 
 export const checkGrantLease: CheckCommand = (body, limits) => {
-  const { ttlMs, lock, ifFree } = decodeMessage(kvV1.GrantLeaseRequest, body, 'grant lease request');
+  const request = decodeMessage(kvV1.GrantLeaseRequest, body, 'grant lease request');
+  return commandOf({ grantLease: checkGrant(request, limits) }, 1);
+};
+
+export const checkGrantPermit: CheckCommand = (body, limits) => {
+  const request = decodeMessage(kvV1.GrantPermitRequest, body, 'grant permit request');
+  const { lock, permits } = request;
+  if (permits < 1 || permits > maxPermits) {
+    throw new InvalidArgumentError(`invalid permits ${permits}: must be 1-${maxPermits}`);
+  }
+  checkLockName(lock, limits);
+  const grant = checkGrant(request, limits);
+  // One permit is an ordinary lock, which does not need command version 2.
+  return commandOf(permits === 1 ? { grantLease: grant } : { grantPermit: { ...grant, permits } }, 1);
+};
+
+type Grant = Pick<kvV1.GrantLeaseRequest, 'ttlMs' | 'lock' | 'ifFree' | 'owner'>;
+
+function checkGrant({ ttlMs, lock, ifFree, owner }: Grant, limits: KvLimits): Grant {
   if (ttlMs === 0) throw new InvalidArgumentError('invalid TTL 0: must be at least 1 millisecond');
   if (lock.length > 0) checkLockName(lock, limits);
   else if (ifFree) throw new InvalidArgumentError('if_free requires the name of a lock');
-  return commandOf({ grantLease: { ttlMs, lock, ifFree } }, 1);
-};
+  checkOwner(owner);
+  return { ttlMs, lock, ifFree, owner };
+}
+
+function checkOwner(owner: string): void {
+  const { length } = toBytes(owner);
+  if (length > maxOwnerBytes) {
+    throw new InvalidArgumentError(`the owner is too long: ${length} bytes (the limit is ${maxOwnerBytes})`);
+  }
+}
 
 export const checkRenewLeases: CheckCommand = (body) => {
   const tooMany = (): Error => new InvalidArgumentError(`too many leases to renew (the limit is ${maxRenewedLeases})`);
   // Check the size before decoding. An id takes at most 11 bytes, and the rest leaves space for other fields.
   if (body.length > 16 * maxRenewedLeases) throw tooMany();
-  const { ids } = decodeMessage(kvV1.RenewLeasesRequest, body, 'renew leases request');
+  const { ids, owner, agesMs, heldMs } = decodeMessage(kvV1.RenewLeasesRequest, body, 'renew leases request');
   if (ids.length > maxRenewedLeases) throw tooMany();
   if (ids.length === 0) throw new InvalidArgumentError('the request names no lease to renew');
-  return commandOf({ renewLeases: { ids } }, 0);
+  if ([agesMs, heldMs].some(({ length }) => length > 0 && length !== ids.length)) {
+    throw new InvalidArgumentError('ages_ms and held_ms must be empty or have one element per lease');
+  }
+  checkOwner(owner);
+  return commandOf({ renewLeases: { ids, owner, agesMs, heldMs } }, 0);
 };
 
 export const checkRevokeLease: CheckCommand = (body) => {

@@ -84,7 +84,15 @@ export class KvReads {
   listLeases(body: Uint8Array, { forward, call, ...options }: RouteOptions): Promise<Body> {
     const { after } = decodeMessage(kvV1.ListLeasesRequest, body, 'list leases request');
     if (!forward) this.#context.role.checkHasLeader('linearizable');
-    return this.#listPage({ type: 'listLeases', after }, 'linearizable', options, call);
+    return this.#listPage({ type: 'listLeases', after, withLabels: true }, 'linearizable', options, call);
+  }
+
+  listLocks(body: Uint8Array, { forward, call, ...options }: RouteOptions): Promise<Body> {
+    const { prefix, after } = decodeMessage(kvV1.ListLocksRequest, body, 'list locks request');
+    checkStartKey(prefix.length, this.#limits);
+    checkStartKey(after.length, this.#limits);
+    if (!forward) this.#context.role.checkHasLeader('linearizable');
+    return this.#listPage({ type: 'listLocks', prefix, after }, 'linearizable', options, call);
   }
 
   /**

@@ -93,6 +93,10 @@ export function kvRoutes(
       ...readRoute(BodyTag.listLeases, (body, request) => reads.listLeases(body, request)),
       bytesOf: bodyBytes,
     },
+    listLocks: {
+      ...readRoute(BodyTag.listLocks, (body, request) => reads.listLocks(body, request)),
+      bytesOf: bodyBytes,
+    },
     waitForLock: { ...readRoute(BodyTag.waitForLock, waitForLock), abort: (controller) => watches.cancel(controller) },
   };
   return { context, routes, batch: writes.batch };

@@ -10,6 +10,7 @@ import { bodyBytes, encodeResult, resultBody } from '../wire/response.js';
 import {
   type CheckCommand,
   checkGrantLease,
+  checkGrantPermit,
   checkRenewLeases,
   checkRevokeLease,
   checkTransaction,
@@ -53,6 +54,7 @@ export function writeRoutes(
       compareAndSet: verbatim(BodyTag.compareAndSet),
       transaction: reencoded(BodyTag.transaction, checkTransaction),
       grantLease: reencoded(BodyTag.grantLease, checkGrantLease),
+      grantPermit: reencoded(BodyTag.grantPermit, checkGrantPermit),
       // Otherwise a burst of writes would cost every client its leases and locks.
       renewLeases: { ...reencoded(BodyTag.renewLeases, checkRenewLeases), isUrgent: true },
       revokeLease: reencoded(BodyTag.revokeLease, checkRevokeLease),

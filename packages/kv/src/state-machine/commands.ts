@@ -1,6 +1,7 @@
 import type { CommandVersions, LogIndex } from '@raft/core';
 import { decodeMessage, kvV1 } from '@raft/proto';
 import { toBinary } from '../bytes.js';
+import { maxOwnerBytes, maxPermits } from '../limits.js';
 import type { StoreResult } from '../types.js';
 import { type CommandSpans, parseCommand } from '../wire/command.js';
 import type { Stored } from './arena/record.js';
@@ -9,25 +10,31 @@ import { parsePlainSet } from './plain-set.js';
 import type { KvStore } from './store.js';
 import { applyTransaction, invalid } from './transaction.js';
 
-/** The fields of Command that have version 1. Their tags are two bytes long. */
+/** The fields of Command that have version 1 and 2. Their tags are two bytes long. */
 const version1Fields = new Set([25, 26, 27, 28, 31, 32]);
+const version2Fields = new Set([34]);
 const lengthDelimited = 2;
 
 export const commandVersions: CommandVersions<Uint8Array> = {
-  latest: 1,
-  of: (command) => (isVersion1(command) ? 1 : 0),
+  latest: 2,
+  automatic: 1,
+  of: versionOf,
 };
 
-function isVersion1(command: Uint8Array): boolean {
-  if (command.length < 2 || command[0]! < 0x80) return false;
+function versionOf(command: Uint8Array): number {
+  if (command.length < 2 || command[0]! < 0x80) return 0;
   const tag = (command[0]! & 0x7f) | (command[1]! << 7);
-  return tag % 8 === lengthDelimited && version1Fields.has(tag >> 3);
+  if (tag % 8 !== lengthDelimited) return 0;
+  return version1Fields.has(tag >> 3) ? 1 : version2Fields.has(tag >> 3) ? 2 : 0;
 }
 
 /** Never throws for invalid input. Every replica returns the same result instead, so they stay consistent. */
 export function applyCommand(store: KvStore, bytes: Uint8Array, index: LogIndex): StoreResult {
-  // Before the upgrade, treat every command exactly as a member that does not support version 1 does.
-  return store.isUpgraded && isVersion1(bytes) ? applyVersion1(store, bytes, index) : applyWrite(store, bytes, index);
+  // Until its version is enabled, treat a command exactly as a member that does not support it does.
+  const version = versionOf(bytes);
+  return version > 0 && version <= store.version
+    ? applyVersioned(store, bytes, index)
+    : applyWrite(store, bytes, index);
 }
 
 /** Applies a set, delete or compare-and-set, without copying more than the key and the value. */
@@ -65,7 +72,7 @@ function isExpected(current: Stored | undefined, command: CommandSpans, bytes: U
   return current.hasValue(bytes, expected.start, expected.end);
 }
 
-function applyVersion1(store: KvStore, bytes: Uint8Array, index: LogIndex): StoreResult {
+function applyVersioned(store: KvStore, bytes: Uint8Array, index: LogIndex): StoreResult {
   let command: kvV1.Command;
   try {
     command = decodeMessage(kvV1.Command, bytes, 'command');
@@ -77,7 +84,11 @@ function applyVersion1(store: KvStore, bytes: Uint8Array, index: LogIndex): Stor
     case 'transaction':
       return applyTransaction(store, command.transaction as kvV1.TransactionRequest, index);
     case 'grantLease':
-      return grantLease(store, command.grantLease as kvV1.GrantLeaseRequest, index);
+      return grantLease(store, command.grantLease as kvV1.GrantLeaseRequest, 1, index);
+    case 'grantPermit': {
+      const request = command.grantPermit as kvV1.GrantPermitRequest;
+      return store.version < 2 ? { type: 'malformed' } : grantLease(store, request, request.permits, index);
+    }
     case 'renewLeases':
       return renewLeases(store, command.renewLeases as kvV1.RenewLeasesRequest, index);
     case 'revokeLease':
@@ -86,7 +97,7 @@ function applyVersion1(store: KvStore, bytes: Uint8Array, index: LogIndex): Stor
       return expire(store, command.expire as kvV1.ExpireCommand, index);
     case 'tick': {
       const { previousIndex, elapsedMs } = command.tick as kvV1.TickCommand;
-      store.expirations.tick(previousIndex, elapsedMs, index);
+      store.tick(previousIndex, elapsedMs, index);
       return { type: 'done' };
     }
     default:
@@ -94,21 +105,33 @@ function applyVersion1(store: KvStore, bytes: Uint8Array, index: LogIndex): Stor
   }
 }
 
-function grantLease(store: KvStore, { ttlMs, lock, ifFree }: kvV1.GrantLeaseRequest, index: LogIndex): StoreResult {
+function grantLease(
+  store: KvStore,
+  { ttlMs, lock, ifFree, owner }: kvV1.GrantLeaseRequest | kvV1.GrantPermitRequest,
+  permits: number,
+  index: LogIndex,
+): StoreResult {
   if (ttlMs === 0) return invalid('invalid TTL 0: a lease must last at least 1 ms');
+  if (permits < 1 || permits > maxPermits) return invalid(`invalid permits ${permits}: must be 1-${maxPermits}`);
   const name = toBinary(lock);
-  const holdsLock = name !== '' && store.leases.isFree(name);
-  if (ifFree && name !== '' && !holdsLock) return { type: 'grantLease', id: 0, holdsLock };
-  store.grant(index, ttlMs, name);
-  return { type: 'grantLease', id: index, holdsLock };
+  if (ifFree && name !== '' && !store.leases.isFree(name, permits))
+    return { type: 'grantLease', id: 0, holdsLock: false };
+  const lease = store.grant(index, ttlMs, name, permits, boundedOwner(owner));
+  return { type: 'grantLease', id: index, holdsLock: store.leases.holds(lease) };
 }
 
-function renewLeases(store: KvStore, { ids }: kvV1.RenewLeasesRequest, index: LogIndex): StoreResult {
+/** Servers reject a long label. Here it must not fail the command, because older replicas do not see it. */
+const boundedOwner = (owner: string): string => (owner.length > maxOwnerBytes ? '' : owner);
+
+function renewLeases(store: KvStore, request: kvV1.RenewLeasesRequest, index: LogIndex): StoreResult {
+  const { ids, agesMs, heldMs } = request;
+  const owner = boundedOwner(request.owner);
+  const hasLabels = owner !== '' || agesMs.length > 0;
   const missing: LogIndex[] = [];
-  for (const id of ids) {
+  for (const [at, id] of ids.entries()) {
     const lease = store.leases.usable(id);
     if (lease === undefined) missing.push(id);
-    else store.renew(lease, index);
+    else store.renew(lease, index, hasLabels ? { owner, ageMs: agesMs[at] ?? 0, heldMs: heldMs[at] } : undefined);
   }
   return { type: 'renewLeases', missing };
 }

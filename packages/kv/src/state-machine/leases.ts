@@ -8,6 +8,10 @@ export interface Lease {
   readonly id: LogIndex;
   /** The name of the lock that the lease holds or waits for, as a binary string; empty if there is none. */
   readonly lock: string;
+  /** The most leases that may hold the lock while this one does. */
+  readonly permits: number;
+  /** Whether it is at the front of its queue (see `#frontOf`). This follows from the queue, so snapshots do not store it. */
+  isAdmitted: boolean;
   /**
    * The number of attached keys, including deleted ones that are not yet purged. Snapshots do not store it, so it may
    * change while one is being read.
@@ -32,8 +36,9 @@ export interface LeasesView extends Readonly<RecoveryState> {
   readonly byId: BTree<LogIndex, Lease>;
 }
 
-/** Heap bytes of each object and its tree slots. */
-const leaseBytes = 80;
+/** Heap bytes of each object and its tree slots. A lease includes its record in `LeaseLabels`, with a typical owner. */
+const leaseBytes = 320;
+const lockBytes = 32;
 const queuedBytes = 48;
 const attachmentBytes = 96;
 
@@ -55,7 +60,11 @@ export class LeaseTable implements RecoveryState {
   );
   /** The total length of lock names and attached keys. */
   #nameBytes = 0;
-  #locks = 0;
+  /** The length of each lock's queue. */
+  readonly #locks = new BTree<string, number>(undefined, compareIds);
+  /** The part of `#locks` that has waiters. */
+  readonly #contended = new BTree<string, number>(undefined, compareIds);
+  #admitted = 0;
 
   get size(): number {
     return this.#byId.size;
@@ -63,18 +72,18 @@ export class LeaseTable implements RecoveryState {
 
   /** The number of locks with at least one lease in their queue. */
   get locks(): number {
-    return this.#locks;
+    return this.#locks.size;
   }
 
-  /** The number of leases that are queued behind another. */
+  /** The number of leases that are queued behind a lock's holders. */
   get waiters(): number {
-    return this.#queues.size - this.#locks;
+    return this.#queues.size - this.#admitted;
   }
 
   /** Approximate memory use in bytes. */
   get bytes(): number {
     const indexBytes = this.#queues.size * queuedBytes + this.#attachments.size * attachmentBytes;
-    return this.#byId.size * leaseBytes + indexBytes + this.#nameBytes;
+    return this.#byId.size * leaseBytes + this.#locks.size * lockBytes + indexBytes + this.#nameBytes;
   }
 
   get(id: LogIndex): Lease | undefined {
@@ -91,32 +100,51 @@ export class LeaseTable implements RecoveryState {
     for (const [, lease] of this.#byId.entries(lowestId, [])) yield lease;
   }
 
+  /** Iterates over the locks and the lengths of their queues in order of name, starting at `lowestName`. */
+  locksFrom(lowestName: string, onlyContended: boolean): Iterable<[string, number]> {
+    return (onlyContended ? this.#contended : this.#locks).entries(lowestName);
+  }
+
   /** Adds a lease. Unless `lock` is empty, the lease joins the end of that lock's queue. */
-  add(id: LogIndex, lock: string): void {
-    const lease = { id, lock, keys: 0 };
+  add(id: LogIndex, lock: string, permits: number): Lease {
+    const lease = { id, lock, permits, isAdmitted: false, keys: 0 };
     this.#byId.set(id, lease);
     this.#nameBytes += lock.length;
-    if (lock === '') return;
-    if (!this.#hasQueue(lock)) this.#locks++;
+    if (lock === '') return lease;
     this.#queues.set(lease, undefined);
+    this.#queueChanged(lock, 1);
+    return lease;
   }
 
-  /** Removes a lease whose keys have been deleted. Those with a tombstone are detached later. */
-  delete(lease: Lease): void {
-    this.#byId.delete(lease.id);
-    this.#nameBytes -= lease.lock.length;
-    if (lease.lock !== '') this.#queues.delete(lease);
-    if (lease.lock !== '' && !this.#hasQueue(lease.lock)) this.#locks--;
+  /**
+   * Removes a lease whose keys have been deleted. Those with a tombstone are detached later. Returns the leases that get
+   * its lock as a result.
+   */
+  delete(lease: Lease): Lease[] {
+    const { id, lock } = lease;
+    this.#byId.delete(id);
+    this.#nameBytes -= lock.length;
+    if (lock === '') return [];
+    this.#queues.delete(lease);
+    if (lease.isAdmitted) this.#admitted--;
+    return this.#queueChanged(lock, -1).filter((next) => this.holds(next));
   }
 
-  /** Returns the id of the lease that holds the lock, which is its fencing token. */
-  holderOf(lock: string): LogIndex | undefined {
-    return this.#isBlocked ? undefined : this.#firstOf(lock);
+  /** Whether the lease holds its lock. Its id is then a valid fencing token. */
+  holds(lease: Lease): boolean {
+    return lease.isAdmitted && lease.id > this.recoveredIndex && !this.#isBlocked;
+  }
+
+  queueOf(lock: string): { holders: Lease[]; firstWaiter: Lease | undefined } {
+    const { front, next } = this.#frontOf(lock);
+    return this.#isBlocked ? { holders: [], firstWaiter: front[0] } : { holders: front, firstWaiter: next };
   }
 
   /** Whether a new lease would get the lock immediately. */
-  isFree(lock: string): boolean {
-    return !this.#isBlocked && this.#firstOf(lock) === undefined;
+  isFree(lock: string, permits: number): boolean {
+    if (this.#isBlocked) return false;
+    const { front, next, limit } = this.#frontOf(lock);
+    return next === undefined && front.length < Math.min(limit, permits);
   }
 
   attach(id: LogIndex, key: string, handle: Handle): void {
@@ -148,13 +176,38 @@ export class LeaseTable implements RecoveryState {
     return this.recoveredIndex > 0 && this.#byId.get(this.recoveredIndex) !== undefined;
   }
 
-  #hasQueue(lock: string): boolean {
-    return this.#queues.nextHigherKey({ lock, id: 0, keys: 0 })?.lock === lock;
+  /** Marks the leases at the front of the queue, and returns those that were not marked before. */
+  #queueChanged(lock: string, added: number): Lease[] {
+    const length = (this.#locks.get(lock) ?? 0) + added;
+    if (length === 0) this.#locks.delete(lock);
+    else this.#locks.set(lock, length);
+    const { front, next } = this.#frontOf(lock);
+    if (next === undefined) this.#contended.delete(lock);
+    else this.#contended.set(lock, length);
+    const admitted = front.filter((lease) => !lease.isAdmitted);
+    for (const lease of admitted) lease.isAdmitted = true;
+    this.#admitted += admitted.length;
+    return admitted;
   }
 
-  /** Skips the leases from before a recovery, whose tokens may be lower than those that the lost cluster issued. */
-  #firstOf(lock: string): LogIndex | undefined {
-    const first = this.#queues.entries({ lock, id: this.recoveredIndex + 1, keys: 0 }).next();
-    return first.done !== true && first.value[0].lock === lock ? first.value[0].id : undefined;
+  /**
+   * The front of a queue is its longest prefix whose length does not exceed the permits of any lease in it. So no
+   * holder's limit is exceeded when callers disagree on it, and no lease overtakes another. Removing a lease can only
+   * extend the front, so a holder keeps the lock until its own lease ends. `limit` is the lowest number of permits in the
+   * front.
+   *
+   * Skips the leases from before a recovery, whose tokens may be lower than those that the lost cluster issued.
+   */
+  #frontOf(lock: string): { front: Lease[]; next?: Lease; limit: number } {
+    const front: Lease[] = [];
+    let limit = Number.POSITIVE_INFINITY;
+    const start = { id: this.recoveredIndex + 1, lock, permits: 0, isAdmitted: false, keys: 0 };
+    for (const [lease] of this.#queues.entries(start, [])) {
+      if (lease.lock !== lock) break;
+      if (front.length >= Math.min(limit, lease.permits)) return { front, next: lease, limit };
+      limit = Math.min(limit, lease.permits);
+      front.push(lease);
+    }
+    return { front, limit };
   }
 }

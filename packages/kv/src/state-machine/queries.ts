@@ -9,6 +9,7 @@ import type {
   KvSelection,
   LeaseInfo,
   StoredChange,
+  StoredLock,
 } from '../types.js';
 import { noLease, ownTtl } from './arena/record.js';
 import { cloneSpan, compareSpans } from './arena/spans.js';
@@ -34,7 +35,9 @@ export function runQuery(store: KvStore, query: StoreQuery): StoreAnswer {
     case 'changes':
       return changesSince(store, query);
     case 'listLeases':
-      return listLeases(store, query.after);
+      return listLeases(store, query);
+    case 'listLocks':
+      return listLocks(store, query);
     case 'lockChanges':
       return store.lockChanges.since(query.from);
     case 'lease': {
@@ -68,15 +71,49 @@ function getMany({ map, history }: KvStore, keys: readonly Uint8Array[]): StoreA
   return { type: 'getMany', items, revision: history.latest };
 }
 
-function listLeases(store: KvStore, after: LogIndex): StoreAnswer {
+function listLeases(store: KvStore, { after, withLabels }: StoreQuery & { type: 'listLeases' }): StoreAnswer {
   const leases: LeaseInfo[] = [];
   let bytes = 0;
   for (const lease of store.leases.from(after + 1)) {
     if (leases.length >= maxPageItems || bytes > maxPageBytes) return { type: 'listLeases', leases, more: true };
     bytes += lease.lock.length;
-    leases.push(leaseInfo(store, lease));
+    leases.push(withLabels === true ? labeledInfo(store, lease) : leaseInfo(store, lease));
   }
   return { type: 'listLeases', leases, more: false };
+}
+
+/** A page ends with the lock that reaches a limit, so it has fewer than 2000 holders. */
+function listLocks(store: KvStore, query: StoreQuery & { type: 'listLocks' }): StoreAnswer {
+  const prefix = query.prefix === undefined ? '' : toBinary(query.prefix);
+  const after = query.after === undefined ? '' : toBinary(query.after);
+  const locks: StoredLock[] = [];
+  let items = 0;
+  let bytes = 0;
+  for (const [name, length] of store.leases.locksFrom(after > prefix ? after : prefix, query.onlyContended === true)) {
+    if (!name.startsWith(prefix)) break;
+    if (name === after) continue;
+    if (items >= maxPageItems || bytes > maxPageBytes) return { type: 'listLocks', locks, more: true };
+    const queue = store.leases.queueOf(name);
+    const holders = queue.holders.map((lease) => {
+      const { owner, heldMs } = store.describe(lease);
+      return { owner, token: lease.id, heldMs };
+    });
+    items += Math.max(1, holders.length);
+    bytes += name.length;
+    locks.push({
+      name: fromBinary(name),
+      holders,
+      waiters: length - holders.length,
+      ...(queue.firstWaiter && { waitedMs: store.describe(queue.firstWaiter).ageMs }),
+    });
+  }
+  return { type: 'listLocks', locks, more: false };
+}
+
+function labeledInfo(store: KvStore, lease: Lease): LeaseInfo {
+  const info = leaseInfo(store, lease);
+  const { owner, ageMs, heldMs } = store.describe(lease);
+  return { ...info, owner, ageMs, ...(info.holdsLock && { heldMs }) };
 }
 
 function leaseInfo(store: KvStore, lease: Lease): LeaseInfo {
@@ -85,7 +122,7 @@ function leaseInfo(store: KvStore, lease: Lease): LeaseInfo {
   const keys = store.keyCountOf(lease);
   const { ttlMs } = expirations.get(id)!;
   if (lock === '') return { id, ttlMs, keys, lock: undefined, holdsLock: false };
-  return { id, ttlMs, keys, lock: fromBinary(lock), holdsLock: leases.holderOf(lock) === id };
+  return { id, ttlMs, keys, lock: fromBinary(lock), holdsLock: leases.holds(lease) };
 }
 
 function list({ map, history, expirations }: KvStore, query: StoreQuery & { type: 'list' }): KvPage {

@@ -1,35 +1,42 @@
 import type { LogIndex } from '@raft/core';
 import { nextIteration } from '@raft/service/internal';
-import { toBinary } from '../bytes.js';
+import { toBinary, toBytes } from '../bytes.js';
+import { maxPermits } from '../limits.js';
 import { noLease, ownTtl, type Stored } from './arena/record.js';
 import type { MapView } from './arena/view.js';
 import { type Expiration, type ExpirationId, Expirations, type ExpirationsView } from './expirations.js';
+import { type Label, type LabelRecords, newLabelRecords, unlabeled } from './lease-labels.js';
 import { type LeasesView, LeaseTable } from './leases.js';
 import { KvMap } from './map.js';
 import { BlockReader, BlockWriter, BodyReader, corrupt } from './snapshot-blocks.js';
 
 // The kinds of blocks (see snapshot-blocks.ts), in the order in which they appear. Integers are uint64 unless noted.
-// The store writes format 2 until the cluster is upgraded. That format lacks the parts marked with *.
+// The format is the cluster's command version plus 2. Format 3 added the parts marked with *, and format 4 those with **.
 //
 //   0  header     "raft.kv" | uint8 format
 //   3  globals *  clock | index of the latest tick | index of the latest recovery | longest TTL of a lock |
 //                 revision of the latest deletion
-//   4  leases *   in the order of their ids, each: id | lifetime | uint32 bytes of the lock's name | name
+//   4  leases *   in the order of their ids, each: id | lifetime | uint32 bytes of the lock's name | name |
+//                 uint32 permits ** | label **
 //   1  records    in the order of their keys, each:
 //                 uint32 bytes of the key | uint32 bytes of the value | revision | metadata * | key | value
 //   2  end        number of records | revision of the latest change, perhaps a deletion
 //
 //   metadata      uint8 flags | if flag 1: create revision, version | if flag 2: lease id | if flag 4: lifetime
+//   label         age | uint8 1 if it held its lock | time held | uint32 bytes of the owner | owner in UTF-8
 //   lifetime      TTL | index of the latest renewal | stamp, or 0 if no tick has followed the renewal
 
 const Kind = { header: 0, records: 1, end: 2, globals: 3, leases: 4 } as const;
 const Flag = { rewritten: 1, lease: 2, ttl: 4 } as const;
 const magic = 'raft.kv';
 const lifetimeBytes = 24;
+/** Without the owner. */
+const labelBytes = 21;
+const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
 
 interface Summary {
-  /** Selects format 3. */
-  isUpgraded: boolean;
+  /** The command version, which selects the format. */
+  version: number;
   /** The revision of the latest change. */
   latest: LogIndex;
   latestDeletion: LogIndex;
@@ -39,6 +46,7 @@ interface Summary {
 export interface ContentsView extends Readonly<Summary> {
   readonly keys: MapView;
   readonly leases: LeasesView;
+  readonly labels: LabelRecords;
   readonly expirations: ExpirationsView;
 }
 
@@ -46,12 +54,13 @@ export interface ContentsView extends Readonly<Summary> {
 export interface Contents extends Summary {
   readonly map: KvMap;
   readonly leases: LeaseTable;
+  readonly labels: LabelRecords;
   expirations: Expirations;
 }
 
 export function emptyContents(): Contents {
   const tables = { map: new KvMap(), leases: new LeaseTable(), expirations: new Expirations() };
-  return { isUpgraded: false, latest: 0, latestDeletion: 0, ...tables };
+  return { version: 0, latest: 0, latestDeletion: 0, labels: newLabelRecords(), ...tables };
 }
 
 /** Yields the blocks of a view, returning to the event loop after each. */
@@ -64,11 +73,12 @@ export async function* writeSnapshot(view: ContentsView): AsyncGenerator<Uint8Ar
 
 /** Yields undefined after a stretch of work that has not filled a block. */
 function* blocksOf(view: ContentsView): Generator<Uint8Array | undefined> {
-  const { isUpgraded, keys, leases, expirations } = view;
+  const { version, keys, leases, expirations } = view;
+  const isUpgraded = version >= 1;
   const out = new BlockWriter();
   out.begin(Kind.header, magic.length + 1);
   out.binary(magic);
-  out.uint8(isUpgraded ? 3 : 2);
+  out.uint8(version + 2);
 
   if (isUpgraded) {
     const { clock, tickIndex } = expirations;
@@ -78,13 +88,24 @@ function* blocksOf(view: ContentsView): Generator<Uint8Array | undefined> {
   }
 
   // The iterator reuses one array for all pairs.
-  for (const [id, { lock }] of leases.byId.entries(undefined, [])) {
-    const full = out.begin(Kind.leases, 12 + lifetimeBytes + lock.length);
+  for (const [id, { lock, permits }] of leases.byId.entries(undefined, [])) {
+    const record = version >= 2 ? view.labels.get(id) : undefined;
+    const label = record?.isReplicated === true ? record.label : unlabeled;
+    const owner = label.owner === '' ? '' : toBinary(toBytes(label.owner));
+    const addedBytes = version >= 2 ? 4 + labelBytes + owner.length : 0;
+    const full = out.begin(Kind.leases, 12 + lifetimeBytes + lock.length + addedBytes);
     if (full !== undefined) yield full;
     out.uint64(id);
     writeLifetime(out, expirations, id);
     out.uint32(lock.length);
     out.binary(lock);
+    if (version < 2) continue;
+    out.uint32(permits);
+    out.uint64(label.ageMs);
+    out.uint8(label.heldMs === undefined ? 0 : 1);
+    out.uint64(label.heldMs ?? 0);
+    out.uint32(owner.length);
+    out.binary(owner);
   }
 
   while (!keys.isDone) {
@@ -133,7 +154,7 @@ function writeLifetime(out: BlockWriter, { records, tickIndex }: ExpirationsView
 }
 
 /**
- * Reads a snapshot of either format. After each block, calls `progress` and yields to the event loop. Throws
+ * Reads a snapshot of any format. After each block, calls `progress` and yields to the event loop. Throws
  * {@link StorageError} `RAFT_STORAGE_CORRUPT` if the stream is truncated, corrupt, has trailing data, or has an unknown
  * format.
  */
@@ -172,7 +193,7 @@ class ContentsReader {
     const previous = this.#previousKind;
     if (previous === Kind.end) throw corrupt('unexpected data after the end block');
     if (previous === undefined) this.#readHeader(kind, body);
-    else if (previous === Kind.header && this.contents.isUpgraded) this.#readGlobals(kind, body);
+    else if (previous === Kind.header && this.contents.version >= 1) this.#readGlobals(kind, body);
     else if (kind === Kind.records) while (!body.done) this.#readRecord(body);
     else if (kind === Kind.end) this.#readEnd(body);
     else if (kind === Kind.leases && previous >= Kind.globals) while (!body.done) this.#readLease(body);
@@ -184,8 +205,8 @@ class ContentsReader {
   #readHeader(kind: number, body: BodyReader): void {
     if (kind !== Kind.header || body.binary(magic.length) !== magic) throw corrupt('invalid header');
     const format = body.uint8();
-    if (format !== 2 && format !== 3) throw corrupt(`unsupported format version ${format} (expected 2 or 3)`);
-    this.contents.isUpgraded = format === 3;
+    if (format < 2 || format > 4) throw corrupt(`unsupported format version ${format} (expected 2 to 4)`);
+    this.contents.version = format - 2;
   }
 
   #readGlobals(kind: number, body: BodyReader): void {
@@ -202,15 +223,22 @@ class ContentsReader {
     if (id <= this.#lastLease) throw corrupt('leases are out of order');
     this.#lastLease = id;
     this.#addLifetime(id, readLifetime(body));
-    this.contents.leases.add(id, body.binary(body.uint32()));
+    const { version, leases, labels } = this.contents;
+    const lock = body.binary(body.uint32());
+    const permits = version >= 2 ? body.uint32() : 1;
+    if (permits < 1 || permits > maxPermits) throw corrupt(`invalid permits ${permits}`);
+    leases.add(id, lock, permits);
+    if (version < 2) return;
+    const label = readLabel(body);
+    labels.set(id, { label, isReplicated: true, owner: label.owner });
   }
 
   #readRecord(body: BodyReader): void {
-    const { isUpgraded, map, leases } = this.contents;
+    const { map, leases } = this.contents;
     const keyBytes = body.uint32();
     const valueBytes = body.uint32();
     const revision = body.uint64();
-    const flags = isUpgraded ? body.uint8() : 0;
+    const flags = this.contents.version >= 1 ? body.uint8() : 0;
     if (flags >= (Flag.lease | Flag.ttl)) throw corrupt(`invalid record flags ${flags}`);
     const createRevision = flags & Flag.rewritten ? body.uint64() : revision;
     const version = flags & Flag.rewritten ? body.uint64() : 1;
@@ -239,6 +267,13 @@ class ContentsReader {
     if (body.uint64() !== size) throw corrupt(`the end block does not match the ${size} records read`);
     this.contents.latest = body.uint64();
   }
+}
+
+function readLabel(body: BodyReader): Label {
+  const [ageMs, isHeld, heldMs, ownerBytes] = [body.uint64(), body.uint8(), body.uint64(), body.uint32()];
+  const start = body.take(ownerBytes);
+  const owner = utf8.decode(body.bytes.subarray(start, start + ownerBytes));
+  return { owner, ageMs, heldMs: isHeld === 0 ? undefined : heldMs };
 }
 
 function readLifetime(body: BodyReader): Lifetime {

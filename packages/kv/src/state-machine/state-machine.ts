@@ -35,7 +35,7 @@ export let expirationsOf: (machine: KvStateMachine) => Expirations;
  */
 export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuery, KvAnswer> {
   readonly resultCodec: Codec<KvResult> = resultCodec as Codec<KvResult>;
-  /** Transactions, leases and locks have version 1. */
+  /** Transactions, leases and locks have version 1. Semaphores have version 2, which is enabled on first use. */
   readonly commandVersions: CommandVersions<Uint8Array> = commandVersions;
   readonly #store: KvStore;
   readonly #memory: KvMemory | undefined;
@@ -80,15 +80,16 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
     return runQuery(this.#store, query) as KvAnswer;
   }
 
-  /** From version 1 on, the store applies the new commands, tracks key metadata and writes snapshot format 3. */
+  /** Enables the commands of a version, and its snapshot format: 3 for version 1, and 4 for version 2. */
   upgraded(version: number): void {
-    if (version >= 1) this.#store.upgrade();
+    if (version >= 1) this.#store.upgrade(Math.min(version, commandVersions.latest));
   }
 
   /** Called by the node. Expires leases and keys with a TTL while the node is the leader, and purges deleted keys. */
   attach(context: AttachContext): () => void {
     const instruments = instrumentsOf(context.node);
     if (instruments !== undefined) instruments.machineMetrics = metricsOf(this.#store);
+    this.#store.labels.useClock(context.clock);
     const stopExpiring = attachExpiry(this.#store.expirations, context);
     const stopPurging = attachPurger(this.#store, context.clock, () => this.#reportFreed());
     return () => {

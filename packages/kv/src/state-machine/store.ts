@@ -3,6 +3,7 @@ import { toBinary } from '../bytes.js';
 import { type Handle, type Metadata, noLease, ownTtl, type Pair, type Stored } from './arena/record.js';
 import { Expirations } from './expirations.js';
 import { History, type HistoryLimits } from './history.js';
+import { type Label, LeaseLabels, unlabeled } from './lease-labels.js';
 import { type Lease, LeaseTable } from './leases.js';
 import { LockChanges } from './lock-changes.js';
 import { KvMap } from './map.js';
@@ -11,10 +12,19 @@ import type { Contents, ContentsView } from './snapshot.js';
 /** A command removes at most this many keys of a prefix or a lease immediately. Further keys get tombstones. */
 const defaultImmediateKeys = 256;
 
+/** Called while commands are applied, also during a replay of the log, which `index` identifies. The methods must not throw. */
+export interface LockObserver {
+  /** A lease got the lock, whose name is a binary string. `waitMs` is 0 if the lock was free. */
+  acquired(lock: string, waitMs: number, index: LogIndex): void;
+  /** The lease of a holder was revoked or has expired. */
+  released(lock: string, heldMs: number, index: LogIndex): void;
+}
+
 /** Keeps the keys, the leases, their lifetimes and the history consistent with each other. */
 export class KvStore {
   readonly expirations: Expirations = new Expirations();
   readonly lockChanges: LockChanges = new LockChanges();
+  readonly labels: LeaseLabels = new LeaseLabels();
   /** The expirations that this replica has applied, for metrics. Not replicated state. */
   readonly expired: { leases: number; keys: number } = { leases: 0, keys: 0 };
   map: KvMap = new KvMap();
@@ -22,13 +32,14 @@ export class KvStore {
   history: History;
   /** Called when there are new keys to {@link purge}. */
   onTombstones: (() => void) | undefined;
+  lockObserver: LockObserver | undefined;
   readonly #historyLimits: HistoryLimits;
   readonly #maxImmediateKeys: number;
   /** The number of keys that `#deleteAll` has removed immediately for the command at `index`. */
   #immediate = { index: 0, keys: 0 };
   /** How many keys of a lease have a tombstone. Counted on demand, and discarded when more keys get one. */
   #deletedKeys = new WeakMap<Lease, number>();
-  #isUpgraded = false;
+  #version = 0;
   #latestDeletion: LogIndex = 0;
 
   constructor(historyLimits: HistoryLimits, maxImmediateKeys: number = defaultImmediateKeys) {
@@ -37,22 +48,27 @@ export class KvStore {
     this.history = new History(0, historyLimits);
   }
 
+  /** The command version that the cluster uses. */
+  get version(): number {
+    return this.#version;
+  }
+
   /**
-   * Whether the cluster uses command version 1. Until then, the state is limited to what snapshot format 2 can hold.
+   * Whether the cluster uses command version 1 or later. Until then, the state is limited to what snapshot format 2 can hold.
    * Otherwise a replica that restored a snapshot would know less than one that applied the whole log.
    */
   get isUpgraded(): boolean {
-    return this.#isUpgraded;
+    return this.#version >= 1;
   }
 
   /** No key was deleted after this revision. Before the upgrade, any change may have been a deletion. */
   get latestDeletion(): LogIndex {
-    return this.#isUpgraded ? this.#latestDeletion : this.history.latest;
+    return this.isUpgraded ? this.#latestDeletion : this.history.latest;
   }
 
-  upgrade(): void {
+  upgrade(version: number = 1): void {
     this.#latestDeletion = this.latestDeletion;
-    this.#isUpgraded = true;
+    this.#version = Math.max(this.#version, version);
   }
 
   /** Writes a key and detaches it from its previous lease or TTL. `current` is the key's item, if it exists. */
@@ -110,26 +126,57 @@ export class KvStore {
   }
 
   /** Grants the lease with the id `index`. `lock` is empty if the lease is not for a lock. */
-  grant(index: LogIndex, ttlMs: number, lock: string): void {
-    this.leases.add(index, lock);
+  grant(index: LogIndex, ttlMs: number, lock: string, permits: number = 1, owner: string = ''): Lease {
+    const lease = this.leases.add(index, lock, permits);
     if (lock !== '') this.leases.longestLockTtlMs = Math.max(this.leases.longestLockTtlMs, ttlMs);
     this.expirations.renew(index, ttlMs, index);
+    this.#label(lease, { ...unlabeled, owner }, true);
+    if (this.leases.holds(lease)) this.lockObserver?.acquired(lock, 0, index);
+    return lease;
   }
 
-  renew({ id }: Lease, index: LogIndex): void {
+  /** Without a `label`, the lease keeps its previous one. */
+  renew(lease: Lease, index: LogIndex, label?: Label): void {
+    const { id } = lease;
     this.expirations.renew(id, this.expirations.get(id)!.ttlMs, index);
+    if (label !== undefined) this.#label(lease, label, false);
+  }
+
+  tick(previousIndex: LogIndex, elapsedMs: number, index: LogIndex): void {
+    this.expirations.tick(previousIndex, elapsedMs, index);
+    if (this.expirations.tickIndex === index) this.labels.ticked();
+  }
+
+  /** The owner and ages of a lease, as far as this replica knows them. */
+  describe({ id }: Lease): ReturnType<LeaseLabels['describe']> {
+    const { stamp } = this.expirations.get(id)!;
+    return this.labels.describe(id, stamp === undefined ? undefined : this.expirations.clock - stamp);
+  }
+
+  #label(lease: Lease, { owner, ageMs, heldMs = 0 }: Label, isGrant: boolean): void {
+    const label = { owner, ageMs, heldMs: this.leases.holds(lease) ? heldMs : undefined };
+    // At version 1, some replicas ignore labels, and snapshots omit them.
+    this.labels.set(lease.id, label, this.#version >= 2, isGrant);
   }
 
   /** Deletes the lease and its keys in one revision, and removes the lease from its lock's queue. */
   revoke(lease: Lease, index: LogIndex): void {
     if (lease.keys > 0) this.#deleteAll(this.#handlesOf(lease), index);
-    this.leases.delete(lease);
+    if (this.leases.holds(lease)) this.lockObserver?.released(lease.lock, this.describe(lease).heldMs, index);
+    const newHolders = this.leases.delete(lease);
     this.expirations.remove(lease.id);
-    if (lease.id === this.leases.recoveredIndex) this.lockChanges.forget();
+    this.labels.delete(lease.id);
+    if (lease.id === this.leases.recoveredIndex) {
+      this.lockChanges.forget();
+      this.labels.unblocked();
+    }
     if (lease.lock === '') return;
     this.lockChanges.add(lease.id);
-    const holder = this.leases.holderOf(lease.lock);
-    if (holder !== undefined && holder > lease.id) this.lockChanges.add(holder);
+    for (const holder of newHolders) {
+      this.lockChanges.add(holder.id);
+      this.labels.acquired(holder.id);
+      this.lockObserver?.acquired(holder.lock, this.describe(holder).ageMs, index);
+    }
   }
 
   /**
@@ -145,7 +192,7 @@ export class KvStore {
     // The history lacks the changes made after the backup, so every replica must reject watches from before `index`.
     this.history = new History(index, this.#historyLimits);
     this.#latestDeletion = index;
-    if (!this.#isUpgraded) return;
+    if (!this.isUpgraded) return;
     for (const lease of this.leases.from(0)) this.renew(lease, index);
     this.leases.recoveredIndex = index;
     if (this.leases.longestLockTtlMs > 0) this.grant(index, this.leases.longestLockTtlMs, '');
@@ -155,21 +202,23 @@ export class KvStore {
   view(): ContentsView {
     const { latest } = this.history;
     return {
-      isUpgraded: this.#isUpgraded,
+      version: this.#version,
       latest,
       latestDeletion: this.latestDeletion,
       keys: this.map.view(),
       leases: this.leases.view(),
+      labels: this.labels.view(),
       expirations: this.expirations.view(),
     };
   }
 
   /** Replaces the state and clears the history. */
   replaceWith(contents: Contents): void {
-    this.#isUpgraded = contents.isUpgraded;
+    this.#version = contents.version;
     this.#latestDeletion = contents.latestDeletion;
     this.map = contents.map;
     this.leases = contents.leases;
+    this.labels.replaceWith(contents.labels);
     this.lockChanges.forget();
     this.history = new History(contents.latest, this.#historyLimits);
     this.expirations.replaceWith(contents.expirations);
@@ -215,7 +264,7 @@ export class KvStore {
   }
 
   #write(current: Stored | undefined, pair: Pair, revision: LogIndex, lease: LogIndex): Handle {
-    const isRewrite = current !== undefined && this.#isUpgraded;
+    const isRewrite = current !== undefined && this.isUpgraded;
     const createRevision = isRewrite ? current.createRevision : revision;
     const metadata = { revision, createRevision, version: isRewrite ? current.version + 1 : 1, lease };
     const handle = current === undefined ? this.#add(pair, metadata) : current.handle;

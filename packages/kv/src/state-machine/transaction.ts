@@ -55,7 +55,10 @@ export function applyTransaction(store: KvStore, request: kvV1.TransactionReques
 
 function holds(store: KvStore, comparison: kvV1.Comparison): boolean {
   const { key, expected } = comparison;
-  if (expected === 'token') return store.leases.holderOf(toBinary(key)) === comparison.token;
+  if (expected === 'token') {
+    const lease = store.leases.get(comparison.token!);
+    return lease?.lock === toBinary(key) && store.leases.holds(lease);
+  }
   const stored = store.map.find(key, 0, key.length);
   if (expected === 'absent') return (stored === undefined) === comparison.absent;
   if (expected === 'value') return stored?.hasValue(comparison.value!, 0, comparison.value!.length) === true;

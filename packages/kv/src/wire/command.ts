@@ -27,6 +27,8 @@ export const BodyTag = {
   revokeLease: 0xe2,
   listLeases: 0xea,
   waitForLock: 0xf2,
+  grantPermit: 0x112,
+  listLocks: 0x11a,
 } as const;
 
 const Tag = {

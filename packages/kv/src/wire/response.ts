@@ -31,6 +31,7 @@ import type {
   KvValue,
   LeaseInfo,
   OperationResult,
+  StoredLock,
 } from '../types.js';
 
 /** A Response before it is encoded. */
@@ -45,7 +46,7 @@ export type AppliedResult = Exclude<StoreResult, { type: 'malformed' | 'rejected
 /** A decoded response to a key-value request. */
 export type KeyValueResponse =
   | AppliedResult
-  | Extract<StoreAnswer, { type: 'get' | 'list' | 'getMany' | 'listLeases' }>
+  | Extract<StoreAnswer, { type: 'get' | 'list' | 'getMany' | 'listLeases' | 'listLocks' }>
   | ({ readonly type: 'watch' } & KvChanges)
   | { readonly type: 'waitForLock'; readonly holdsLock: boolean };
 
@@ -116,6 +117,10 @@ export function answerBody(answer: StoreAnswer): Body {
       const leases = answer.leases.map((lease) => ({ ...lease, lock: lease.lock ?? null }));
       return { listLeases: { leases, more: answer.more } };
     }
+    case 'listLocks': {
+      const locks = answer.locks.map((lock) => ({ ...lock, holders: [...lock.holders] }));
+      return { listLocks: { locks, more: answer.more } };
+    }
     default:
       throw new Error(`cannot encode a ${answer.type} result as a response`);
   }
@@ -169,14 +174,28 @@ export function encodeBody(body: Body): Uint8Array {
 }
 
 /** Returns the approximate size of a response in bytes. */
-export function bodyBytes({ get, list, getMany, watch, compareAndSet, transaction, listLeases }: Body): number {
+export function bodyBytes({
+  get,
+  list,
+  getMany,
+  watch,
+  compareAndSet,
+  transaction,
+  listLeases,
+  listLocks,
+}: Body): number {
   let bytes = smallBytes + ((get ?? compareAndSet?.current)?.value?.length ?? 0);
   for (const { key, value } of list?.items ?? watch?.changes ?? []) {
     bytes += smallBytes + (key?.length ?? 0) + (value?.length ?? 0);
   }
   for (const { value } of getMany?.items ?? []) bytes += smallBytes + (value?.length ?? 0);
   for (const result of transaction?.results ?? []) bytes += smallBytes + (result.get?.value?.length ?? 0);
-  for (const { lock } of listLeases?.leases ?? []) bytes += smallBytes + (lock?.length ?? 0);
+  for (const { lock, owner } of listLeases?.leases ?? [])
+    bytes += smallBytes + (lock?.length ?? 0) + (owner?.length ?? 0);
+  for (const { name, holders } of listLocks?.locks ?? []) {
+    bytes += smallBytes + (name?.length ?? 0);
+    for (const { owner } of holders ?? []) bytes += smallBytes + (owner?.length ?? 0);
+  }
   return bytes;
 }
 
@@ -276,7 +295,7 @@ export function decodeResponse(bytes: Uint8Array): KvResponse {
 }
 
 function coordinationFrom(response: ResponseBody): KeyValueResponse | undefined {
-  const { getMany, transaction, grantLease, renewLeases, revokeLease, listLeases, waitForLock } = response;
+  const { getMany, transaction, grantLease, renewLeases, revokeLease, listLeases, listLocks, waitForLock } = response;
   if (getMany) return { type: 'getMany', items: (getMany.items ?? []).map(foundFrom), revision: getMany.revision ?? 0 };
   if (transaction) {
     const { succeeded, revision, results } = new kvV1.TransactionResponse(transaction);
@@ -290,6 +309,8 @@ function coordinationFrom(response: ResponseBody): KeyValueResponse | undefined 
   if (listLeases) {
     return { type: 'listLeases', leases: (listLeases.leases ?? []).map(leaseFrom), more: listLeases.more ?? false };
   }
+  if (listLocks)
+    return { type: 'listLocks', locks: (listLocks.locks ?? []).map(lockFrom), more: listLocks.more ?? false };
   return waitForLock ? { type: 'waitForLock', holdsLock: waitForLock.holdsLock ?? false } : undefined;
 }
 
@@ -312,8 +333,25 @@ function operationFrom(properties: kvV1.OperationResult.$Properties): OperationR
 }
 
 function leaseFrom(properties: kvV1.ListLeasesResponse.Lease.$Properties): LeaseInfo {
-  const { id, ttlMs, keys, lock, holdsLock } = new kvV1.ListLeasesResponse.Lease(properties);
-  return { id, ttlMs, keys, lock: lock.length === 0 ? undefined : lock, holdsLock };
+  const { id, ttlMs, keys, lock, holdsLock, owner, ageMs, heldMs } = new kvV1.ListLeasesResponse.Lease(properties);
+  return {
+    id,
+    ttlMs,
+    keys,
+    lock: lock.length === 0 ? undefined : lock,
+    holdsLock,
+    ...(typeof ageMs === 'number' && { owner, ageMs }),
+    ...(typeof heldMs === 'number' && { heldMs }),
+  };
+}
+
+function lockFrom(properties: kvV1.ListLocksResponse.Lock.$Properties): StoredLock {
+  const { name, holders, waiters } = new kvV1.ListLocksResponse.Lock(properties);
+  const holderFrom = (holder: kvV1.ListLocksResponse.Holder.$Properties): StoredLock['holders'][number] => {
+    const { owner, token, heldMs } = new kvV1.ListLocksResponse.Holder(holder);
+    return { owner, token, heldMs };
+  };
+  return { name, holders: holders.map(holderFrom), waiters };
 }
 
 function decodeSetResult(bytes: Uint8Array): KvResponse {
