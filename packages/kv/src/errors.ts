@@ -14,6 +14,35 @@ export class HistoryGoneError extends RaftError {
   }
 }
 
+/** A problem that a Standard Schema found in a value. */
+export interface SchemaIssue {
+  readonly message: string;
+  readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
+}
+
+/** A value of `kv.json` is not JSON, or does not match the schema. The call changed nothing. */
+export class InvalidValueError extends RaftError {
+  /** The whole key, including the prefix. */
+  readonly key: string;
+  /** The revision of the stored value; undefined if the value was about to be written. */
+  readonly revision: LogIndex | undefined;
+  /** Empty unless the schema rejected the value. */
+  readonly issues: readonly SchemaIssue[];
+
+  constructor(
+    key: string,
+    problem: string,
+    options: { revision?: LogIndex | undefined; issues?: readonly SchemaIssue[]; cause?: unknown } = {},
+  ) {
+    const { revision, issues = [] } = options;
+    const what = revision === undefined ? 'value' : 'stored value';
+    super('RAFT_INVALID_ARGUMENT', `invalid ${what} for key ${JSON.stringify(key)}: ${problem}`, options);
+    this.key = key;
+    this.revision = revision;
+    this.issues = issues;
+  }
+}
+
 /** The lease has expired or was revoked. The request changed nothing. */
 export class LeaseNotFoundError extends RaftError {
   constructor(message: string) {

@@ -6,6 +6,18 @@
 export { KvClient } from './client/client.js';
 export type { KvClientOptions, ListOptions } from './client/client.js';
 export type { ElectionOptions } from './client/election.js';
+export type { StandardSchema } from './client/json-codec.js';
+export type {
+  JsonChange,
+  JsonItem,
+  JsonListOptions,
+  JsonMirror,
+  JsonMirrorOptions,
+  JsonOptions,
+  JsonSetResult,
+  JsonStore,
+  JsonWatch,
+} from './client/json-types.js';
 export type { Lease } from './client/lease.js';
 export type { RevokeLeaseResult } from './client/lease-admin.js';
 export type { LeaseOptions } from './client/leases.js';
@@ -17,6 +29,7 @@ export type {
   ConditionalSetResult,
   DeleteCondition,
   DeletePrefixResult,
+  IncrementOptions,
   IncrementResult,
   SetCondition,
   SetOptions,
@@ -24,7 +37,8 @@ export type {
 export type { MirrorItem } from './client/mirror-items.js';
 export type { KvMirror, MirrorOptions } from './client/mirror.js';
 export type { KvWatch, WatchOptions, WatchSelection } from './client/watch.js';
-export { HistoryGoneError, LeaseLostError, LeaseNotFoundError } from './errors.js';
+export { HistoryGoneError, InvalidValueError, LeaseLostError, LeaseNotFoundError } from './errors.js';
+export type { SchemaIssue } from './errors.js';
 export type { Peers, ServerStatus as KvStatus } from '@raft/service';
 export type { Bytes } from './bytes.js';
 export type { Expected } from './wire/command.js';

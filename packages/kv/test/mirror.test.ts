@@ -91,6 +91,30 @@ describe('a mirror', () => {
     expect(onError).not.toHaveBeenCalled();
   });
 
+  it('waits for the revision of a write, also one that changed nothing under its prefix', async () => {
+    const cluster = await startCluster(['1', '2', '3']);
+    const writer = cluster.connect();
+    let isHeld = false;
+    const reader = cluster.connect(async ({ watch }) => isHeld && watch?.waitMs && new Promise(() => {}));
+    const mirror = await reader.mirror('p/');
+    for (let n = 0; n < 20; n++) {
+      await mirror.waitFor((await writer.set('p/k', `${n}`)).revision);
+      expect(contents(mirror)).toEqual([`p/k=${n}`]);
+    }
+    // This mirror's watch never responds, so it cannot depend on the server's periodic progress reports.
+    isHeld = true;
+    const held = await reader.mirror('p/');
+    for (const write of [() => writer.set('q', ''), () => writer.delete('p/absent')]) {
+      const { revision } = await write();
+      await held.waitFor(revision);
+      expect(held.revision).toBeGreaterThanOrEqual(revision);
+    }
+    const { revision } = await writer.set('p/k', 'unseen');
+    await expect(held.waitFor(revision, { timeoutMs: 100 })).rejects.toMatchObject({ code: 'RAFT_TIMEOUT' });
+    const future = mirror.waitFor(revision + 1000, { timeoutMs: 100 });
+    await expect(future).rejects.toMatchObject({ code: 'RAFT_TIMEOUT' });
+  });
+
   /** An older server, whose pages have no revision. Its store is empty until `k` is set at revision 5. */
   const serving =
     (isSet: boolean): Script =>
@@ -140,6 +164,23 @@ describe('a mirror', () => {
     else (what === 'mirror' ? mirror : client).close();
     await clock.settle();
     expect([mirror.signal.aborted, clock.timers, onError.mock.calls]).toEqual([true, 0, []]);
+  });
+
+  it.each(['mirror', 'signal', 'client'])('stops waiting for a revision when its %s is closed', async (what) => {
+    const { servers, client, clock } = world();
+    servers.on('a', serving(false));
+    const abort = new AbortController();
+    const mirror = await client.mirror('');
+    await expect(mirror.waitFor(undefined as never)).rejects.toMatchObject({ code: 'RAFT_INVALID_ARGUMENT' });
+    const waiting = follow(mirror.waitFor(9, { signal: abort.signal }));
+    if (what === 'signal') abort.abort();
+    else (what === 'mirror' ? mirror : client).close();
+    await clock.settle();
+    expect(waiting.code).toBe('RAFT_ABORTED');
+    mirror.close();
+    await expect(mirror.waitFor(1)).rejects.toMatchObject({ code: 'RAFT_ABORTED' });
+    await clock.settle();
+    expect(clock.timers).toBe(0);
   });
 
   it('fails to open if no server responds, or if an option is unknown', async () => {

@@ -38,17 +38,20 @@ import { changesDelete, changesRead, changesReadOf, changesSet } from '../unsafe
 import { compareAndSetRequest, type Expected } from '../wire/command.js';
 import { Arguments, checkItems, rejectUndefined } from './arguments.js';
 import { type ElectionOptions, whileLeader } from './election.js';
+import type { JsonOptions, JsonStore } from './json-types.js';
+import { PrefixedJson } from './json.js';
 import { DeleteCommand, GetRequest, SetCommand } from './key-request.js';
 import { KvDispatcher } from './kv-dispatcher.js';
 import { listLeases, revokeLease, type RevokeLeaseResult } from './lease-admin.js';
 import type { Lease } from './lease.js';
 import { type LeaseOptions, Leases } from './leases.js';
 import { type Job, type LockOptions, lockOptionNames, Locks, type TryLockResult } from './locks.js';
-import { type KvMirror, Mirror, type MirrorOptions } from './mirror.js';
+import { type KvMirror, Mirror, type MirrorOptions, type Prepare } from './mirror.js';
 import { once, type OnceOptions, type OnceResult } from './once.js';
 import { Shutdown } from './shutdown.js';
 import { stoppable, type UnlessStopped } from './stoppable.js';
 import { detachedValue, type Transaction, Transactions } from './transactions.js';
+import { Updates } from './updates.js';
 import { WatchCursor } from './watch-cursor.js';
 import { type KvWatch, Watch, type WatchOptions, type WatchSelection } from './watch.js';
 import {
@@ -58,6 +61,8 @@ import {
   type DeleteCondition,
   deleteIfRevision,
   type DeletePrefixResult,
+  increment,
+  type IncrementOptions,
   type IncrementResult,
   needsTransaction,
   onlyResult,
@@ -81,6 +86,7 @@ const readOptionNames = [...callOptionNames, 'level'];
 const listOptionNames = [...readOptionNames, 'after', 'limit'];
 const watchOptionNames = [...callOptionNames, 'from'];
 const setOptionNames = [...callOptionNames, 'ttlMs', 'lease', 'ifRevision', 'ifAbsent'];
+const incrementOptionNames = [...callOptionNames, 'ttlMs'];
 const deleteOptionNames = [...callOptionNames, 'ifRevision'];
 
 /**
@@ -92,6 +98,7 @@ export class KvClient extends ClusterClient {
   readonly #logger: Logger;
   readonly #arguments: Arguments;
   readonly #transactions: Transactions;
+  readonly #updates: Updates;
   readonly #shutdown: Shutdown;
   readonly #leases: Leases;
   readonly #locks: Locks;
@@ -104,6 +111,7 @@ export class KvClient extends ClusterClient {
     this.#logger = dispatcher.options.logger;
     this.#arguments = new Arguments(resolveLimits(options));
     this.#transactions = new Transactions(dispatcher, this.#arguments);
+    this.#updates = new Updates(dispatcher);
     this.#shutdown = new Shutdown(dispatcher);
     this.#leases = new Leases(dispatcher, this.#shutdown);
     this.#locks = new Locks(dispatcher, this.#leases, this.#shutdown, this.#arguments);
@@ -204,11 +212,11 @@ export class KvClient extends ClusterClient {
    * Atomically adds an integer to a counter, which is stored as a decimal string. An absent key counts as 0. Rejects
    * with `RAFT_INVALID_ARGUMENT` if the value is not an integer or the sum is not a safe integer.
    */
-  async increment(key: Bytes, by: number = 1, options: CallOptions = noOptions): Promise<IncrementResult> {
-    options = checkCall('increment', options, callOptionNames);
+  async increment(key: Bytes, by: number = 1, options: IncrementOptions = noOptions): Promise<IncrementResult> {
+    rejectLease(options);
+    options = checkCall('increment', options, incrementOptionNames);
     checkBytes('key', key);
-    const { results, revision } = await this.#transactions.run({ success: [{ increment: key, by }] }, options);
-    return { value: onlyResult(results, 'increment').value, revision };
+    return increment(this.#transactions, key, by, options);
   }
 
   /**
@@ -331,8 +339,20 @@ export class KvClient extends ClusterClient {
    * retrying during an outage, and lists the keys again if it has missed changes.
    */
   async mirror(prefix: Bytes, options: MirrorOptions = {}): Promise<KvMirror> {
+    return this.#mirror(prefix, options);
+  }
+
+  #mirror(prefix: Bytes, options: MirrorOptions, prepare?: Prepare): Promise<KvMirror> {
     const bytes = Uint8Array.from(this.#arguments.start(prefix));
-    return new Mirror(this.#dispatcher, bytes, (page) => this.listPage(bytes, page), options).open();
+    return new Mirror(this.#dispatcher, bytes, (page) => this.listPage(bytes, page), options, prepare).open();
+  }
+
+  /** Returns a typed view of the JSON values under `prefix`. With a `schema`, the type is inferred from it. */
+  json<Value = unknown, Input = Value>(prefix: string, options?: JsonOptions<Value, Input>): JsonStore<Value, Input>;
+  json<Value>(prefix: string, options: JsonOptions<Value, unknown>): JsonStore<Value>;
+  json(prefix: string, options: JsonOptions<unknown> = {}): JsonStore<unknown> {
+    const mirror = this.#mirror.bind(this, prefix);
+    return new PrefixedJson({ client: this, mirror, updates: this.#updates, logger: this.#logger }, prefix, options);
   }
 
   /**

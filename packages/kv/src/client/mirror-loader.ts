@@ -1,4 +1,4 @@
-import { type CallOptions, type LogIndex, RaftError, TimeoutError } from '@raft/core';
+import { type LogIndex, RaftError, type ReadOptions, TimeoutError } from '@raft/core';
 import type { Dispatcher } from '@raft/service/internal';
 import { toBinary } from '../bytes.js';
 import type { KvPage } from '../types.js';
@@ -6,8 +6,10 @@ import type { KeyValueResponse } from '../wire/response.js';
 import { applyChange, type Items } from './mirror-items.js';
 import { WatchCursor } from './watch-cursor.js';
 
-/** Reads a page of a mirror's prefix linearizably. */
-export type ListPage = (options: CallOptions & { readonly after: Uint8Array | undefined }) => Promise<KvPage>;
+/** Reads a page of a mirror's prefix. */
+export type ListPage = (
+  options: ReadOptions & { readonly after?: Uint8Array | undefined; readonly limit?: number },
+) => Promise<KvPage>;
 
 /** The keys with a prefix as of the revision before `watch.next`. */
 interface Loaded {
@@ -76,9 +78,35 @@ export class MirrorLoader {
     }
   }
 
-  async #watchFromNow(): Promise<WatchCursor> {
+  /**
+   * Waits until the cluster has applied `revision`. Resolves with a revision through which no key with the prefix has
+   * changed after `since`.
+   */
+  async unchangedThrough(
+    since: LogIndex,
+    revision: LogIndex,
+    timeoutMs: number,
+    signal: AbortSignal,
+  ): Promise<LogIndex> {
+    const page = await this.#listPage({ level: { atLeast: revision }, limit: 1, timeoutMs, signal });
+    // A watch never moves past the store's latest change, but a write that changes nothing has a revision too.
+    const latest = page.revision || (await this.#watchFromNow(signal)).next - 1;
+    if (latest <= since) return revision;
+    try {
+      const watch = new WatchCursor(this.#dispatcher, { prefix: this.#prefix }, since + 1, timeoutMs);
+      const { changes, next } = await watch.poll(signal, 0);
+      const through = (changes[0]?.revision ?? next) - 1;
+      return through >= latest ? Math.max(through, revision) : through;
+    } catch (error) {
+      // The mirror's own watch handles a gap.
+      if (isGap(error)) return since;
+      throw error;
+    }
+  }
+
+  async #watchFromNow(signal: AbortSignal = this.#signal): Promise<WatchCursor> {
     const watch = new WatchCursor(this.#dispatcher, { prefix: this.#prefix }, 0, this.#timeoutMs);
-    await watch.advance(this.#signal, 0);
+    await watch.advance(signal, 0);
     return watch;
   }
 

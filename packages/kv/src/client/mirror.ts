@@ -1,13 +1,22 @@
-import { AbortedError, type LogIndex, RaftError } from '@raft/core';
-import { callOptionNames, checkOptional, checkOptions, guard } from '@raft/core/internal';
-import type { Dispatcher } from '@raft/service/internal';
+import { AbortedError, type CallOptions, type LogIndex, RaftError } from '@raft/core';
+import {
+  callOptionNames,
+  checkInteger,
+  checkOptional,
+  checkOptions,
+  fromDecimal,
+  guard,
+  noOptions,
+} from '@raft/core/internal';
+import { checkCall, type Dispatcher, type History } from '@raft/service/internal';
 import { type Bytes, checkBytes, toBinary, toBytes } from '../bytes.js';
 import type { KvChange } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';
 import { applyChange, difference, type Items, type MirrorItem } from './mirror-items.js';
 import { isGap, type ListPage, MirrorLoader } from './mirror-loader.js';
+import { MirrorWaits } from './mirror-waits.js';
 import { errorReporter } from './report-errors.js';
-import { LinkedController } from './signals.js';
+import { abortedError, LinkedController, unlessAborted } from './signals.js';
 import type { WatchCursor } from './watch-cursor.js';
 
 export interface MirrorOptions {
@@ -32,6 +41,11 @@ export interface KvMirror extends Iterable<MirrorItem> {
   readonly signal: AbortSignal;
   /** Takes the whole key, including the prefix. */
   get(key: Bytes): MirrorItem | undefined;
+  /**
+   * Resolves once the mirror includes every change up to `revision`, such as that of a write. Rejects with
+   * `RAFT_TIMEOUT` after `timeoutMs`, by default the client's, and with `RAFT_ABORTED` if the mirror has stopped.
+   */
+  waitFor(revision: LogIndex, options?: CallOptions): Promise<void>;
   /** Stops updating. The contents remain readable. */
   close(): void;
 }
@@ -43,6 +57,18 @@ const optionNames = [...callOptionNames, 'onChange', 'onError'];
 
 const retryPauseMs = 1000;
 
+/** `waitFor` first gives the watch this long to deliver the revision, so that it usually needs no request. */
+const firstProbeMs = 10;
+
+/** Runs before a change becomes visible, also for the initial contents. The mirror waits for it. */
+export type Prepare = (change: KvChange) => Promise<void>;
+
+export function checkMirrorOptions(options: { readonly onChange?: unknown; readonly onError?: unknown }): void {
+  checkOptions('mirror', options, optionNames);
+  checkOptional('onChange', options.onChange, 'function');
+  checkOptional('onError', options.onError, 'function');
+}
+
 /** Keeps a copy of a prefix current, through outages and gaps in the history. */
 export class Mirror implements KvMirror {
   readonly #dispatcher: Dispatcher<KeyValueResponse>;
@@ -50,7 +76,11 @@ export class Mirror implements KvMirror {
   readonly #notify: (changes: readonly KvChange[]) => void;
   readonly #report: (error: unknown) => void;
   readonly #stop: LinkedController;
+  readonly #waits: MirrorWaits;
+  readonly #prepare: Prepare | undefined;
   #items: Items = new Map();
+  /** The cluster history that `#revision` belongs to. */
+  #history: History | undefined;
   #revision: LogIndex = 0;
 
   constructor(
@@ -58,11 +88,11 @@ export class Mirror implements KvMirror {
     prefix: Uint8Array,
     listPage: ListPage,
     options: MirrorOptions,
+    prepare?: Prepare,
   ) {
-    checkOptions('mirror', options, optionNames);
+    checkMirrorOptions(options);
     const { onChange, onError, timeoutMs, signal } = options;
-    checkOptional('onChange', onChange, 'function');
-    checkOptional('onError', onError, 'function');
+    this.#prepare = prepare;
     this.#dispatcher = dispatcher;
     this.#report = errorReporter(
       onError?.bind(options),
@@ -73,14 +103,15 @@ export class Mirror implements KvMirror {
     this.#notify = guard((changes) => onChange?.call(options, changes), this.#report);
     this.#stop = new LinkedController(signal);
     this.#loader = new MirrorLoader(dispatcher, prefix, listPage, timeoutMs, this.signal);
+    this.#waits = new MirrorWaits(dispatcher.options.clock, this.signal);
   }
 
   /** Resolves once the copy is complete. */
   async open(): Promise<KvMirror> {
     try {
       const { items, watch } = await this.#loader.load();
-      this.#items = items;
-      this.#revision = watch.next - 1;
+      if (this.#prepare !== undefined) await this.#prepareAll(difference(this.#items, items, 0));
+      this.#replace(items, watch);
       void this.#follow(watch).finally(() => this.#stop.unlink());
       return this;
     } catch (error) {
@@ -111,6 +142,25 @@ export class Mirror implements KvMirror {
     return keys.map((key) => this.#items.get(key)!).values();
   }
 
+  async waitFor(revision: LogIndex, options: CallOptions = noOptions): Promise<void> {
+    revision = checkInteger('revision', fromDecimal(revision), 0);
+    const { signal, timeoutMs = this.#dispatcher.options.timeoutMs } = checkCall('waitFor', options, callOptionNames);
+    for (const each of [this.signal, signal]) if (each?.aborted === true) throw abortedError(each);
+    if (this.#history?.isCurrent === true && revision <= this.#revision) return;
+    await this.#waits.wait(revision, timeoutMs, signal, (ended) => this.#probe(revision, timeoutMs, ended));
+  }
+
+  /** The watch is silent while no key with the prefix changes, so ask whether the contents are current already. */
+  async #probe(revision: LogIndex, timeoutMs: number, ended: AbortSignal): Promise<void> {
+    for (let pauseMs = firstProbeMs; ; pauseMs = Math.min(2 * pauseMs, retryPauseMs)) {
+      await this.#dispatcher.pause(pauseMs, ended);
+      if (ended.aborted) return;
+      const history = this.#history;
+      const through = await this.#loader.unchangedThrough(this.#revision, revision, timeoutMs, ended);
+      if (history?.isCurrent === true) this.#advance(through);
+    }
+  }
+
   close(): void {
     this.#stop.abort(new AbortedError('the mirror was closed'));
   }
@@ -120,7 +170,9 @@ export class Mirror implements KvMirror {
     while (!this.signal.aborted) {
       try {
         watch ??= await this.#reload();
-        this.#apply(await watch.advance(this.signal), watch.next - 1);
+        const changes = await watch.advance(this.signal);
+        if (this.#prepare !== undefined) await this.#prepareAll(changes);
+        this.#apply(changes, watch.next - 1);
       } catch (error) {
         if (this.signal.aborted) return;
         if (isGap(error) && watch !== undefined) watch = undefined;
@@ -147,16 +199,34 @@ export class Mirror implements KvMirror {
       this.#notify(changes.slice(first, at + 1));
       first = at + 1;
     }
-    if (!this.signal.aborted) this.#revision = through;
+    this.#advance(through);
+  }
+
+  /** Records that the contents are current through this revision. A probe may have found a later one. */
+  #advance(through: LogIndex): void {
+    if (this.signal.aborted) return;
+    this.#revision = Math.max(this.#revision, through);
+    if (this.#history?.isCurrent === true) this.#waits.reached(this.#revision);
+  }
+
+  #replace(items: Items, watch: WatchCursor): void {
+    if (watch.history !== this.#history) this.#revision = 0;
+    this.#history = watch.history;
+    this.#items = items;
+    this.#advance(watch.next - 1);
+  }
+
+  async #prepareAll(changes: readonly KvChange[]): Promise<void> {
+    for (const change of changes) await unlessAborted(this.#prepare!(change), this.signal);
   }
 
   /** Replaces the contents in one step. The old ones remain readable until then. */
   async #reload(): Promise<WatchCursor> {
     const { items, watch } = await this.#loader.load();
+    const changes = difference(this.#items, items, watch.next - 1);
+    if (this.#prepare !== undefined) await this.#prepareAll(changes);
     this.signal.throwIfAborted();
-    this.#revision = watch.next - 1;
-    const changes = difference(this.#items, items, this.#revision);
-    this.#items = items;
+    this.#replace(items, watch);
     if (changes.length > 0) this.#notify(changes);
     return watch;
   }

@@ -45,6 +45,10 @@ export class WatchCursor {
     this.#history = this.next === 0 ? undefined : dispatcher.history.ofStart(this.next);
   }
 
+  get history(): History | undefined {
+    return this.#history;
+  }
+
   /** Fetches the available changes without waiting for new ones. It counts toward `maxInFlight`. */
   fetch(options: CallOptions): Promise<KvChanges> {
     return this.#poll(0, options, 'user');

@@ -39,6 +39,11 @@ export interface DeletePrefixResult {
   readonly revision: LogIndex;
 }
 
+export interface IncrementOptions extends CallOptions {
+  /** If this call creates the key, deletes it after this many milliseconds. An existing key keeps its lifetime. */
+  readonly ttlMs?: number | undefined;
+}
+
 export interface IncrementResult {
   /** The new value of the counter. */
   readonly value: number;
@@ -75,6 +80,24 @@ export async function setInTransaction(
     options,
   );
   return succeeded ? { succeeded, revision } : { succeeded, current: onlyResult(results, 'get').found };
+}
+
+export async function increment(
+  transactions: Transactions,
+  key: Bytes,
+  by: number,
+  options: IncrementOptions,
+): Promise<IncrementResult> {
+  const { ttlMs } = options;
+  checkInteger('increment', by, Number.MIN_SAFE_INTEGER);
+  const add = [{ increment: key, by }];
+  const create = [{ set: key, value: String(by), ttlMs }];
+  const { succeeded, results, revision } = await transactions.run(
+    ttlMs === undefined ? { success: add } : { compare: [{ key, absent: false }], success: add, failure: create },
+    options,
+  );
+  // Adding 0 turns -0 into 0.
+  return { value: succeeded ? onlyResult(results, 'increment').value : by + 0, revision };
 }
 
 export async function deleteIfRevision(

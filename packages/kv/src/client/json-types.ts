@@ -1,0 +1,74 @@
+import type { CallOptions, LogIndex, ReadOptions } from '@raft/core';
+import type { InvalidValueError } from '../errors.js';
+import type { DeleteResult, KvValue, SetResult } from '../types.js';
+import type { StandardSchema } from './json-codec.js';
+import type { KvMirror, MirrorOptions } from './mirror.js';
+import type { WatchOptions } from './watch.js';
+import type { ConditionalDeleteResult, DeleteCondition, SetCondition, SetOptions } from './writes.js';
+
+export interface JsonOptions<Value, Input = Value> {
+  /** Validates every value that is written or read. Writes take its input type, and reads return its output type. */
+  readonly schema?: StandardSchema<Value, Input> | undefined;
+  /** Called for each invalid value that `list`, `watch` or `mirror` skips. Default: a warning to the client's `logger`. */
+  readonly onError?: ((error: InvalidValueError) => void) | undefined;
+}
+
+export interface JsonItem<Value> extends Omit<KvValue, 'value'> {
+  /** The key without the prefix. */
+  readonly key: string;
+  readonly value: Value;
+}
+
+export type JsonChange<Value> =
+  | { readonly type: 'put'; readonly key: string; readonly value: Value; readonly revision: LogIndex }
+  | { readonly type: 'delete'; readonly key: string; readonly revision: LogIndex };
+
+export type JsonSetResult<Value> =
+  | { readonly succeeded: true; readonly revision: LogIndex }
+  | { readonly succeeded: false; readonly current: JsonItem<Value> | undefined };
+
+export interface JsonListOptions extends ReadOptions {
+  /** Yields only keys after this one. */
+  readonly after?: string | undefined;
+  /** Maximum number of items to yield. Default: all. */
+  readonly limit?: number | undefined;
+}
+
+export interface JsonWatch<Value> extends AsyncIterable<JsonChange<Value>> {
+  /** The revision from which a new watch can resume without missed or duplicate changes; 0 until the watch starts. */
+  readonly next: LogIndex;
+}
+
+export interface JsonMirrorOptions<Value> extends Omit<MirrorOptions, 'onChange'> {
+  /** Called after each revision that changes the mirror. A value that becomes invalid is reported as a deletion. */
+  readonly onChange?: ((changes: readonly JsonChange<Value>[]) => void) | undefined;
+}
+
+/** A local copy of the valid values, in key order. They are shared between readers and must not be modified. */
+export interface JsonMirror<Value> extends Omit<KvMirror, 'get' | typeof Symbol.iterator>, Iterable<JsonItem<Value>> {
+  get(key: string): JsonItem<Value> | undefined;
+}
+
+/** The JSON values under a prefix. Keys are relative to the prefix, and options are those of the client's methods. */
+export interface JsonStore<Value, Input = Value> {
+  /** Rejects with {@link InvalidValueError} if the stored value is invalid. */
+  get(key: string, options?: ReadOptions): Promise<JsonItem<Value> | undefined>;
+  set(key: string, value: Input, options: SetOptions & SetCondition): Promise<JsonSetResult<Value>>;
+  set(key: string, value: Input, options?: SetOptions): Promise<SetResult>;
+  /**
+   * Atomically replaces the value with the result of `change`, which is called again after each conflict. At most one
+   * result is written. Without `ttlMs` or `lease`, the key keeps its lease, and its TTL starts again in full.
+   * `timeoutMs` covers all attempts, and defaults to 30,000.
+   */
+  update(
+    key: string,
+    change: (old: Value | undefined) => Input | Promise<Input>,
+    options?: SetOptions,
+  ): Promise<{ readonly value: Value; readonly revision: LogIndex }>;
+  delete(key: string, options: CallOptions & DeleteCondition): Promise<ConditionalDeleteResult>;
+  delete(key: string, options?: CallOptions): Promise<DeleteResult>;
+  list(options?: JsonListOptions): AsyncGenerator<JsonItem<Value>, void, void>;
+  watch(options?: WatchOptions): JsonWatch<Value>;
+  /** The mirror's `onError`, if set, also receives the invalid values. */
+  mirror(options?: JsonMirrorOptions<Value>): Promise<JsonMirror<Value>>;
+}
