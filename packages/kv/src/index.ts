@@ -19,9 +19,9 @@ export type {
   JsonWatch,
 } from './client/json-types.js';
 export type { Lease } from './client/lease.js';
-export type { RevokeLeaseResult } from './client/lease-admin.js';
+export type { LockInfo, RevokeLeaseResult } from './client/lease-admin.js';
 export type { LeaseOptions } from './client/leases.js';
-export type { Job, LockOptions, TryLockResult } from './client/locks.js';
+export type { Job, LockHandle, LockOptions, TryLockResult } from './client/locks.js';
 export type { OnceOptions, OnceResult } from './client/once.js';
 export type { Comparison, KeyLifetime, Operation, Transaction } from './client/transactions.js';
 export type {

@@ -8,3 +8,4 @@ export { listCronJobs, listOnceRuns } from './runs/list.js';
 export type { PageReader, RecordListing } from './runs/list.js';
 export { cronPrefix, decodeCronRecord, oncePrefix } from './runs/records.js';
 export type { CronAttempt, CronRecord, CronRun, OnceRecord } from './runs/records.js';
+export { resolveOwner } from './client/lease-owner.js';

@@ -42,10 +42,18 @@ import type { JsonOptions, JsonStore } from './json-types.js';
 import { PrefixedJson } from './json.js';
 import { DeleteCommand, GetRequest, SetCommand } from './key-request.js';
 import { KvDispatcher } from './kv-dispatcher.js';
-import { listLeases, revokeLease, type RevokeLeaseResult } from './lease-admin.js';
+import { listLeases, listLocks, type LockInfo, revokeLease, type RevokeLeaseResult } from './lease-admin.js';
+import { resolveOwner } from './lease-owner.js';
 import type { Lease } from './lease.js';
 import { type LeaseOptions, Leases } from './leases.js';
-import { type Job, type LockOptions, lockOptionNames, Locks, type TryLockResult } from './locks.js';
+import {
+  type Job,
+  type LockHandle,
+  type LockOptions,
+  Locks,
+  semaphoreOptionNames,
+  type TryLockResult,
+} from './locks.js';
 import { type KvMirror, Mirror, type MirrorOptions, type Prepare } from './mirror.js';
 import { once, type OnceOptions, type OnceResult } from './once.js';
 import { Shutdown } from './shutdown.js';
@@ -72,7 +80,10 @@ import {
   type SetOptions,
 } from './writes.js';
 
-export interface KvClientOptions extends ClientOptions, KvLimitOptions {}
+export interface KvClientOptions extends ClientOptions, KvLimitOptions {
+  /** Labels this client's leases and locks for operators, in at most 128 bytes. Default: `host:pid`, none in a browser. */
+  readonly owner?: string | undefined;
+}
 
 export interface ListOptions extends ReadOptions {
   /** Yields only keys after this one. */
@@ -81,7 +92,7 @@ export interface ListOptions extends ReadOptions {
   readonly limit?: number | undefined;
 }
 
-const constructorOptionNames = [...clientOptionNames, 'maxKeyBytes', 'maxValueBytes'];
+const constructorOptionNames = [...clientOptionNames, 'maxKeyBytes', 'maxValueBytes', 'owner'];
 const readOptionNames = [...callOptionNames, 'level'];
 const listOptionNames = [...readOptionNames, 'after', 'limit'];
 const watchOptionNames = [...callOptionNames, 'from'];
@@ -113,7 +124,7 @@ export class KvClient extends ClusterClient {
     this.#transactions = new Transactions(dispatcher, this.#arguments);
     this.#updates = new Updates(dispatcher);
     this.#shutdown = new Shutdown(dispatcher);
-    this.#leases = new Leases(dispatcher, this.#shutdown);
+    this.#leases = new Leases(dispatcher, this.#shutdown, resolveOwner(options.owner));
     this.#locks = new Locks(dispatcher, this.#leases, this.#shutdown, this.#arguments);
     checkOptions('KvClient', options, constructorOptionNames, this.#logger);
   }
@@ -376,23 +387,37 @@ export class KvClient extends ClusterClient {
     return revokeLease(this.#dispatcher, id, options);
   }
 
+  /** Resolves with the locks of all clients, sorted by name. The timeout applies to each page of the listing. */
+  async locks(options: CallOptions = noOptions): Promise<LockInfo[]> {
+    return listLocks(this.#dispatcher, options);
+  }
+
+  /**
+   * Waits for a lock like {@link withLock}, and holds it until the handle is released or disposed of. A loss of the lock
+   * aborts the handle's `signal`. A shutdown treats the handle as a running job.
+   */
+  async lock(name: Bytes, options: LockOptions = noOptions): Promise<LockHandle> {
+    checkOptions('lock', options, semaphoreOptionNames);
+    return this.#locks.acquire(name, options);
+  }
+
   /**
    * Waits for a lock, runs `job`, releases the lock and resolves with the job's result. Waiters get the lock in the
    * order of their arrival, and locks are not reentrant. Rejects with `RAFT_LEASE_LOST` if the lock was lost before the
    * job ended.
    */
   async withLock<Result>(name: Bytes, job: Job<Result>, options: LockOptions = noOptions): Promise<Result> {
-    checkOptions('withLock', options, lockOptionNames);
+    checkOptions('withLock', options, semaphoreOptionNames);
     return this.#locks.run(this.#locks.prepare(name, job, options), job);
   }
 
-  /** Like {@link withLock}, but does not wait if the lock is held. `timeoutMs` defaults to the client's timeout. */
+  /** Like {@link withLock}, but does not wait if no permit is free. `timeoutMs` defaults to the client's timeout. */
   async tryWithLock<Result>(
     name: Bytes,
     job: Job<Result>,
     options: LockOptions = noOptions,
   ): Promise<TryLockResult<Result>> {
-    checkOptions('tryWithLock', options, lockOptionNames);
+    checkOptions('tryWithLock', options, semaphoreOptionNames);
     return this.#locks.tryRun(this.#locks.prepare(name, job, options), job);
   }
 

@@ -1,4 +1,4 @@
-// Lists and revokes leases by id, whichever client holds them.
+// Lists leases and locks, and revokes leases by id, whichever client holds them.
 import type { CallOptions, LogIndex } from '@raft/core';
 import { callOptionNames, checkInteger, checkOptions } from '@raft/core/internal';
 import { detached, type Dispatcher, type History, protoRequest } from '@raft/service/internal';
@@ -12,6 +12,15 @@ export interface RevokeLeaseResult {
   readonly existed: boolean;
   /** The revision at which the lease's keys were deleted. */
   readonly revision: LogIndex;
+}
+
+export interface LockInfo {
+  /** Decoded as UTF-8. */
+  readonly name: string;
+  /** In the order of arrival. A token is also the id of the holder's lease. */
+  readonly holders: readonly { readonly owner: string; readonly token: LogIndex; readonly heldMs: number }[];
+  /** The number of callers that wait for the lock. */
+  readonly waiters: number;
 }
 
 export async function revokeLease(
@@ -45,4 +54,21 @@ export function listLeases(
       after = last.id;
     }
   });
+}
+
+export async function listLocks(dispatcher: Dispatcher<KeyValueResponse>, options: CallOptions): Promise<LockInfo[]> {
+  checkOptions('locks', options, callOptionNames);
+  const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+  const locks: LockInfo[] = [];
+  let history: History | undefined;
+  for (let after: Uint8Array = new Uint8Array(0); ;) {
+    const encode = protoRequest({ listLocks: { after } });
+    const request = { type: 'listLocks', encode, kind: 'read', history, needsUpgrade: true } as const;
+    const page = await dispatcher.call(request, options);
+    history ??= dispatcher.history.current;
+    for (const { name, holders, waiters } of page.locks) locks.push({ name: decoder.decode(name), holders, waiters });
+    const last = page.locks.at(-1);
+    if (!page.more || last === undefined) return locks;
+    after = detached(last.name);
+  }
 }

@@ -44,6 +44,9 @@ export class HeldLease implements Lease, Due {
   readonly isLock: boolean;
   /** When the last acknowledged grant or renewal was sent. No server can have started counting the TTL earlier. */
   sentAt: number;
+  readonly grantedAt: number;
+  /** When the lease acquired its lock. */
+  lockedAt: number | undefined;
   dueAt = 0;
   position = -1;
   /** Why the last renewal failed. */
@@ -61,6 +64,7 @@ export class HeldLease implements Lease, Due {
     this.history = grant.history;
     this.isLock = grant.isLock;
     this.sentAt = grant.sentAt;
+    this.grantedAt = owner.clock.now();
   }
 
   get deadline(): number {

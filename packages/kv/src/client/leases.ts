@@ -20,6 +20,7 @@ interface GrantRequest {
   readonly ttlMs: number;
   readonly lock?: Uint8Array;
   readonly ifFree?: boolean;
+  readonly permits?: number;
 }
 
 interface Granted {
@@ -41,15 +42,18 @@ export function leaseTtl(ttlMs: number = 10_000): number {
 /** Grants the leases of one client, and ends those that remain when it closes. */
 export class Leases {
   readonly revoker: Revoker;
+  /** The owner label of all these leases. */
+  readonly label: string;
   readonly #dispatcher: Dispatcher<KeyValueResponse>;
   readonly #shutdown: Shutdown;
   readonly #renewer: Renewer;
   readonly #owner: LeaseOwner;
 
-  constructor(dispatcher: Dispatcher<KeyValueResponse>, shutdown: Shutdown) {
+  constructor(dispatcher: Dispatcher<KeyValueResponse>, shutdown: Shutdown, label: string) {
+    this.label = label;
     this.#dispatcher = dispatcher;
     this.#shutdown = shutdown;
-    this.#renewer = new Renewer(dispatcher);
+    this.#renewer = new Renewer(dispatcher, label);
     this.revoker = new Revoker(dispatcher, shutdown);
     this.#owner = {
       clock: dispatcher.options.clock,
@@ -87,10 +91,12 @@ export class Leases {
     }
   }
 
-  async #grant(grantLease: GrantRequest, timeoutMs: number | undefined): Promise<Granted | undefined> {
+  async #grant({ permits = 1, ...grant }: GrantRequest, timeoutMs: number | undefined): Promise<Granted | undefined> {
     const { history: known, options } = this.#dispatcher;
-    const { ttlMs, lock } = grantLease;
-    const encode = protoRequest({ grantLease });
+    const { ttlMs, lock } = grant;
+    const body = { ...grant, owner: this.label };
+    // Permits have a separate request, which an older server refuses. It would ignore a new field.
+    const encode = protoRequest(permits === 1 ? { grantLease: body } : { grantPermit: { ...body, permits } });
     const request = {
       type: 'grantLease',
       encode,
@@ -100,7 +106,7 @@ export class Leases {
     } as const;
     const sentAt = options.clock.now();
     const { id, holdsLock } = await this.#dispatcher.call(request, { timeoutMs });
-    if (id === 0 && grantLease.ifFree === true) return undefined;
+    if (id === 0 && grant.ifFree === true) return undefined;
     const history = known.of(id, leaseScope) ?? known.current;
     const lease = new HeldLease(this.#owner, { id, ttlMs, history, isLock: lock !== undefined, sentAt });
     try {
@@ -117,10 +123,10 @@ export class Leases {
   /** Renews a lease whose grant took most of its TTL, such as during an election, so that it does not start out lost. */
   async #confirm(lease: HeldLease): Promise<void> {
     const { clock } = this.#dispatcher.options;
-    const { id, history, ttlMs } = lease;
+    const { id, ttlMs } = lease;
     for (let round = 0; round < maxConfirmations; round++) {
       lease.sentAt = clock.now();
-      if ((await this.#renewer.send([id], history, ttlMs)).length > 0) break;
+      if ((await this.#renewer.send([lease], ttlMs)).length > 0) break;
       if (clock.now() - lease.sentAt <= ttlMs / 2) return;
     }
     throw new LeaseLostError(`lease ${id} was lost: the cluster responds too slowly for a TTL of ${ttlMs} ms`);

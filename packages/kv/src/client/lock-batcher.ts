@@ -17,8 +17,8 @@ interface OwnQueue {
  * Sends requests for a contended lock together with the client's next release of that lock, so that a handoff takes
  * one message and one commit. A grant that is sent alone occupies the log just before the next holder's release.
  *
- * A request is delayed only behind two of the client's own leases. It then arrives before the second of them
- * can release the lock, so the lock is never idle because of the delay.
+ * A request is delayed only if the client has more leases in the queue than the lock has permits. Two of them must
+ * then leave before its turn comes, and it is sent with the first, so no permit is idle because of the delay.
  */
 export class LockBatcher {
   readonly #clock: Clock;
@@ -29,9 +29,13 @@ export class LockBatcher {
   }
 
   /** Calls `request` now or soon, in call order for each lock. An abort of `signal` ends the delay. */
-  send<Result>(lock: Uint8Array, signal: AbortSignal, request: () => Promise<Result>): Promise<Result> {
+  send<Result>(
+    { lock, permits }: { readonly lock: Uint8Array; readonly permits: number },
+    signal: AbortSignal,
+    request: () => Promise<Result>,
+  ): Promise<Result> {
     const queue = this.#queues.get(toBinary(lock));
-    if (queue === undefined || queue.leases < 2 || signal.aborted) return request();
+    if (queue === undefined || queue.leases <= permits || signal.aborted) return request();
     queue.timer ??= this.#clock.setTimer(this.#clock.now() + maxDelayMs, () => flush(queue));
     return new Promise((resolve) => {
       const stopListening = onAbort(signal, () => flush(queue));

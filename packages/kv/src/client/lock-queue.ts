@@ -10,6 +10,7 @@ import { abortedError, LinkedController } from './signals.js';
 /** The validated arguments of a call. */
 export interface LockRequest {
   readonly lock: Uint8Array;
+  readonly permits: number;
   readonly ttlMs: number;
   readonly timeoutMs: number | undefined;
   readonly signal: AbortSignal | undefined;
@@ -17,7 +18,7 @@ export interface LockRequest {
 
 /** The conditions under which a call gives up its claim to the lock. */
 export interface Conditions {
-  /** Gives up if the lock is taken. */
+  /** Gives up if all permits are taken. */
   readonly ifFree?: boolean;
   /** Runs before each attempt to join the queue, as part of the wait, and gives up if it resolves with true. */
   readonly unless?: (options: CallOptions) => Promise<boolean>;
@@ -35,7 +36,7 @@ const transientCodes: ReadonlySet<string> = new Set([
 const maxPollMs = 10_000;
 const maxGrantMs = 60_000;
 
-/** Waits for locks. A lock is a queue of leases in the cluster, and the first lease holds it. */
+/** Waits for locks. A lock is a queue of leases in the cluster, and the first `permits` leases hold it. */
 export class LockQueue {
   readonly #dispatcher: Dispatcher<KeyValueResponse>;
   readonly #leases: Leases;
@@ -103,20 +104,22 @@ export class LockQueue {
 
   /** Joins the queue once, and leaves it again on any failure. */
   async #queue(
-    { lock, ttlMs }: LockRequest,
+    request: LockRequest,
     ifFree: boolean,
     options: CallOptions & { readonly signal: AbortSignal },
   ): Promise<HeldLease | undefined> {
+    const { lock, permits, ttlMs } = request;
     const { signal } = options;
-    const grant = () => this.#leases.grant({ ttlMs, lock, ifFree }, options);
-    const granted = await (ifFree ? grant() : this.#batcher.send(lock, signal, grant));
+    const grant = () => this.#leases.grant({ ttlMs, lock, ifFree, permits }, options);
+    const granted = await (ifFree ? grant() : this.#batcher.send(request, signal, grant));
     if (granted === undefined) return undefined;
     const { lease, holdsLock } = granted;
-    const waiting = holdsLock ? undefined : this.#batcher.send(lock, signal, () => this.#waitForLock(lease, signal));
+    const waiting = holdsLock ? undefined : this.#batcher.send(request, signal, () => this.#waitForLock(lease, signal));
     this.#batcher.joined(lock);
     try {
       await waiting;
       if (!lease.isHeld()) throw lease.endReason!;
+      lease.lockedAt = this.#dispatcher.options.clock.now();
       return lease;
     } catch (error) {
       const failure = lease.endReason ?? error;

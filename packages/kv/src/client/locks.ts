@@ -1,8 +1,9 @@
-import type { JobContext } from '@raft/core';
-import { checkTimeout, checkType } from '@raft/core/internal';
+import { type JobContext, onAbort } from '@raft/core';
+import { checkInteger, checkTimeout, checkType } from '@raft/core/internal';
 import type { Dispatcher } from '@raft/service/internal';
 import type { Bytes } from '../bytes.js';
 import { LeaseLostError } from '../errors.js';
+import { maxPermits } from '../limits.js';
 import type { KeyValueResponse } from '../wire/response.js';
 import { type Arguments, checkName } from './arguments.js';
 import type { HeldLease } from './lease.js';
@@ -21,9 +22,22 @@ export interface LockOptions {
   readonly timeoutMs?: number | undefined;
   /** Cancels the wait, or aborts the job's signal. The lock is held until the job ends. */
   readonly signal?: AbortSignal | undefined;
+  /** How many callers may hold the lock at a time. All of them should pass the same number. Default 1. */
+  readonly permits?: number | undefined;
+}
+
+/** A held lock. Its members can be destructured. */
+export interface LockHandle extends JobContext {
+  /**
+   * Aborts `signal` and releases the lock. Later calls wait for the first. It never rejects: a lock that was lost, or
+   * that could not be released and is left to expire, is logged as a warning.
+   */
+  readonly release: () => Promise<void>;
+  [Symbol.asyncDispose](): Promise<void>;
 }
 
 export const lockOptionNames: readonly string[] = ['ttlMs', 'timeoutMs', 'signal'];
+export const semaphoreOptionNames: readonly string[] = [...lockOptionNames, 'permits'];
 
 export type TryLockResult<Result> = { readonly acquired: true; readonly result: Result } | { readonly acquired: false };
 
@@ -32,6 +46,8 @@ type LeaseJob<Result> = (context: JobContext, lease: HeldLease) => Result | Prom
 
 /** Runs jobs under locks, and reports a lock that was lost before its job ended. */
 export class Locks {
+  /** The label under which this client holds its locks. */
+  readonly owner: string;
   readonly #dispatcher: Dispatcher<KeyValueResponse>;
   readonly #queue: LockQueue;
   readonly #revoker: Revoker;
@@ -39,6 +55,7 @@ export class Locks {
   readonly #arguments: Arguments;
 
   constructor(dispatcher: Dispatcher<KeyValueResponse>, leases: Leases, shutdown: Shutdown, args: Arguments) {
+    this.owner = leases.label;
     this.#dispatcher = dispatcher;
     this.#queue = new LockQueue(dispatcher, leases, shutdown.signal);
     this.#revoker = leases.revoker;
@@ -52,12 +69,49 @@ export class Locks {
   }
 
   /** Throws `RAFT_INVALID_ARGUMENT`. */
-  prepare(name: Bytes, job: unknown, { ttlMs, timeoutMs, signal }: LockOptions): LockRequest {
+  prepare(name: Bytes, job: unknown, options: LockOptions): LockRequest {
     checkType('job', job, 'function');
+    return this.#request(name, options);
+  }
+
+  #request(name: Bytes, { ttlMs, timeoutMs, signal, permits = 1 }: LockOptions): LockRequest {
+    checkInteger('permits', permits, 1, maxPermits);
     if (timeoutMs !== undefined) checkTimeout(timeoutMs);
     // Copy the name, because an election uses it long after the call has returned.
     const lock = Uint8Array.from(this.#arguments.key(checkName('lock name', name)));
-    return { lock, ttlMs: leaseTtl(ttlMs), timeoutMs, signal };
+    return { lock, permits, ttlMs: leaseTtl(ttlMs), timeoutMs, signal };
+  }
+
+  /** A handle is a job that lasts until `release`, so a shutdown gives it the same grace period. */
+  acquire(name: Bytes, options: LockOptions): Promise<LockHandle> {
+    const request = this.#request(name, options);
+    return new Promise((resolve, reject) => {
+      let token: number | undefined;
+      const job = (context: JobContext, lease: HeldLease): Promise<void> =>
+        new Promise((endJob) => {
+          token = context.token;
+          let isReleased = false;
+          const release = (): Promise<void> => {
+            isReleased = true;
+            endJob();
+            return released;
+          };
+          // A lost lock may never be released, and must not delay a shutdown. But when the client itself ends the
+          // lease, the holder may still be at work, so the lock does not pass on before its release or its TTL.
+          onAbort(lease.signal, () => void (this.closing.aborted || endJob()));
+          const isHeld = (): boolean => !isReleased && context.isHeld();
+          resolve({ token, signal: context.signal, isHeld, release, [Symbol.asyncDispose]: release });
+        });
+      const released: Promise<void> = this.runIf(request, {}, job).then(
+        () => {},
+        (error: unknown) => {
+          if (token === undefined) return reject(error);
+          if (this.#shutdown.isClosed) return;
+          const message = `a lock was lost before it was released: ${String(error)}`;
+          this.#dispatcher.options.logger('warn', message, { event: 'lock_lost', token, error });
+        },
+      );
+    });
   }
 
   async run<Result>(request: LockRequest, job: Job<Result>): Promise<Result> {

@@ -39,6 +39,9 @@ export const kvProtocol: Protocol<KeyValueResponse> = {
       case 'listLeases':
         for (const { id } of answer.leases) seen.note(id, leaseScope);
         return;
+      case 'listLocks':
+        for (const { holders } of answer.locks) for (const { token } of holders) seen.note(token, leaseScope);
+        return;
       case 'watch':
         for (const change of answer.changes) seen.note(change.revision, change.key);
         return seen.note(answer.next - 1);

@@ -1,14 +1,14 @@
 import type { LogIndex, Timer } from '@raft/core';
 import { MAX_TIMER_MS } from '@raft/core/internal';
-import type { Dispatcher, History } from '@raft/service/internal';
+import type { Dispatcher } from '@raft/service/internal';
 import { LeaseLostError } from '../errors.js';
 import type { KeyValueResponse } from '../wire/response.js';
 import { DueQueue } from '../due-queue.js';
 import { attemptMsFor, idempotentWrite } from './lease-requests.js';
 import type { HeldLease } from './lease.js';
 
-/** The limit of `RenewLeasesRequest`. */
-const maxBatchSize = 1000;
+/** Keeps a `RenewLeasesRequest`, with the ages of its leases, within the 16,000 bytes that all servers accept. */
+const maxBatchSize = 500;
 
 /**
  * Renews all leases of a client with one timer. A lease is queued for its next renewal, or while that is in flight, for
@@ -17,10 +17,12 @@ const maxBatchSize = 1000;
 export class Renewer {
   readonly #dispatcher: Dispatcher<KeyValueResponse>;
   readonly #queue = new DueQueue<HeldLease>();
+  readonly #owner: string;
   #timer: Timer | undefined;
   #timerAt = Number.POSITIVE_INFINITY;
 
-  constructor(dispatcher: Dispatcher<KeyValueResponse>) {
+  constructor(dispatcher: Dispatcher<KeyValueResponse>, owner: string) {
+    this.#owner = owner;
     this.#dispatcher = dispatcher;
   }
 
@@ -40,10 +42,18 @@ export class Renewer {
   }
 
   /** Sends one renewal, and resolves with the ids that the cluster no longer has. `ttlMs` is the shortest TTL. */
-  async send(ids: LogIndex[], history: History, ttlMs: number): Promise<readonly LogIndex[]> {
+  async send(leases: readonly HeldLease[], ttlMs: number): Promise<readonly LogIndex[]> {
     // The client's timeout may be shorter than a commit that is still fast enough to keep the lease.
     const timeoutMs = Math.min(Math.max(this.#dispatcher.options.timeoutMs, ttlMs / 2), ttlMs, MAX_TIMER_MS);
-    const request = idempotentWrite('renewLeases', { ids }, { history, ttlMs });
+    const now = this.#dispatcher.options.clock.now();
+    // A server that has restarted relearns the label and the ages from a renewal.
+    const body = {
+      ids: leases.map(({ id }) => id),
+      owner: this.#owner,
+      agesMs: leases.map(({ grantedAt }) => Math.floor(now - grantedAt)),
+      heldMs: leases.map(({ lockedAt = now }) => Math.floor(now - lockedAt)),
+    };
+    const request = idempotentWrite('renewLeases', body, { history: leases[0]!.history, ttlMs });
     return (await this.#dispatcher.call(request, { timeoutMs }, 'own')).missing;
   }
 
@@ -80,8 +90,7 @@ export class Renewer {
     const sentAt = clock.now();
     const shortestTtlMs = Math.min(...leases.map(({ ttlMs }) => ttlMs));
     try {
-      const ids = leases.map(({ id }) => id);
-      const missing = new Set(await this.send(ids, leases[0]!.history, shortestTtlMs));
+      const missing = new Set(await this.send(leases, shortestTtlMs));
       for (const lease of leases) {
         if (lease.endReason !== undefined) continue;
         if (missing.has(lease.id)) {

@@ -135,7 +135,7 @@ describe('renewals', () => {
     }
     expect(clock.timers).toBe(1);
     await clock.advance(2048);
-    expect(renewals().map(({ request }) => request.renewLeases?.ids?.length)).toEqual([1000, 1000, 1000, 1000, 1000]);
+    expect(renewals().map(({ request }) => request.renewLeases?.ids?.length)).toEqual(Array(10).fill(500));
     client.close();
     expect(clock.timers).toBe(0);
   });
