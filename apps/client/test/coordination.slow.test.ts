@@ -111,6 +111,12 @@ describe('writes', () => {
     expect((await run(`delete c --if-revision ${revision}`))[0]).toBe(4);
   });
 
+  it('increment --ttl sets the TTL of a key that it creates', async () => {
+    await run('increment rate --ttl 1m');
+    expect(await run('increment rate --ttl 2m')).toEqual([0, '2\n', '']);
+    expect((await kv.listPage('rate')).items).toMatchObject([{ ttlMs: 60_000 }]);
+  });
+
   it('increment prints the new value, and rejects a value that is not a number', async () => {
     expect([await run('increment n'), await run('increment n -5')]).toEqual([
       [0, '1\n', ''],

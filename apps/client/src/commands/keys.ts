@@ -59,11 +59,11 @@ export async function compareAndSet(
 }
 
 export async function increment(
-  { key, by }: RequestOf<'increment'>,
+  { key, by, ttlMs }: RequestOf<'increment'>,
   client: KvClient,
   options: CommonOptions,
 ): Promise<Result> {
-  const { value, revision } = await client.increment(key, by);
+  const { value, revision } = await client.increment(key, by, { ttlMs });
   return result(options, `${value}\n`, { done: true, value, revision });
 }
 

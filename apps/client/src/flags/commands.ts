@@ -47,6 +47,7 @@ const consistency = custom('consistency', levels, parseConsistency, {
   },
 });
 const ttl = duration('ttl', 'Delete the key after this long, such as 30s, unless it is set again', ttlBounds);
+const counterTtl = duration('ttl', 'If this creates the key, delete it after this long, such as 1m', ttlBounds);
 const ifRevision = integer('if-revision', 'Only if this is the current revision of the key', positive);
 const ifAbsent = toggle('if-absent', 'Only if the key does not exist');
 const by = custom('by', 'The integer to add, which may be negative', parseAmount, { default: 1 });
@@ -134,8 +135,13 @@ const commands: Readonly<Record<Request['command'], ClientCommand>> = {
     usage: 'KEY [N]',
     describe: 'Add N (default 1) to a counter and print the new value',
     operands: [key, by],
-    flags: [noSession],
-    read: (line, bytes) => ({ command: 'increment', key: readKey(line, bytes), by: line.get(by) }),
+    flags: [counterTtl, noSession],
+    read: (line, bytes) => ({
+      command: 'increment',
+      key: readKey(line, bytes),
+      by: line.get(by),
+      ttlMs: line.get(counterTtl),
+    }),
   },
   transaction: {
     usage: '[FILE]',

@@ -15,7 +15,12 @@ export type Request =
     }
   | { readonly command: 'delete'; readonly key: Uint8Array; readonly ifRevision?: number | undefined }
   | { readonly command: 'delete'; readonly prefix: Uint8Array }
-  | { readonly command: 'increment'; readonly key: Uint8Array; readonly by: number }
+  | {
+      readonly command: 'increment';
+      readonly key: Uint8Array;
+      readonly by: number;
+      readonly ttlMs?: number | undefined;
+    }
   /** `-` is stdin. */
   | { readonly command: 'transaction'; readonly file: string }
   | ({ readonly command: 'lease' } & LeaseRequest)

@@ -1,0 +1,57 @@
+import { execFile } from 'node:child_process';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, onTestFinished, test } from 'vitest';
+import { environment } from '../../scripts/publish.mjs';
+import { blocksOf } from '../docs/documents.js';
+import { read, root } from '../repo/files.js';
+
+const page = 'docs/testing-applications.md';
+
+/** Rejects unless the command exits by itself with code 0. */
+async function shell(cwd: string, command: string): Promise<string> {
+  const options = { cwd, env: { ...environment, NO_COLOR: '1' }, timeout: 120_000 };
+  const { stdout, stderr } = await promisify(execFile)('/bin/sh', ['-c', command], options);
+  return stdout + stderr;
+}
+
+test('the Vitest and Jest recipes pass with packed tarballs, and exit', { timeout: 600_000 }, async (context) => {
+  if (process.env['RAFT_TEST_RUNNERS'] === undefined) context.skip('set RAFT_TEST_RUNNERS=1 to install Jest from npm');
+  const { packageManager, devDependencies } = JSON.parse(read('package.json')) as {
+    packageManager: string;
+    devDependencies: Record<string, string>;
+  };
+  const folder = await mkdtemp(join(tmpdir(), 'raft-test-runners-'));
+  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  const advice = await shell(root, `npx -y ${packageManager} --silent pack:all "${folder}"`);
+  const install = /^npm install .*raft-embedded-.*/m.exec(advice)?.[0] ?? expect.unreachable(advice);
+  const plugins = /npm install --save-dev ([^`]+)/.exec(read(page))![1]!;
+  const cwd = join(folder, 'app');
+  await mkdir(cwd);
+  const runners = `vitest@${devDependencies['vitest']} jest@30 ${plugins}`;
+  await shell(cwd, `${install} ${runners} --prefix . --prefer-offline --no-audit --no-fund`);
+  const [forVitest = '', command = '', config = ''] = blocksOf(page).map(({ text }) => text);
+
+  await writeFile(join(cwd, 'app.test.mjs'), forVitest);
+  const output = await shell(cwd, 'npx vitest run');
+  expect(output).toMatch(/Tests +2 passed/);
+  expect(output).not.toContain('close timed out');
+
+  // With one test file, Jest uses no worker that it could kill, so an open handle would keep it running.
+  const forJest = forVitest.replaceAll(/\bvi\b/g, 'jest').replace("'vitest'", "'@jest/globals'");
+  await writeFile(join(cwd, 'app.test.mjs'), forJest);
+  const outputs = [await shell(cwd, command)];
+
+  await rm(join(cwd, 'app.test.mjs'));
+  const withGlobals = forJest.replace(/^import .*@jest.*$/m, '');
+  await writeFile(join(cwd, 'app.test.js'), withGlobals.replace(/^import (.*) from (.*);/, 'const $1 = require($2);'));
+  await expect(shell(cwd, 'npx jest')).rejects.toThrow('Cannot use import statement outside a module');
+  await writeFile(join(cwd, 'jest.config.cjs'), config);
+  outputs.push(await shell(cwd, 'npx jest'));
+  for (const each of outputs) {
+    expect(each).toMatch(/Tests: +2 passed/);
+    expect(each).not.toMatch(/did not exit|torn down|after tests are done/);
+  }
+});
