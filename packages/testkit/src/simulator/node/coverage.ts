@@ -26,6 +26,8 @@ const coordinationSituations = [
   'locksLost',
   'locksAfterRestore',
   'lockHandoffs',
+  'semaphoresFull',
+  'permitsHandedOn',
   'waitersLeft',
   'waitersExpired',
   'staleTokensRefused',

@@ -57,6 +57,7 @@ export class ClientProcess {
     this.kv = new KvClient({
       ...(home === undefined ? { peers: this.#peers } : { peers: { [home.id]: LOCAL_ADDRESS }, refreshMs: 0 }),
       connector: this.connector,
+      owner: name,
       clock: this.#process,
       random: rng.fork().random,
       logger: (level, message) => this.note(() => `${level}: ${message}`),

@@ -11,6 +11,7 @@ import type { Holders, Holding } from './holders.js';
 import type { OnceJobs } from './once.js';
 import { allKeys, counterKeys, ENDLESS_TTL_MS, PREFIX, valueKeys } from './scene.js';
 import type { CoordinationScene } from './scene.js';
+import { useSemaphore } from './semaphore.js';
 import type { Timeline } from './timeline.js';
 
 type Transaction = Parameters<KvClient['transaction']>[0];
@@ -71,6 +72,7 @@ export class CoordinationClient {
   }
 
   #coordinate(kind: number): Promise<void> {
+    if (kind < 0.1) return this.#useSemaphore();
     if (kind < 0.5) return this.#useLock();
     return kind < 0.8 ? this.#useOnce() : this.#useLease();
   }
@@ -135,6 +137,14 @@ export class CoordinationClient {
     await this.#client.sleep(timeoutMs);
     await stop();
     must(!this.#isInJob, () => `the job of ${this.#client.name} is still running after it was stopped`);
+  }
+
+  #useSemaphore(): Promise<void> {
+    const ttlMs = this.#ttlMs();
+    return useSemaphore(this.#client, ttlMs, {
+      hold: (holding) => this.#hold(holding, ttlMs),
+      write: (guard) => this.#transact([(this.#guard = guard)], this.#operations()),
+    });
   }
 
   #useOnce(): Promise<void> {

@@ -135,11 +135,10 @@ export class Coordination implements Observations, WatchScene {
   async checkRestored(node: SimulatedNode, { used, backupIndex, restoredAt }: Restore): Promise<void> {
     const { agenda, coverage, profile } = this.#scene;
     const pause = (): Promise<void> => this.#scene.sleep(profile.node.electionTimeoutMs.min);
-    const ttls = this.timeline.commands.flatMap(({ index, command: { grantLease }, result }) =>
-      index <= backupIndex && grantLease?.lock?.length && 'id' in result && result.id > 0
-        ? (grantLease.ttlMs ?? 0)
-        : [],
-    );
+    const ttls = this.timeline.commands.flatMap(({ index, command, result }) => {
+      const { lock, ttlMs } = command.grantLease ?? command.grantPermit ?? {};
+      return index <= backupIndex && lock?.length && 'id' in result && result.id > 0 ? (ttlMs ?? 0) : [];
+    });
     if (ttls.length === 0) return;
     const grant = kvV1.Command.encode({ grantLease: { ttlMs: ENDLESS_TTL_MS, lock: bytesOf('lock') } }).finish();
     const { id } = (await node.propose(grant)) as StoreResult & { type: 'grantLease' };

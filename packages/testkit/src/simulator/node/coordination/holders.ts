@@ -8,6 +8,8 @@ export interface Holding {
   /** The lease id, which is also the fencing token. */
   readonly id: LogIndex;
   readonly lock: string | undefined;
+  /** How many may hold the lock. Default 1. */
+  readonly permits?: number;
   /** The true time at which the client asked for it. */
   readonly askedAt: number;
   isHeld(): boolean;
@@ -33,8 +35,9 @@ export class Holders {
 
   /** Throws {@link Violation}. Returns a function to call when the client gives the lease up. */
   add(holding: Holding): () => void {
-    const { id, lock } = holding;
-    if (lock !== undefined && this.#isBinding(holding)) {
+    const { id, lock, permits = 1 } = holding;
+    if (permits > 1) this.#checkBound(holding, permits);
+    else if (lock !== undefined && this.#isBinding(holding)) {
       const other = [...this.#holdings].find((one) => one.lock === lock && this.#isBinding(one));
       must(other === undefined, () => `mutual exclusion: ${other?.id} and ${id} both hold lock ${lock}`);
       const last = this.#tokens.get(lock) ?? 0;
@@ -52,10 +55,13 @@ export class Holders {
     const { model } = this.#timeline;
     for (const holding of this.#holdings) {
       const { id, lock } = holding;
-      const isTrue = lock === undefined ? model.leases.has(id) : model.holderOf(lock) === id;
+      const isTrue = lock === undefined ? model.leases.has(id) : model.holdersOf(lock).includes(id);
       if (isTrue || !this.#isBinding(holding)) continue;
       must(model.leases.has(id), () => `lease ${id} has ended, but its client still believes that it holds it`);
-      must(false, () => `FIFO order: ${id} holds lock ${lock} before ${model.holderOf(lock ?? '')}`);
+      must(
+        false,
+        () => `FIFO order: ${id} holds lock ${lock} before its turn, after ${model.holdersOf(lock ?? '').join()}`,
+      );
     }
   }
 
@@ -68,6 +74,15 @@ export class Holders {
       () => `the holder of ${lock} has token ${holding.id}, but ${fence} was used before`,
     );
     this.#scene.coverage.counts.staleWritesFenced++;
+  }
+
+  #checkBound(holding: Holding, permits: number): void {
+    const { lock } = holding;
+    const ids = [...this.#holdings, holding].flatMap((one) =>
+      one.lock === lock && this.#isBinding(one) ? one.id : [],
+    );
+    must(ids.length <= permits, () => `semaphore bound: ${ids.join()} all hold lock ${lock}`);
+    if (ids.length === permits) this.#scene.coverage.counts.semaphoresFull++;
   }
 
   /** A jump of a node's monotonic clock voids the deadlines of existing leases. Only the fencing token helps then. */

@@ -17,6 +17,7 @@ export interface Lifetime {
 
 interface ModelLease extends Lifetime {
   readonly lock: string | undefined;
+  readonly permits: number;
 }
 
 interface ModelKey extends KvValue {
@@ -38,7 +39,7 @@ type Rejection = Extract<StoreResult, { type: 'rejected' }>['code'];
 
 /**
  * The specification of keys, leases, locks and transactions, written for clarity instead of speed. It shares no code
- * with the state machine, and has no indexes or queues: a lock belongs to the oldest lease that names it.
+ * with the state machine, and has no indexes or queues: a lock belongs to the oldest leases that name it.
  */
 export class Model {
   /** Replaced on every change, so that callers can keep earlier states. */
@@ -53,7 +54,13 @@ export class Model {
   tickIndex: LogIndex = 0;
 
   holderOf(lock: string): LogIndex | undefined {
-    return [...this.leases].find(([, lease]) => lease.lock === lock)?.[0];
+    return this.holdersOf(lock)[0];
+  }
+
+  /** The workload uses the same number of permits for all calls on one lock. */
+  holdersOf(lock: string): LogIndex[] {
+    const queue = [...this.leases].filter(([, lease]) => lease.lock === lock);
+    return queue.filter(([, { permits }], position) => position < permits).map(([id]) => id);
   }
 
   get lifetimes(): Lifetime[] {
@@ -66,7 +73,7 @@ export class Model {
       ttlMs,
       keys: [...this.keys.values()].filter(({ lease }) => lease === id).length,
       lock: lock === undefined ? undefined : bytesOf(lock),
-      holdsLock: lock !== undefined && this.holderOf(lock) === id,
+      holdsLock: lock !== undefined && this.holdersOf(lock).includes(id),
     }));
   }
 
@@ -81,9 +88,10 @@ export class Model {
   }
 
   #execute(index: LogIndex, command: Command): StoreResult {
-    const { set, transaction, grantLease, renewLeases, revokeLease, expire, tick } = command;
+    const { set, transaction, grantLease, grantPermit, renewLeases, revokeLease, expire, tick } = command;
     if (transaction) return this.#transact(index, transaction);
-    if (grantLease) return this.#grant(index, grantLease);
+    if (grantLease) return this.#grant(index, grantLease, 1);
+    if (grantPermit) return this.#grant(index, grantPermit, grantPermit.permits ?? 0);
     if (renewLeases) return this.#renew(index, renewLeases.ids ?? []);
     if (revokeLease) return { type: 'revokeLease', existed: this.#end(revokeLease.id ?? 0), revision: index };
     if (set) {
@@ -95,11 +103,15 @@ export class Model {
     return { type: 'done' };
   }
 
-  #grant(index: LogIndex, { ttlMs, lock: name, ifFree }: kvV1.GrantLeaseRequest.$Properties): StoreResult {
+  #grant(
+    index: LogIndex,
+    { ttlMs, lock: name, ifFree }: kvV1.GrantLeaseRequest.$Properties,
+    permits: number,
+  ): StoreResult {
     const lock = textOf(name) || undefined;
-    const isFree = lock !== undefined && this.holderOf(lock) === undefined;
+    const isFree = lock !== undefined && this.holdersOf(lock).length < permits;
     if (ifFree && !isFree) return { type: 'grantLease', id: 0, holdsLock: false };
-    this.leases.set(index, { ttlMs: ttlMs ?? 0, renewedIndex: index, lock });
+    this.leases.set(index, { ttlMs: ttlMs ?? 0, renewedIndex: index, lock, permits });
     return { type: 'grantLease', id: index, holdsLock: isFree };
   }
 
@@ -149,7 +161,7 @@ export class Model {
     const { expected } = comparison;
     const key = textOf(comparison.key);
     const found = this.keys.get(key);
-    if (expected === 'token') return this.holderOf(key) === comparison.token;
+    if (expected === 'token') return this.holdersOf(key).includes(comparison.token ?? 0);
     if (expected === 'absent') return comparison.absent === (found === undefined);
     if (expected === 'value') return found !== undefined && textOf(found.value) === textOf(comparison.value);
     return expected !== undefined && (found?.[expected] ?? 0) === comparison[expected];

@@ -171,6 +171,10 @@ export class Timeline {
       if (!holdsLock) counts[command.expire ? 'waitersExpired' : 'waitersLeft']++;
       else if (model.holderOf(textOf(lock)) !== undefined) counts.lockHandoffs++;
     }
+    for (const { id, lock, holdsLock } of before) {
+      const holders = holdsLock ? [] : model.holdersOf(textOf(lock));
+      if (holders.length > 1 && holders.includes(id)) counts.permitsHandedOn++;
+    }
     if (!command.expire) return;
     counts.ttlsExpired += model.expired.length - ended.length;
     counts.expiriesOvertaken += command.expire.leases?.filter(({ id }) => model.leases.has(id ?? 0)).length ?? 0;
