@@ -5,6 +5,7 @@ import { KvClient } from '@raft/kv';
 import type { Discover, TlsConfig } from '@raft/net';
 import { tlsForDiscovery } from '@raft/net/internal';
 import { tcpConnector } from '@raft/transport-tcp';
+import { type Cron, cronOf } from './cron.js';
 import { discoveringConnector, noInstance } from './discovering-connector.js';
 import { logToStderr, parsePeers } from './options.js';
 import type { JoinOptions } from './options.js';
@@ -24,6 +25,8 @@ export interface ConnectOptions {
   readonly timeoutMs?: number | undefined;
   /** Milliseconds that `close` gives running jobs to finish. Default 5000. */
   readonly closeGraceMs?: number | undefined;
+  /** Labels this process's leases, locks and runs for operators. Default: host name and pid, as in `web-1:4242`. */
+  readonly owner?: string | undefined;
   /** Default: warnings and errors go to stderr. */
   readonly logger?: Logger | undefined;
 }
@@ -32,6 +35,8 @@ export interface ConnectOptions {
 export interface ClusterConnection {
   /** Keys, leases, locks and `once`. */
   readonly kv: KvClient;
+  /** Runs a job on a schedule, on one instance at a time. */
+  readonly cron: Cron;
   /** Gives running jobs `closeGraceMs` to finish, releases locks and leases, and disconnects. Safe to call twice. */
   readonly close: () => Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
@@ -45,6 +50,7 @@ const optionNames: Readonly<Record<keyof ConnectOptions, true>> = {
   clusterId: true,
   timeoutMs: true,
   closeGraceMs: true,
+  owner: true,
   logger: true,
 };
 
@@ -73,7 +79,7 @@ export async function connectCluster(options: ConnectOptions): Promise<ClusterCo
     discover === undefined
       ? { peers: parseServers(peers!), connector: tcp }
       : { peers: [noInstance], connector: discoveringConnector(tcp, discover, closed.signal) };
-  const kv = new KvClient({ ...servers, token, timeoutMs, logger });
+  const kv = new KvClient({ ...servers, token, timeoutMs, logger, owner: options.owner });
 
   const shutDown = async (): Promise<void> => {
     try {
@@ -85,7 +91,8 @@ export async function connectCluster(options: ConnectOptions): Promise<ClusterCo
   };
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => (closing ??= shutDown());
-  return { kv, close, [Symbol.asyncDispose]: close };
+  const cron = cronOf(kv, closeGraceMs, () => closing !== undefined);
+  return { kv, cron, close, [Symbol.asyncDispose]: close };
 }
 
 /** A client needs no ids, so it also accepts a list of plain addresses. */

@@ -8,5 +8,7 @@ export type { EmbeddedNode } from './member.js';
 export type { App, AppStateMachine } from './app/types.js';
 export type { ClientTokens } from './client-tokens.js';
 export type { JoinOptions } from './options.js';
+export type { Cron } from './cron.js';
+export type { CronContext, CronJob, CronOptions } from '@raft/kv/internal';
 export type { JobContext } from '@raft/core';
 export type { Discover } from '@raft/net';

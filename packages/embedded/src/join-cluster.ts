@@ -12,9 +12,11 @@ import {
   realTime,
 } from '@raft/core/internal';
 import type { KvClient } from '@raft/kv';
+import { resolveOwner } from '@raft/kv/internal';
 import type { App, AppStateMachine } from './app/types.js';
 import { ownBackend } from './backend.js';
 import { completingCommands } from './client-commands.js';
+import { type Cron, cronOf } from './cron.js';
 import { localKv } from './local-clients.js';
 import { startMember } from './member.js';
 import type { EmbeddedNode } from './member.js';
@@ -30,6 +32,8 @@ export interface CloseOptions {
 export interface Cluster {
   /** Keys, leases, locks and `once`. It calls the node in this process, which forwards writes to the leader. */
   readonly kv: KvClient;
+  /** Runs a job on a schedule, on one instance at a time. */
+  readonly cron: Cron;
   /** The Raft node, for its status and events, membership changes and `monitor(cluster.node)`. */
   readonly node: EmbeddedNode;
   /** Runs `job` whenever this instance is the leader. Returns a function that stops it. See `RaftNode.whileLeader`. */
@@ -70,6 +74,7 @@ export async function joinCluster(options: JoinOptions): Promise<SharedCluster> 
   const given = resolveOptions(options);
   const resolved = { ...given, logger: completingCommands(given) };
   const { logger } = resolved;
+  const owner = resolveOwner(options.owner);
   const { closeGraceMs = 5000, onFatal = rethrow } = options;
   const appClient =
     options.stateMachine === undefined ? undefined : (await import('./app/client.js')).appClient(options.stateMachine);
@@ -78,7 +83,7 @@ export async function joinCluster(options: JoinOptions): Promise<SharedCluster> 
       ? await (await import('./shared/shared-backend.js')).joinShared(options, resolved, resolved.directory!)
       : ownBackend(await startMember(options, resolved));
   const { id, node, connector, token } = backend;
-  const kv = localKv(id, connector, token, logger);
+  const kv = localKv(id, connector, token, logger, owner);
   const own = appClient?.(id, connector, token, logger);
   backend.onFatal((error) => {
     // Call the handler after this listener, but before the application sees the client's calls fail.
@@ -140,6 +145,7 @@ export async function joinCluster(options: JoinOptions): Promise<SharedCluster> 
     kv,
     ...(own && { app: own.app }),
     ...(node && { node }),
+    cron: cronOf(kv, closeGraceMs, () => closing !== undefined),
     whileLeader,
     ready,
     close,

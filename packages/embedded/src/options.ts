@@ -77,6 +77,8 @@ export interface JoinOptions {
   readonly electionTimeoutMs?: { readonly min: number; readonly max: number } | undefined;
   /** Milliseconds that `close` gives running jobs to finish. Default 5000. */
   readonly closeGraceMs?: number | undefined;
+  /** Labels this process's leases, locks and runs for operators. Default: host name and pid, as in `web-1:4242`. */
+  readonly owner?: string | undefined;
   /**
    * Memory for the key-value store in bytes. At 85% of the lowest limit of any instance, writes fail with
    * `RAFT_MEMORY_FULL`. Default: a quarter of the container's memory, or of the machine's outside a container.
@@ -115,6 +117,7 @@ const optionNames: Readonly<Record<keyof JoinOptions, true>> = {
   clientTokens: true,
   electionTimeoutMs: true,
   closeGraceMs: true,
+  owner: true,
   maxMemoryBytes: true,
   stateMachine: true,
   logger: true,

@@ -1,8 +1,9 @@
 import { type CallOptions, InvalidArgumentError, type JobContext } from '@raft/core';
 import { checkInteger, checkOptions, checkType } from '@raft/core/internal';
 import { type Dispatcher, type PreparedRequest, protoRequest } from '@raft/service/internal';
-import { type Bytes, concat, toBinary, toBytes } from '../bytes.js';
+import { type Bytes, concat, toBytes } from '../bytes.js';
 import { LeaseLostError } from '../errors.js';
+import { decodeOnceRecord, encodeRecord, errorText, failedSuffix, oncePrefix, type OnceRecord } from '../runs/records.js';
 import type { TransactionResult } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';
 import { checkName } from './arguments.js';
@@ -11,7 +12,7 @@ import type { HeldLease } from './lease.js';
 import { type Job, type LockOptions, lockOptionNames, type Locks } from './locks.js';
 import { abortedError } from './signals.js';
 
-export interface OnceOptions extends LockOptions {
+export interface OnceOptions extends Omit<LockOptions, 'permits'> {
   /**
    * The policy for an interrupted run: its process dies, it throws, or its signal aborts before it returns.
    * - `retry` (default; at least once): the run is recorded after the job returns, so a waiting or later caller runs
@@ -26,12 +27,18 @@ export interface OnceOptions extends LockOptions {
 
 export type OnceResult<Result> = { readonly ran: true; readonly result: Result } | { readonly ran: false };
 
-/** Precedes the job's name in its lock and in its marker key. Changing it would run every remembered job again. */
-const markerPrefix = '__once/';
-
 const weekMs = 7 * 24 * 60 * 60 * 1000;
 
-/** Implements `KvClient.once` with a lock, and a marker key that only the lock's holder can write. */
+export function checkIfInterrupted(value: unknown): void {
+  checkType('ifInterrupted', value, 'string');
+  if (value === 'retry' || value === 'skip') return;
+  throw new InvalidArgumentError(`invalid ifInterrupted "${String(value)}": must be "retry" or "skip"`);
+}
+
+/**
+ * Implements `KvClient.once` with a lock, and a marker key that only the lock's holder can write. Every version of the
+ * client skips a job whose marker exists, whatever its value.
+ */
 export async function once<Result>(
   dispatcher: Dispatcher<KeyValueResponse>,
   locks: Locks,
@@ -41,14 +48,12 @@ export async function once<Result>(
 ): Promise<OnceResult<Result>> {
   checkOptions('once', options, [...lockOptionNames, 'ifInterrupted', 'rememberMs']);
   const { ifInterrupted = 'retry', rememberMs = weekMs } = options;
-  checkType('ifInterrupted', ifInterrupted, 'string');
-  if (ifInterrupted !== 'retry' && ifInterrupted !== 'skip') {
-    throw new InvalidArgumentError(`invalid ifInterrupted "${String(ifInterrupted)}": must be "retry" or "skip"`);
-  }
+  checkIfInterrupted(ifInterrupted);
   checkInteger('rememberMs', rememberMs, 1);
-  const request = locks.prepare(concat([toBytes(markerPrefix), toBytes(checkName('name', name))]), job, options);
+  const request = locks.prepare(concat([toBytes(oncePrefix), toBytes(checkName('name', name))]), job, options);
   const key = request.lock;
-  const mark = (value: string) => ({ set: { key, value: toBytes(value), ttlMs: rememberMs } });
+  const { clock, logger } = dispatcher.options;
+  const mark = (value: OnceRecord, at = key) => ({ set: { key: at, value: encodeRecord(value), ttlMs: rememberMs } });
   const encode = protoRequest({ get: { key } });
   const read = { type: 'get', encode, kind: 'read', scope: key, attemptMs: attemptMsFor(request.ttlMs) } as const;
   let outcome: OnceResult<Result> | undefined;
@@ -60,7 +65,16 @@ export async function once<Result>(
   /** A run that has only started may still be in progress, and the caller must wait for it in the lock's queue. */
   async function isDone(limits: CallOptions): Promise<boolean> {
     const { found } = await dispatcher.call(read, limits);
-    return found !== undefined && toBinary(found.value) === 'done';
+    return found !== undefined && decodeOnceRecord(found.value)?.outcome !== 'started';
+  }
+
+  /** This record only informs operators, so it must neither replace the job's error nor delay it for long. */
+  async function recordFailure(write: PreparedRequest<'transaction'>): Promise<void> {
+    try {
+      await dispatcher.call(write, { timeoutMs: Math.ceil(attemptMsFor(request.ttlMs)) }, 'own');
+    } catch (error) {
+      logger('warn', `could not record a failed job: ${String(error)}`, { event: 'job_failed', error });
+    }
   }
 
   async function runUnlessMarked(context: JobContext, lease: HeldLease): Promise<OnceResult<Result>> {
@@ -68,20 +82,32 @@ export async function once<Result>(
       if (!context.isHeld()) throw abortedError(context.signal);
     };
     const compare = [{ key, token: lease.id }];
-    const write = (value: string) => idempotentWrite('transaction', { compare, success: [mark(value)] }, lease);
+    const write = (value: OnceRecord) => idempotentWrite('transaction', { compare, success: [mark(value)] }, lease);
     // Reading and writing the marker are separate steps, so that each is idempotent. The lock makes them atomic: earlier
     // holders can no longer write the marker, and the read is linearizable, so it sees what they wrote.
     const { found } = await callWhileHeld(dispatcher, lease, { ...read, history: lease.history }, context.signal);
     if (found !== undefined) return { ran: false };
+    const run = { owner: locks.owner, startedAt: Math.floor(clock.wallNow?.() ?? clock.now()) };
     if (ifInterrupted === 'skip') {
-      const start = await callWhileHeld(dispatcher, lease, write('started'), context.signal);
+      const start = await callWhileHeld(dispatcher, lease, write({ outcome: 'started', ...run }), context.signal);
       if (!start.succeeded) throw new LeaseLostError('the lock was lost before the job started');
     }
     checkHeld();
-    const result = await job(context);
+    const startedAt = clock.now();
+    const ended = () => ({ ...run, durationMs: Math.round(clock.now() - startedAt) });
+    let result: Result;
+    try {
+      result = await job(context);
+    } catch (error) {
+      // A run that may be repeated must not leave a marker.
+      const at = ifInterrupted === 'retry' ? concat([key, toBytes(failedSuffix)]) : key;
+      const success = [mark({ outcome: 'failed', ...ended(), error: errorText(error) }, at)];
+      if (lease.isHeld()) await recordFailure(idempotentWrite('transaction', { compare, success }, lease));
+      throw error;
+    }
     // A job that returns after its signal has aborted may have stopped halfway.
     checkHeld();
-    const end = await record(dispatcher, lease, write('done'), onFull);
+    const end = await record(dispatcher, lease, write({ outcome: 'completed', ...ended() }), onFull);
     if (!end.succeeded) throw new LeaseLostError('the lock was lost before the run was recorded');
     return { ran: true, result };
   }

@@ -1,0 +1,256 @@
+import { AbortedError, type JobContext } from '@raft/core';
+import type { Dispatcher } from '@raft/service/internal';
+import { attemptMsFor, isFull } from '../client/lease-requests.js';
+import type { HeldLease } from '../client/lease.js';
+import { LinkedController } from '../client/signals.js';
+import { LeaseLostError } from '../errors.js';
+import type { KeyValueResponse } from '../wire/response.js';
+import type { CronStore } from './cron-store.js';
+import { claim, patternStart, plan, type Viewpoint } from './plan.js';
+import { type CronAttempt, type CronRecord, type CronRun, errorText } from './records.js';
+
+/** One job as it is registered on one instance. */
+export interface CronSetup {
+  readonly job: (context: JobContext & { readonly scheduledAt: Date; readonly attempt: number }) => unknown;
+  readonly ifInterrupted: 'retry' | 'skip';
+  readonly retries: number;
+  readonly overlap: boolean;
+  readonly dispatcher: Dispatcher<KeyValueResponse>;
+  readonly store: CronStore;
+  readonly owner: string;
+  /** No attempt starts after this signal has aborted. */
+  readonly stopping: AbortSignal;
+  /** Aborts the attempts that are in progress. */
+  readonly aborting: AbortSignal;
+  view(): Viewpoint;
+  isOutdated(record: CronRecord, now: number): boolean;
+  report(what: string, error: unknown): void;
+}
+
+/** An attempt that returned or threw before its signal aborted. */
+interface Ending {
+  readonly scheduledAt: number;
+  readonly durationMs: number;
+  readonly thrown: { readonly error: unknown } | undefined;
+}
+
+const maxRecent = 20;
+const maxOverlapping = 100;
+/** The job itself may be what crashes its instances, so a run is abandoned after this many crashes. */
+const maxCrashes = 5;
+/** Includes shutdowns. A rolling restart can interrupt a long run once per instance. */
+const maxInterruptions = 100;
+const backoffMs = { min: 1000, max: 60_000 };
+/** Timers follow the monotonic clock, so the wall clock is checked this often. */
+const maxWaitMs = 1000;
+
+/**
+ * Runs a job for as long as this instance holds its lock. One loop makes all changes to the record, and saves them
+ * before it starts an attempt.
+ */
+export class CronHolder {
+  readonly #setup: CronSetup;
+  readonly #lease: HeldLease;
+  /** The source of each attempt's signal. */
+  readonly #holding: LinkedController;
+  readonly #attempts = new Set<Promise<void>>();
+  readonly #endings: Ending[] = [];
+  /** When each failed run may be retried, on the monotonic clock, by its scheduled time. */
+  readonly #retryAt = new Map<number, number>();
+  #record!: CronRecord;
+  #wake: LinkedController | undefined;
+
+  constructor(setup: CronSetup, lease: HeldLease) {
+    this.#setup = setup;
+    this.#lease = lease;
+    this.#holding = new LinkedController(lease.signal, setup.aborting);
+  }
+
+  /** Resolves when the lock can be released. No attempt outlives it. */
+  async run(): Promise<void> {
+    try {
+      await this.#work();
+    } catch (error) {
+      this.#holding.abort(error);
+      throw error;
+    } finally {
+      await Promise.all(this.#attempts);
+      this.#holding.unlink();
+    }
+  }
+
+  async #work(): Promise<void> {
+    const { store, stopping, dispatcher } = this.#setup;
+    let saved = await store.load(this.#lease);
+    this.#record = saved ?? newRecord(this.#setup.view());
+    for (const run of this.#record.running) if (run.state !== 'waiting') this.#takeOver(run);
+    while (this.#lease.isHeld()) {
+      const endings = this.#endings.splice(0);
+      for (const ending of endings) this.#finish(ending);
+      if (stopping.aborted) this.#markStopping();
+      const starting = stopping.aborted ? [] : [...this.#resumeWaiting(), ...this.#claimDue()];
+      if (this.#record !== saved) {
+        await this.#save(endings.length > 0 || this.#attempts.size > 0);
+        saved = this.#record;
+        for (const run of starting) this.#launch(run);
+        continue;
+      }
+      if (stopping.aborted && this.#attempts.size === 0) return;
+      const view = this.#setup.view();
+      const { due, nextAt = Infinity } = plan(this.#record, view);
+      const untilNextMs = due !== undefined && this.#hasCapacity() ? 0 : nextAt - view.now;
+      // Keeping the lock between frequent runs saves every instance two writes per run. Keeping it longer than its TTL
+      // would only let a crash or a slow clock of this instance delay the next run.
+      if (this.#record.running.length === 0 && untilNextMs > this.#lease.ttlMs) return;
+      const now = dispatcher.options.clock.now();
+      const untilRetriesMs = [...this.#retryAt.values()].map((at) => at - now).filter((ms) => ms > 0);
+      this.#wake = new LinkedController(this.#lease.signal, stopping.aborted ? undefined : stopping);
+      const waitMs = stopping.aborted ? maxWaitMs : Math.min(maxWaitMs, untilNextMs, ...untilRetriesMs);
+      await dispatcher.pause(waitMs, this.#wake.signal);
+      this.#wake.unlink();
+    }
+  }
+
+  /** Giving up would run a finished job again, so a full cluster is retried if `isNeeded`. */
+  async #save(isNeeded: boolean): Promise<void> {
+    const { store, dispatcher } = this.#setup;
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await store.save(this.#lease, this.#record);
+      } catch (error) {
+        if (this.#lease.endReason !== undefined) throw this.#lease.endReason;
+        if (!isNeeded || !isFull(error) || !this.#isHeld()) throw error;
+        if (attempt === 1) this.#setup.report('cannot record a run; retrying', error);
+      }
+      await dispatcher.pause(attemptMsFor(this.#lease.ttlMs), this.#holding.signal);
+    }
+  }
+
+  #isHeld(): boolean {
+    return this.#lease.isHeld() && !this.#holding.signal.aborted;
+  }
+
+  #hasCapacity(): boolean {
+    return this.#record.running.length < (this.#setup.overlap ? maxOverlapping : 1);
+  }
+
+  /** Handles an attempt that an earlier holder started, and whose end it did not record. */
+  #takeOver(run: CronRun): void {
+    const crashes = run.crashes + (run.state === 'stopping' ? 0 : 1);
+    const interruptions = run.attempt - run.failures;
+    const isRetried = this.#setup.ifInterrupted === 'retry' && crashes < maxCrashes && interruptions < maxInterruptions;
+    this.#log(run, { outcome: 'interrupted' });
+    this.#replace(run, isRetried ? { ...run, state: 'waiting', crashes } : undefined);
+    if (isRetried) return;
+    const message = `attempt ${run.attempt} of the run at ${timeOf(run)} was interrupted on ${run.owner}`;
+    this.#setup.report('abandoned a run', new LeaseLostError(message));
+  }
+
+  #finish({ scheduledAt, durationMs, thrown }: Ending): void {
+    const run = this.#record.running.find((one) => one.scheduledAt === scheduledAt)!;
+    if (thrown === undefined) {
+      this.#log(run, { outcome: 'completed', durationMs });
+      return this.#replace(run, undefined);
+    }
+    const isRetried = run.failures < this.#setup.retries;
+    const delayMs = Math.min(backoffMs.min * 2 ** run.failures, backoffMs.max);
+    this.#log(run, { outcome: 'failed', durationMs, error: errorText(thrown.error) });
+    this.#replace(run, isRetried ? { ...run, state: 'waiting', failures: run.failures + 1 } : undefined);
+    if (isRetried) this.#retryAt.set(scheduledAt, this.#setup.dispatcher.options.clock.now() + delayMs);
+    const next = isRetried ? `retrying in ${delayMs} ms` : 'giving up';
+    this.#setup.report(`failed (run at ${timeOf(run)}, attempt ${run.attempt}, ${next})`, thrown.error);
+  }
+
+  /** Tells the next holder that these attempts did not crash their instance. It is too late once they are aborted. */
+  #markStopping(): void {
+    for (const run of this.#record.running) if (run.state === 'running') this.#replace(run, { ...run, state: 'stopping' });
+  }
+
+  #resumeWaiting(): CronRun[] {
+    const { overlap, owner, dispatcher } = this.#setup;
+    const resumed: CronRun[] = [];
+    for (const run of this.#record.running) {
+      // An instance with `overlap` may have left several runs.
+      if (!overlap && this.#record.running.some(({ state }) => state !== 'waiting')) break;
+      const retryAt = this.#retryAt.get(run.scheduledAt) ?? -Infinity;
+      if (run.state !== 'waiting' || retryAt > dispatcher.options.clock.now()) continue;
+      this.#retryAt.delete(run.scheduledAt);
+      const startedAt = this.#setup.view().now;
+      const next: CronRun = { ...run, state: 'running', attempt: run.attempt + 1, owner, startedAt };
+      this.#replace(run, next);
+      resumed.push(next);
+    }
+    return resumed;
+  }
+
+  #claimDue(): CronRun[] {
+    if (!this.#hasCapacity()) return [];
+    const record = this.#record;
+    const view = this.#setup.view();
+    const { schedule, now } = view;
+    const { due, skippedFrom, nextAt } = plan(record, view);
+    if (!this.#setup.isOutdated(record, now) && due === undefined) return [];
+    const { pattern, timezone } = schedule;
+    this.#record = { ...record, pattern, timezone, since: patternStart(record, view), nextAt };
+    if (due === undefined) return [];
+    const start = { scheduledAt: due, attempt: 1, owner: this.#setup.owner, startedAt: now, skippedFrom };
+    const run: CronRun = { ...start, state: 'running', failures: 0, crashes: 0 };
+    this.#record = { ...this.#record, claimed: claim(record.claimed, due, schedule), running: [...record.running, run] };
+    return [run];
+  }
+
+  #launch(run: CronRun): void {
+    if (!this.#isHeld()) return;
+    const attempt = this.#attempt(run).then((ending) => {
+      this.#attempts.delete(attempt);
+      if (ending !== undefined) this.#endings.push(ending);
+      this.#wake?.abort(undefined);
+    });
+    this.#attempts.add(attempt);
+  }
+
+  /** Resolves with undefined if the attempt was interrupted: a job that returns after an abort may have stopped halfway. */
+  async #attempt({ scheduledAt, attempt }: CronRun): Promise<Ending | undefined> {
+    const { job, dispatcher } = this.#setup;
+    const { clock } = dispatcher.options;
+    // Each attempt has its own signal, so that whatever a failed attempt has started is stopped before the next one.
+    const running = new LinkedController(this.#holding.signal);
+    const { signal } = running;
+    const isHeld = (): boolean => this.#lease.isHeld() && !signal.aborted;
+    const startedAt = clock.now();
+    let thrown: Ending['thrown'];
+    try {
+      await job({ signal, token: this.#lease.id, isHeld, scheduledAt: new Date(scheduledAt), attempt });
+    } catch (error) {
+      thrown = { error };
+      running.abort(new AbortedError('the job failed', { cause: error }));
+    }
+    running.unlink();
+    return this.#isHeld() ? { scheduledAt, durationMs: Math.round(clock.now() - startedAt), thrown } : undefined;
+  }
+
+  #replace(run: CronRun, next: CronRun | undefined): void {
+    const running = this.#record.running.flatMap((one) => (one === run ? (next ?? []) : one));
+    this.#record = { ...this.#record, running };
+  }
+
+  #log(run: CronRun, end: Pick<CronAttempt, 'outcome' | 'durationMs' | 'error'>): void {
+    const { scheduledAt, attempt, owner, startedAt, skippedFrom } = run;
+    const { recent, totals } = this.#record;
+    this.#record = {
+      ...this.#record,
+      recent: [...recent, { scheduledAt, attempt, owner, startedAt, skippedFrom, ...end }].slice(-maxRecent),
+      totals: { ...totals, [end.outcome]: totals[end.outcome] + 1 },
+    };
+  }
+}
+
+function newRecord({ schedule, registeredAt: since }: Viewpoint): CronRecord {
+  const { pattern, timezone } = schedule;
+  const totals = { completed: 0, failed: 0, interrupted: 0 };
+  return { pattern, timezone, since, claimed: [], nextAt: schedule.next(since), running: [], recent: [], totals };
+}
+
+function timeOf({ scheduledAt }: CronRun): string {
+  return new Date(scheduledAt).toISOString();
+}
