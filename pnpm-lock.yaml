@@ -267,6 +267,10 @@ importers:
       '@raft/transport-tcp':
         specifier: workspace:^
         version: link:../transport-tcp
+    devDependencies:
+      croner:
+        specifier: 11.0.0
+        version: 11.0.0
 
   packages/kv:
     dependencies:

@@ -21,9 +21,9 @@ const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
 const bundle = await rolldown({
   input: { ...Object.fromEntries(entryPoints(manifest.exports)), ...programs[manifest.name] },
   platform: 'neutral',
-  // Other packages stay separate, so that an application has one copy of the core. The exception is sorted-btree: its
-  // objects never leave @raft/kv, and importing it as CommonJS takes longer than importing the rest of that package.
-  external: (id) => !id.startsWith('.') && !isAbsolute(id) && id !== 'sorted-btree',
+  // Other packages stay separate, so that an application has one copy of the core. The exceptions are sorted-btree
+  // and croner, whose objects never leave the package that uses them. Importing them separately slows down startup.
+  external: (id) => !id.startsWith('.') && !isAbsolute(id) && id !== 'sorted-btree' && id !== 'croner',
   resolve: { mainFields: ['main'], extensionAlias: { '.js': ['.ts', '.js'] } },
   transform: { target: 'es2023' },
   plugins: [

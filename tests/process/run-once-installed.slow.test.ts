@@ -14,13 +14,10 @@ import type { RunningProgram } from './support/programs.js';
 const shell = async (cwd: string, command: string): Promise<string> =>
   (await promisify(execFile)('/bin/sh', ['-c', command], { cwd, env: environment })).stdout;
 
-test("the README's run-once example works from packed tarballs in an empty folder", { timeout: 600_000 }, async () => {
+test("the README's cron example works from packed tarballs in an empty folder", { timeout: 600_000 }, async () => {
   const example = blocksOf('README.md')[0]?.text ?? '';
-  expect(example.trimEnd().split('\n').length).toBeLessThan(10);
-  const { packageManager, devDependencies } = JSON.parse(read('package.json')) as {
-    packageManager: string;
-    devDependencies: Record<string, string>;
-  };
+  expect(example.trimEnd().split('\n').length).toBeLessThanOrEqual(6);
+  const { packageManager } = JSON.parse(read('package.json')) as { packageManager: string };
   const folder = await mkdtemp(join(tmpdir(), 'raft-run-once-'));
   const started: RunningProgram[] = [];
   onTestFinished(async () => {
@@ -33,7 +30,7 @@ test("the README's run-once example works from packed tarballs in an empty folde
   const install = /^npm install .*raft-embedded-.*/m.exec(advice)?.[0] ?? expect.unreachable(advice);
   const cwd = join(folder, 'app');
   await mkdir(cwd);
-  await shell(cwd, `${install} croner@${devDependencies['croner']} --prefix . --prefer-offline --no-audit --no-fund`);
+  await shell(cwd, `${install} --prefix . --prefer-offline --no-audit --no-fund`);
   await writeFile(join(cwd, 'report.mjs'), example);
   const start = (env: Record<string, string>): RunningProgram => {
     const program = launch(process.execPath, ['report.mjs'], { cwd, env });
@@ -46,11 +43,15 @@ test("the README's run-once example works from packed tarballs in an empty folde
   const PEERS = ids.map((id) => `${id}=127.0.0.1:${port + id}`).join();
   const instances = ids.map((id) => start({ ID: `${id}`, PEERS }));
   const single = start({});
-  const runs = (): string[] => instances.flatMap((instance) => instance.output().match(/^sending report \d+$/gm) ?? []);
+  const runs = (): string[] =>
+    instances.flatMap((instance) => instance.output().match(/^sending report \S+Z$/gm) ?? []);
   await expect.poll(() => runs().length, { timeout: 60_000 }).toBeGreaterThanOrEqual(2);
+  const beforeKill = runs();
   instances.find((instance) => instance.output().includes('sending report'))?.kill('SIGKILL');
   const before = runs().length;
   await expect.poll(() => runs().length, { timeout: 60_000 }).toBeGreaterThanOrEqual(before + 2);
-  expect(runs()).toEqual([...new Set(runs())]);
-  await single.says(/^sending report \d+$/m);
+  // The kill can come before the latest run is recorded. Only that run may be repeated.
+  const repeated = runs().filter((run, at, all) => all.indexOf(run) !== at);
+  expect([[], [beforeKill.toSorted().at(-1)]]).toContainEqual(repeated);
+  await single.says(/^sending report \S+Z$/m);
 });

@@ -8,7 +8,12 @@ import { Cron as Croner } from 'croner';
  * Runs `job` at the times of a cron pattern, with an optional seconds field. Each scheduled time runs on one of the
  * instances that register `name`, and an interrupted run is taken over. Throws {@link InvalidArgumentError}.
  */
-export type Cron = (name: string, pattern: string, job: (context: CronContext) => unknown, options?: CronOptions) => CronJob;
+export type Cron = (
+  name: string,
+  pattern: string,
+  job: (context: CronContext) => unknown,
+  options?: CronOptions,
+) => CronJob;
 
 /** Creates `cluster.cron`. Closing the client ends its jobs. */
 export function cronOf(kv: KvClient, graceMs: number, isClosed: () => boolean): Cron {

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const { skewMs, slowMs, slowPattern, ttlMs, ...options } = JSON.parse(process.argv[2] ?? '');
 const trueNow = Date.now;
 // A bound function looks native, so the library does not take it for a fake timer and bypass it.
-Date.now = (() => trueNow() + skewMs).bind(undefined);
+Date.now = ((/** @type {number} */ ms) => trueNow() + ms).bind(undefined, skewMs);
 
 const { joinCluster } = await import('@raft/embedded');
 const cluster = await joinCluster(options);

@@ -9,3 +9,6 @@ export type { PageReader, RecordListing } from './runs/list.js';
 export { cronPrefix, decodeCronRecord, oncePrefix } from './runs/records.js';
 export type { CronAttempt, CronRecord, CronRun, OnceRecord } from './runs/records.js';
 export { resolveOwner } from './client/lease-owner.js';
+export { startCron } from './runs/cron.js';
+export type { CronContext, CronJob, CronOptions } from './runs/cron.js';
+export type { Schedule } from './runs/plan.js';

@@ -56,6 +56,7 @@ import {
 } from './locks.js';
 import { type KvMirror, Mirror, type MirrorOptions, type Prepare } from './mirror.js';
 import { once, type OnceOptions, type OnceResult } from './once.js';
+import { clientParts } from './parts.js';
 import { Shutdown } from './shutdown.js';
 import { stoppable, type UnlessStopped } from './stoppable.js';
 import { detachedValue, type Transaction, Transactions } from './transactions.js';
@@ -126,6 +127,7 @@ export class KvClient extends ClusterClient {
     this.#shutdown = new Shutdown(dispatcher);
     this.#leases = new Leases(dispatcher, this.#shutdown, resolveOwner(options.owner));
     this.#locks = new Locks(dispatcher, this.#leases, this.#shutdown, this.#arguments);
+    clientParts.set(this, { dispatcher, locks: this.#locks });
     checkOptions('KvClient', options, constructorOptionNames, this.#logger);
   }
 

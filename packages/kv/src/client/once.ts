@@ -3,7 +3,14 @@ import { checkInteger, checkOptions, checkType } from '@raft/core/internal';
 import { type Dispatcher, type PreparedRequest, protoRequest } from '@raft/service/internal';
 import { type Bytes, concat, toBytes } from '../bytes.js';
 import { LeaseLostError } from '../errors.js';
-import { decodeOnceRecord, encodeRecord, errorText, failedSuffix, oncePrefix, type OnceRecord } from '../runs/records.js';
+import {
+  decodeOnceRecord,
+  encodeRecord,
+  errorText,
+  failedSuffix,
+  oncePrefix,
+  type OnceRecord,
+} from '../runs/records.js';
 import type { TransactionResult } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';
 import { checkName } from './arguments.js';

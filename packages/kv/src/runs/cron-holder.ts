@@ -163,7 +163,8 @@ export class CronHolder {
 
   /** Tells the next holder that these attempts did not crash their instance. It is too late once they are aborted. */
   #markStopping(): void {
-    for (const run of this.#record.running) if (run.state === 'running') this.#replace(run, { ...run, state: 'stopping' });
+    for (const run of this.#record.running)
+      if (run.state === 'running') this.#replace(run, { ...run, state: 'stopping' });
   }
 
   #resumeWaiting(): CronRun[] {
@@ -195,7 +196,11 @@ export class CronHolder {
     if (due === undefined) return [];
     const start = { scheduledAt: due, attempt: 1, owner: this.#setup.owner, startedAt: now, skippedFrom };
     const run: CronRun = { ...start, state: 'running', failures: 0, crashes: 0 };
-    this.#record = { ...this.#record, claimed: claim(record.claimed, due, schedule), running: [...record.running, run] };
+    this.#record = {
+      ...this.#record,
+      claimed: claim(record.claimed, due, schedule),
+      running: [...record.running, run],
+    };
     return [run];
   }
 

@@ -61,6 +61,8 @@ export class CronStore {
     if (found === undefined) return undefined;
     const record = decodeCronRecord(found.value);
     if (record !== undefined) return record;
-    throw new InvalidArgumentError(`the key ${cronPrefix}${this.#name} is not a cron record; delete it to reset the job`);
+    throw new InvalidArgumentError(
+      `the key ${cronPrefix}${this.#name} is not a cron record; delete it to reset the job`,
+    );
   }
 }

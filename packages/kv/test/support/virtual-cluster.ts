@@ -4,7 +4,7 @@ import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork, type MemoryNetwork } from '@raft/transport-memory';
 import { onTestFinished } from 'vitest';
 import { KvClient, type KvClientOptions, kvService, KvStateMachine, type LeaseInfo } from '../../src/index.js';
-import { virtualClock } from './clock.js';
+import { virtualClock, type VirtualClock } from './clock.js';
 import { watch } from './outcome.js';
 
 export interface TestClient {
@@ -36,8 +36,7 @@ export interface VirtualCluster {
 const members = { 1: '1', 2: '2', 3: '3' };
 
 /** Starts three real nodes in virtual time. Everything is stopped when the test ends. */
-export async function virtualCluster(): Promise<VirtualCluster> {
-  const time = virtualClock();
+export async function virtualCluster(time: VirtualClock = virtualClock()): Promise<VirtualCluster> {
   const clock: Clock = {
     now: () => time.now(),
     wallNow: () => time.now() + cluster.wallOffsetMs,

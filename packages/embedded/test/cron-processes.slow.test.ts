@@ -1,0 +1,110 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { launch, type RunningProgram } from '../../../tests/process/support/programs.js';
+import { freePeers, temporaryDirectory } from './support.js';
+
+interface JobEvent {
+  readonly name: 'slow' | 'fast';
+  readonly event: 'start' | 'end' | 'abort';
+  /** The scheduled time. */
+  readonly time: number;
+  readonly attempt: number;
+  /** The true time. */
+  readonly at: number;
+}
+
+interface Instance {
+  readonly id: string;
+  readonly program: RunningProgram;
+  exitedAt: number;
+}
+
+const isFull = process.env['RAFT_CRON'] === 'all';
+const settings = isFull
+  ? { slowMs: 20_000, slowPattern: '*/30 * * * * *' }
+  : { slowMs: 1200, slowPattern: '*/2 * * * * *', ttlMs: 1500, closeGraceMs: 100 };
+const skewsMs: Record<string, number> = isFull ? { 1: 0, 2: 4000, 3: -4000 } : { 1: 0, 2: 400, 3: -400 };
+const rounds = isFull ? ['SIGTERM SIGTERM SIGTERM', 'SIGKILL SIGKILL'] : ['SIGTERM SIGKILL'];
+const polling = { timeout: 90_000, interval: 20 };
+
+function eventsOf({ program }: Instance): JobEvent[] {
+  return (program.output().match(/^\{"name".*\}$/gm) ?? []).map((line) => JSON.parse(line) as JobEvent);
+}
+
+/** Each attempt, with the true time at which it ended or its process exited. */
+function attemptsOf(instances: readonly Instance[], name: JobEvent['name']) {
+  const attempts = instances.flatMap((instance) => {
+    const events = eventsOf(instance).filter((one) => one.name === name);
+    return events.flatMap((start, index) => {
+      if (start.event !== 'start') return [];
+      const end = events[index + 1];
+      assert.notEqual(end?.event, 'start', 'two attempts overlap in one process');
+      return { ...start, instance, endedAt: end?.at ?? instance.exitedAt, isComplete: end?.event === 'end' };
+    });
+  });
+  return attempts.toSorted((a, b) => a.at - b.at);
+}
+
+it('three skewed processes complete their runs through restarts and kills', { timeout: 600_000 }, async () => {
+  const [peers, directory] = await Promise.all([freePeers(3), temporaryDirectory()]);
+  const instances: Instance[] = [];
+  onTestFinished(async () => {
+    for (const { program } of instances) program.kill('SIGKILL');
+    await Promise.all(instances.map(({ program }) => program.ended));
+  });
+  async function start(id: string): Promise<void> {
+    const options = { ...settings, id, peers, directory: join(directory, id), skewMs: skewsMs[id] };
+    const program = launch(
+      process.execPath,
+      [join(import.meta.dirname, 'cron-worker.mjs'), JSON.stringify(options)],
+      {},
+    );
+    instances.push({ id, program, exitedAt: Infinity });
+    await program.says(/^ready$/m, polling.timeout);
+  }
+  const runningSlow = () => attemptsOf(instances, 'slow').find(({ endedAt }) => endedAt === Infinity);
+  const completedSince = (name: JobEvent['name'], since: number) =>
+    attemptsOf(instances, name).find(({ at, isComplete }) => isComplete && at > since);
+
+  await Promise.all(Object.keys(peers).map(start));
+  for (const round of rounds) {
+    for (const signal of round.split(' ') as NodeJS.Signals[]) {
+      let victim: Instance | undefined;
+      await expect.poll(() => (victim = runningSlow()?.instance), polling).toBeDefined();
+      victim!.program.kill(signal);
+      const { code } = await victim!.program.ended;
+      victim!.exitedAt = Date.now();
+      expect(code).toBe(signal === 'SIGTERM' ? 0 : signal);
+      await start(victim!.id);
+    }
+    const since = Date.now();
+    const lastFault = Math.max(...instances.map(({ exitedAt }) => exitedAt).filter(Number.isFinite));
+    // The takeover can start while the previous process is still exiting.
+    const recoveredAt = lastFault - settings.slowMs;
+    await expect
+      .poll(() => completedSince('slow', recoveredAt) && completedSince('fast', since), polling)
+      .toBeDefined();
+  }
+
+  for (const name of ['slow', 'fast'] as const) {
+    const attempts = attemptsOf(instances, name);
+    for (const [index, next] of attempts.slice(1).entries()) {
+      const last = attempts[index]!;
+      expect(next.at).toBeGreaterThanOrEqual(last.endedAt);
+      if (next.time === last.time) {
+        expect(next.attempt).toBeGreaterThan(last.attempt);
+        continue;
+      }
+      expect([last.isComplete, next.time > last.time]).toEqual([true, true]);
+      // A time is skipped only because a later one was due as well.
+      if (next.attempt === 1) expect(next.at + skewsMs[next.instance.id]!).toBeGreaterThanOrEqual(next.time);
+    }
+    if (isFull)
+      console.log(
+        name,
+        attempts.map(({ time, attempt }) => `${(time - attempts[0]!.time) / 1000}#${attempt}`).join(' '),
+      );
+  }
+  expect(attemptsOf(instances, 'slow').some(({ attempt, isComplete }) => attempt > 1 && isComplete)).toBe(true);
+});
