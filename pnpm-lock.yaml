@@ -47,9 +47,6 @@ importers:
       '@vitest/coverage-v8':
         specifier: 4.1.12
         version: 4.1.12(vitest@4.1.12)
-      croner:
-        specifier: 11.0.0
-        version: 11.0.0
       fast-check:
         specifier: 4.10.2
         version: 4.10.2

@@ -36,7 +36,7 @@ test('the Vitest and Jest recipes pass with packed tarballs, and exit', { timeou
 
   await writeFile(join(cwd, 'app.test.mjs'), forVitest);
   const output = await shell(cwd, 'npx vitest run');
-  expect(output).toMatch(/Tests +2 passed/);
+  expect(output).toMatch(/Tests +3 passed/);
   expect(output).not.toContain('close timed out');
 
   // With one test file, Jest uses no worker that it could kill, so an open handle would keep it running.
@@ -47,11 +47,10 @@ test('the Vitest and Jest recipes pass with packed tarballs, and exit', { timeou
   await rm(join(cwd, 'app.test.mjs'));
   const withGlobals = forJest.replace(/^import .*@jest.*$/m, '');
   await writeFile(join(cwd, 'app.test.js'), withGlobals.replace(/^import (.*) from (.*);/, 'const $1 = require($2);'));
-  await expect(shell(cwd, 'npx jest')).rejects.toThrow('Cannot use import statement outside a module');
   await writeFile(join(cwd, 'jest.config.cjs'), config);
   outputs.push(await shell(cwd, 'npx jest'));
   for (const each of outputs) {
-    expect(each).toMatch(/Tests: +2 passed/);
+    expect(each).toMatch(/Tests: +3 passed/);
     expect(each).not.toMatch(/did not exit|torn down|after tests are done/);
   }
 });

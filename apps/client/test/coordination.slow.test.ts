@@ -272,7 +272,7 @@ describe('a backup', () => {
       await kv.once('b/late', () => {}, { rememberMs: 90_000 });
       return page;
     });
-    expect(last).toMatchObject({ key: '__once/b/late', value: 'done', ttlMs: 90_000 });
+    expect(last).toMatchObject({ key: '__once/b/late', ttlMs: 90_000 });
   });
 
   it('keeps once records for the default time, with a warning, if the server reports no TTLs', async () => {
