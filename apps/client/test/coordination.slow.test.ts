@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { startNode } from '@raft/core';
@@ -10,6 +10,7 @@ import { KvClient, kvService, KvStateMachine } from '@raft/kv';
 import { memoryStorage } from '@raft/storage-memory';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { cronRecord } from '../../../tests/support/cron-records.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { exportStore } from '../src/backup/export.js';
 import { runClient } from '../src/cli.js';
@@ -171,6 +172,47 @@ describe('writes', () => {
   });
 });
 
+describe('locks and jobs', () => {
+  it('lists the holder and the waiters of a lock, with its name escaped', async () => {
+    const [name, owner] = ['stuck\u001B[2J', `${hostname()}:${process.pid}`];
+    let waiting!: Promise<void>;
+    await kv.withLock(name, async ({ token }) => {
+      waiting = kv.withLock(name, () => {});
+      await expect
+        .poll(async () => json('locks'))
+        .toMatchObject({ locks: [{ name, holders: [{ owner, token }], waiters: 1 }] });
+      const row = (await run('locks'))[1].split('\n')[1]!.split(/ +/);
+      expect(row).toEqual([String.raw`stuck\u001b[2J`, owner, String(token), expect.stringMatching(/^\d+m?s$/), '1']);
+    });
+    await waiting;
+  });
+
+  it('lists cron jobs and runs, with errors escaped', async () => {
+    onTestFinished(
+      async () => void (await Promise.all(['__cron/', '__once/'].map(async (all) => kv.deletePrefix(all)))),
+    );
+    await kv.set('__cron/late', cronRecord(['completed', 'failed'], -125_000));
+    await kv.set('__cron/other', 'not a record');
+    await kv.once('migrate', () => {});
+    const [code, text] = await run('jobs');
+    expect(code).toBe(0);
+    expect(text).toMatch(/^late +(\* ){5} *UTC +\S+Z +overdue by 2m\d+s, failing\nother .*invalid record$/m);
+    expect(text).toMatch(
+      /^late +cron +\S+Z +1s +web-2:77 +failed: Error: \\u001b\[2Jsecret\nmigrate +once .* completed$/m,
+    );
+    expect((await run('jobs la'))[1].match(/completed|failed|migrate/g)).toEqual(['completed', 'failed']);
+    expect(await json('jobs')).toMatchObject({
+      cron: [
+        { name: 'late', overdue: true, failing: true, totals: { failed: 1 } },
+        { name: 'other', invalid: true },
+      ],
+      once: [{ name: 'migrate', outcome: 'completed' }],
+      more: false,
+    });
+    expect((await run('jobs --limit 1'))[2]).toContain('raise --limit');
+  });
+});
+
 describe('leases', () => {
   it('are revoked with a warning if they hold a lock', async () => {
     let outcome: Outcome | undefined;
@@ -183,9 +225,19 @@ describe('leases', () => {
     const lease = await kv.lease({ ttlMs: 60_000 });
     await kv.set('leased', 'v', { lease });
     expect(await json('get leased')).toMatchObject({ lease: lease.id });
-    expect((await run('lease list'))[1]).toMatch(new RegExp(`^${lease.id} +1m +1$`, 'm'));
+    expect((await run('lease list'))[1]).toMatch(new RegExp(`^${lease.id} +1m +1 +\\S+:${process.pid} +\\d\\w+$`, 'm'));
     expect(await json('lease list')).toEqual({
-      leases: [{ id: lease.id, ttlMs: 60_000, keys: 1, lock: null, holdsLock: false }],
+      leases: [
+        {
+          id: lease.id,
+          ttlMs: 60_000,
+          keys: 1,
+          lock: null,
+          holdsLock: false,
+          owner: `${hostname()}:${process.pid}`,
+          ageMs: expect.any(Number),
+        },
+      ],
     });
     expect(await run(`lease revoke ${lease.id}`)).toEqual([0, 'ok\n', '']);
     expect([await kv.get('leased'), (await run(`lease revoke ${lease.id}`))[0]]).toEqual([undefined, 4]);

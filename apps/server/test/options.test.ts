@@ -50,6 +50,7 @@ describe('the command line of raft-server', () => {
       heartbeatIntervalMs: 100,
       electionTimeoutMs: { min: 500, max: 1000 },
       http: undefined,
+      httpShowNames: false,
       clusterTokenOptional: false,
       httpHosts: [],
       insecure: false,

@@ -1,7 +1,7 @@
 /** @internal Shared with the other packages of this project, and outside the compatibility promise. */
 export { guard, guardLogger, isThenable, logFailure, onRejection, requireSync } from './callbacks.js';
 export { instrumentsOf } from './observe/instruments.js';
-export type { Instruments, MachineMetric } from './observe/instruments.js';
+export type { HistogramCounts, Instruments, MachineMetric } from './observe/instruments.js';
 export { describeMembers } from './observe/members.js';
 export type { LeaderContacts, MemberReport } from './observe/members.js';
 export { newUuid } from './consensus/extensions/uuid.js';

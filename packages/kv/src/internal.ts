@@ -12,3 +12,5 @@ export { resolveOwner } from './client/lease-owner.js';
 export { startCron } from './runs/cron.js';
 export type { CronContext, CronJob, CronOptions } from './runs/cron.js';
 export type { Schedule } from './runs/plan.js';
+export { isFailing, isOverdue } from './runs/state.js';
+export type { JobOverview, LockOverview, RunOverview, StoreOverview } from './monitoring/types.js';

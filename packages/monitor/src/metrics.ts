@@ -1,5 +1,5 @@
 import type { NodeId, NodeStatus, Observer, RaftNode } from '@raft/core';
-import type { Instruments, MemberReport } from '@raft/core/internal';
+import type { Instruments, MachineMetric, MemberReport } from '@raft/core/internal';
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { MonitoredTls } from './readiness.js';
 
@@ -170,17 +170,20 @@ export class Metrics {
       this.#lag.set({ peer: id }, status.lastIndex - matchIndex);
       this.#inflight.set({ peer: id }, inflightBytes);
     }
-    return Registry.merge([this.#metrics, this.#machineMetrics(), processMetrics()]).metrics();
+    const own = await Registry.merge([this.#metrics, processMetrics()]).metrics();
+    // Read for each scrape, because the first one may come before the state machine is attached.
+    return [own, ...this.#instruments.machineMetrics.map(formatMetric)].join('\n');
   }
+}
 
-  /** Built for each scrape, because the first one may come before the state machine is attached. */
-  #machineMetrics(): Registry {
-    const registry = new Registry();
-    for (const metric of this.#instruments.machineMetrics) {
-      const options = { name: metric.name, help: metric.help, registers: [registry] };
-      if (metric.type === 'counter') new Counter(options).inc(metric.read());
-      else new Gauge(options).set(metric.read());
-    }
-    return registry;
-  }
+/** prom-client cannot export a histogram whose counts are kept elsewhere. */
+function formatMetric(metric: MachineMetric): string {
+  const { name, help, type } = metric;
+  const head = `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n`;
+  if (metric.type !== 'histogram') return `${head}${name} ${metric.read()}\n`;
+  const { buckets, sum } = metric.read();
+  const lines = buckets.map(
+    ([bound, count]) => `${name}_bucket{le="${bound === Infinity ? '+Inf' : bound}"} ${count}\n`,
+  );
+  return `${head}${lines.join('')}${name}_sum ${sum}\n${name}_count ${buckets.at(-1)![1]}\n`;
 }

@@ -33,6 +33,8 @@ export interface MonitorOptions {
    * machine's name and the host of the node's own address are always allowed.
    */
   readonly hosts?: readonly string[] | undefined;
+  /** Shows the names of locks and jobs on the dashboard of a key-value node. Default: false. */
+  readonly showNames?: boolean | undefined;
   /** The application's version, for `/status` and `raft_build_info`. Default: empty. */
   readonly version?: string | undefined;
   /** The maximum number of concurrent `/events` streams. Further requests get status 503. Default: 128. */
@@ -74,7 +76,7 @@ export function monitor(node: MonitoredNode, options: MonitorOptions = {}): Moni
       hasStopped: () => instruments.host.hasStopped(),
       notReady: async () => readiness.check(),
       metrics: async () => (await (metrics ??= loadMetrics())).render(await members.describe(node.status())),
-      live: memberSource(instruments),
+      live: memberSource(instruments, options.showNames ?? false),
     },
     { ...options, tokens: options.tokens && logFailures(options.tokens, logger) },
   );
@@ -92,10 +94,11 @@ function logFailures(tokens: Tokens, logger: Logger): Tokens {
   };
 }
 
-const optionNames: readonly (keyof MonitorOptions)[] = ['tokens', 'hosts', 'version', 'maxViewers', 'tls'];
+const optionNames: readonly (keyof MonitorOptions)[] = ['tokens', 'hosts', 'showNames', 'version', 'maxViewers', 'tls'];
 
-function validateOptions({ tokens, hosts = [], version, maxViewers = 0, tls }: MonitorOptions): void {
+function validateOptions({ tokens, hosts = [], showNames, version, maxViewers = 0, tls }: MonitorOptions): void {
   checkOptional('tokens', tokens, 'function');
+  checkOptional('showNames', showNames, 'boolean');
   checkOptional('version', version, 'string');
   checkInteger('maxViewers', maxViewers, 0);
   if (!Array.isArray(hosts)) throw wrongType('hosts', 'an array of host names', hosts);

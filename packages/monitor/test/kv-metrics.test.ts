@@ -15,7 +15,7 @@ test('reports the leases, locks and expirations of a key-value store that has no
   // The first scrape may come before the node has started.
   const metrics = new Metrics(instrumentsOf(node)!, '');
   const scrape = async (): Promise<Record<string, number>> => {
-    const lines = (await metrics.render()).matchAll(/^raft_kv_(\w+) (\d+)$/gm);
+    const lines = (await metrics.render()).matchAll(/^raft_kv_(\w+)(?<!_sum) (\d+)$/gm);
     return Object.fromEntries([...lines].map(([, name, value]) => [name!, Number(value)]));
   };
   await scrape();
@@ -40,6 +40,11 @@ test('reports the leases, locks and expirations of a key-value store that has no
     lock_waiters: 2,
     expired_leases_total: 1,
     expired_keys_total: 2,
+    lock_wait_seconds_count: 4,
+    lock_hold_seconds_count: 2,
+    failed_runs_total: 0,
+    failing_jobs: 0,
+    overdue_jobs: 0,
   };
   await expect.poll(scrape, { timeout: 10_000 }).toEqual(expected);
   expect(await scrape()).toEqual(expected);

@@ -5,11 +5,13 @@ import { importStore } from '../backup/import.js';
 import { bench } from './bench.js';
 import { check } from './check.js';
 import { configure } from './configure.js';
+import { jobs } from './jobs.js';
 import { compareAndSet, get, increment, remove, set } from './keys.js';
 import { lease } from './lease.js';
 import { list } from './list.js';
 import { lock } from './lock.js';
 import type { LockContext } from './lock.js';
+import { locks } from './locks.js';
 import type { CommonOptions } from '../flags/options.js';
 import type { Request } from '../flags/request.js';
 import type { Result } from '../output/result.js';
@@ -47,6 +49,10 @@ export async function execute(
       return lease(request, client, options, context.note);
     case 'lock':
       return lock(request, client, context);
+    case 'locks':
+      return locks(client, options);
+    case 'jobs':
+      return jobs(request, client, options, context.note);
     case 'cas':
       return compareAndSet(request, client, options);
     case 'list':

@@ -4,6 +4,7 @@ import type { Encoding } from '../encoding.js';
 import type { LeaseRequest } from '../flags/lock-request.js';
 import type { CommonOptions } from '../flags/options.js';
 import { exitCodes, NotDoneError } from '../output/exit-codes.js';
+import { formatAge } from '../output/age.js';
 import { jsonOf, shown, table } from '../output/print.js';
 import { result } from '../output/result.js';
 import type { Result } from '../output/result.js';
@@ -18,7 +19,7 @@ export async function lease(
   const { encoding } = options;
   const leases: LeaseInfo[] = [];
   for await (const one of client.leases()) leases.push(one);
-  const lines = table([['ID', 'TTL', 'KEYS', 'LOCK'], ...leases.map((one) => leaseRow(one, encoding))]);
+  const lines = table([['ID', 'TTL', 'KEYS', 'LOCK', 'OWNER', 'AGE'], ...leases.map((one) => leaseRow(one, encoding))]);
   return result(options, `${lines.join('\n')}\n`, { leases: leases.map((one) => leaseJson(one, encoding)) });
 }
 
@@ -47,12 +48,12 @@ async function lockHeldBy(id: number, client: KvClient): Promise<Uint8Array | un
   return undefined;
 }
 
-function leaseRow({ id, ttlMs, keys, lock, holdsLock }: LeaseInfo, encoding: Encoding): string[] {
+function leaseRow({ id, ttlMs, keys, lock, holdsLock, owner, ageMs }: LeaseInfo, encoding: Encoding): string[] {
   const state = lock === undefined ? '' : `${holdsLock ? 'holds' : 'waits for'} ${shown(lock, encoding)}`;
-  return [String(id), formatDuration(ttlMs), String(keys), state];
+  return [String(id), formatDuration(ttlMs), String(keys), state, owner || '-', formatAge(ageMs)];
 }
 
-function leaseJson({ id, ttlMs, keys, lock, holdsLock }: LeaseInfo, encoding: Encoding): object {
+function leaseJson({ id, ttlMs, keys, lock, holdsLock, owner, ageMs, heldMs }: LeaseInfo, encoding: Encoding): object {
   const name = lock && jsonOf({ key: lock }, encoding);
-  return { id, ttlMs, keys, lock: name?.key ?? null, holdsLock, encoding: name?.encoding };
+  return { id, ttlMs, keys, lock: name?.key ?? null, holdsLock, encoding: name?.encoding, owner, ageMs, heldMs };
 }

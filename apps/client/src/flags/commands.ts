@@ -37,6 +37,8 @@ const file = text('file', 'The file to read, or - for stdin', { ...verbatim, def
 const server = custom('server', 'The node', unescapeId, verbatim);
 const all = toggle('all', 'Change the settings of every server');
 const listLimit = integer('limit', 'Maximum number of keys', { min: 1, max: 1_000_000, default: 1000 });
+const jobPrefix = text('prefix', 'Select the jobs whose names start with this prefix', verbatim);
+const jobLimit = integer('limit', 'Maximum number of jobs of each kind', { min: 1, max: 1_000_000, default: 1000 });
 const fromLine = integer('from-line', 'Skip the lines before this one', { ...positive, default: 1 });
 const levels = 'linearizable, lease, local, at-least=REVISION or bounded-staleness=DURATION';
 const consistency = custom('consistency', levels, parseConsistency, {
@@ -179,6 +181,18 @@ const commands: Readonly<Record<Request['command'], ClientCommand>> = {
     words: [],
     flags: Object.values(lockFlags),
     read: (line, _bytes, encoding) => ({ command: 'lock', ...readLock(line, encoding) }),
+  },
+  locks: { describe: 'List the locks with their holders and waiters', read: () => ({ command: 'locks' }) },
+  jobs: {
+    usage: '[PREFIX]',
+    describe: 'List the cron jobs and the runs of once; with a prefix, all recent runs of those jobs',
+    operands: [jobPrefix],
+    flags: [jobLimit],
+    read: (line, bytes) => ({
+      command: 'jobs',
+      prefix: bytes(jobPrefix) ?? Buffer.alloc(0),
+      limit: line.get(jobLimit),
+    }),
   },
   lease: {
     usage: 'list | revoke ID',

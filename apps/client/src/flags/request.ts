@@ -48,7 +48,8 @@ export type Request =
       /** The first line to write, from 1. */
       readonly fromLine: number;
     }
-  | { readonly command: 'status' | 'check' }
+  | { readonly command: 'status' | 'check' | 'locks' }
+  | { readonly command: 'jobs'; readonly prefix: Uint8Array; readonly limit: number }
   | ({
       readonly command: 'members';
       readonly expected: number | undefined;

@@ -13,10 +13,12 @@ import { follow } from './flows.js';
 import type { Flow } from './flows.js';
 import { addSample } from './history.js';
 import type { Sample } from './history.js';
-import { Marks } from './marks.js';
+import { Marks, MarksLegend } from './marks.js';
 import { changes, findProblems } from './news.js';
 import type { Say } from './news.js';
 import type { LiveReport } from './report.js';
+import { findStoreProblems } from './store-problems.js';
+import { Store } from './store.js';
 import { Strips } from './strips.js';
 import { viewOf } from './view.js';
 import { words as en } from './words.en.js';
@@ -72,7 +74,7 @@ export function Live(): JSX.Element {
             />
           )}
           {undrawn > 0 && <p class="hint flows">{words.undrawn(undrawn)}</p>}
-          {report !== undefined && report.nodes.length > 1 && <p class="hint flows">{words.flows}</p>}
+          {report !== undefined && report.nodes.length > 1 && <MarksLegend words={words} />}
           {report !== undefined && <Controls report={report} selected={selected} ui={ui} words={words} />}
         </section>
         {report !== undefined && (
@@ -94,6 +96,7 @@ export function Live(): JSX.Element {
             <Strips report={report} ui={ui} words={words} />
           </section>
         )}
+        {report?.store !== undefined && <Store store={report.store} words={words} />}
       </main>
     </div>
   );
@@ -121,13 +124,15 @@ function see({ report: before, history, news, flows }: Seen, report: LiveReport)
 /** Lists the cluster's current problems, or reports that it is healthy. */
 function Health({ report, words }: { readonly report: LiveReport; readonly words: LiveWords }): JSX.Element {
   const wrong = findProblems(report);
+  const inStore = report.store === undefined ? [] : findStoreProblems(report.store);
+  const state = wrong.length > 0 ? 'unwell' : inStore.length > 0 ? 'attention' : 'well';
   return (
-    <div class={`health ${wrong.length === 0 ? 'well' : 'unwell'}`} role="status" aria-label={words.health}>
-      {wrong.length === 0 ? (
-        <p>{words.healthy(report.nodes.length)}</p>
-      ) : (
-        wrong.map((say) => <p key={say(words)}>{say(words)}</p>)
-      )}
+    <div class={`health ${state}`} role="status" aria-label={words.health}>
+      {[...wrong, ...inStore].map((say) => (
+        <p>{say(words)}</p>
+      ))}
+      {state === 'well' && <p>{words.healthy(report.nodes.length)}</p>}
+      {state === 'attention' && <p class="hint">{words.nodesAreUp}</p>}
     </div>
   );
 }

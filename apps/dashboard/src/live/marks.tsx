@@ -4,9 +4,10 @@ import { between } from '../picture/layout.js';
 import type { Layout } from '../picture/layout.js';
 import { colorOf } from '../picture/terms.js';
 import type { Flow } from './flows.js';
+import type { LiveWords } from './words.en.js';
 
 /** The same glyphs as in the playground. Unknown message types, such as from a newer server, are not drawn. */
-const glyphs: Readonly<Record<string, string>> = {
+const glyphs = {
   heartbeat: '♥',
   appendEntries: '+',
   preVote: '??',
@@ -21,7 +22,15 @@ const glyphs: Readonly<Record<string, string>> = {
   readIndexResponse: 'R',
   propose: '>',
   proposeResponse: '>',
-};
+} as const;
+
+/** Built from the glyphs, so that it lists every marker that can be drawn. */
+export function MarksLegend({ words }: { readonly words: LiveWords }): JSX.Element {
+  const entries = [...new Set(Object.values(glyphs))].map((glyph) =>
+    `${glyph} ${words.markers[glyph]}`.replaceAll(' ', '\u00A0'),
+  );
+  return <p class="hint flows">{words.flows(entries)}</p>;
+}
 
 interface MarksProps {
   readonly flows: readonly Flow[];
@@ -51,7 +60,7 @@ export function Marks({ flows, view, layout }: MarksProps): JSX.Element {
             style={{ ...color, transform: `translate(${at(0.5)})`, '--from': at(0), '--to': at(1) }}
           >
             <rect class="shape" x="-10" y="-9" width="20" height="18" rx="9" />
-            <text dy="0.35em">{glyphs[kind]}</text>
+            <text dy="0.35em">{glyphs[kind as keyof typeof glyphs]}</text>
           </g>
         );
       })}

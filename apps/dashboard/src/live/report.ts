@@ -1,4 +1,5 @@
 import type { KvStatus } from '@raft/kv';
+import type { StoreOverview } from '@raft/kv/internal';
 
 /** One event from `/events`. This mirrors the type in `packages/monitor/src/live/report.ts`. */
 export interface LiveReport {
@@ -8,6 +9,8 @@ export interface LiveReport {
   readonly nodes: readonly LiveNode[];
   /** How many other clusters the serving node's discovery finds. Absent if none. */
   readonly otherClusters?: number;
+  /** Present if the nodes run the key-value store. */
+  readonly store?: StoreOverview;
   /** Present only under `raft-cluster`, whose page can also control the cluster. */
   readonly local?: {
     readonly processes: Readonly<Record<string, 'running' | 'paused' | 'ended'>>;

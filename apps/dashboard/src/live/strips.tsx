@@ -18,6 +18,8 @@ export function Strips({ report, ui, words }: StripsProps): JSX.Element {
   const shortest = Math.min(last, ...known.map(({ lastIndex, commitIndex }) => Math.min(lastIndex, commitIndex)));
   const span = Math.min(last, spanFor(last - shortest));
   const addresses = membershipOf(report)?.addresses;
+  // The bars are colored by term, so the legend takes the color of their latest entries.
+  const latestTerm = Math.max(0, ...known.map(({ terms }) => terms?.at(-1)?.term ?? 0));
   const idLength = Math.max(...report.nodes.map(({ id }) => id.length));
   return (
     <div class="strips" style={{ '--id-length': idLength, '--index-length': words.count(last).length }}>
@@ -38,10 +40,11 @@ export function Strips({ report, ui, words }: StripsProps): JSX.Element {
       <p class="legend">
         {(['committed applied', 'committed', '', 'compacted'] as const).map((state, place) => (
           <span key={state}>
-            <span class={`entry ${state}`} style={colorOf(1)} />{' '}
+            <span class={`entry ${state}`} style={colorOf(latestTerm)} />{' '}
             {[`${ui.committed} ${ui.applied}`, ui.committed, ui.uncommitted, words.compacted][place]}
           </span>
         ))}
+        <span>{words.termColors}</span>
       </p>
     </div>
   );

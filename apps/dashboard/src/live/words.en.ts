@@ -1,3 +1,5 @@
+import { formatBytes, formatSpan } from './units.js';
+
 const count = (number: number): string => number.toLocaleString('en');
 
 /** The English strings of the live cluster view, in addition to `words/ui.en.ts`. Each `id` is a node id. */
@@ -29,7 +31,20 @@ export const words = {
   logOf: (id: string, first: number, last: number, commit: number) =>
     `Log of ${id}: entries ${count(first)} to ${count(last)}; committed up to ${count(commit)}`,
   termFrom: (term: number, index: number) => `term ${term} from entry ${count(index)}`,
-  flows: 'Sent in the last second: ♥\u00A0heartbeats, +\u00A0entries, ?\u00A0vote requests, ✓✕\u00A0responses',
+  termColors: 'Each term has its own color.',
+  flows: (markers: readonly string[]) => `Sent in the last second: ${markers.join(', ')}`,
+  markers: {
+    '♥': 'heartbeats',
+    '+': 'entries',
+    '>': 'forwarded writes',
+    R: 'read checks',
+    '??': 'pre-votes',
+    '?': 'vote requests',
+    '▤': 'snapshots',
+    '!': 'leadership transfers',
+    '✓': 'accepted',
+    '✕': 'rejected',
+  },
   details: (address: string, ms: string) => `${address} · disk write latency ${ms}`,
   hint: 'Click a node for details.',
   localHint: 'Click a node to kill, pause or isolate it.',
@@ -43,6 +58,32 @@ export const words = {
     isolate: 'Isolate',
     reconnect: 'Reconnect',
   },
+
+  store: 'Key-value store',
+  keys: (keys: number): string => (keys === 1 ? 'key' : 'keys'),
+  bytes: formatBytes,
+  memoryOf: (limit: string) => `of ${limit} memory`,
+  span: (ms: number) => formatSpan(ms, ['ms', 's', 'min', 'h', 'days']),
+  locks: 'Locks',
+  lockColumns: ['Lock', 'Holder', 'Held for', 'Waiters'],
+  noLocks: 'No lock is held.',
+  lease: (id: number) => `lease ${id}`,
+  unknownOwner: 'an unknown owner',
+  jobs: 'Jobs',
+  jobColumns: ['Job', 'Last run', 'Next run', 'Recent runs'],
+  noJobs: 'No cron job is scheduled.',
+  outcomes: {
+    completed: 'completed',
+    failed: 'failed',
+    interrupted: 'interrupted',
+    running: 'running',
+  },
+  ago: (span: string) => `${span} ago`,
+  dueIn: (span: string) => `in ${span}`,
+  due: 'due now',
+  overdueBy: (span: string) => `overdue by ${span}`,
+  unlisted: (more: number, command: string) => `${count(more)} more; run raft-client ${command} to list them all.`,
+  namesHidden: 'Names are hidden. To show them, use --http-show-names, or the showNames option of monitor().',
 
   leads: (id: string, term: number) => `Node ${id} was elected leader for term ${term}.`,
   noLeaderAnyMore: (id: string) => `Node ${id} is no longer the leader. Writes wait until a new leader is elected.`,
@@ -83,6 +124,12 @@ export const words = {
   slowDisk: (id: string, ms: number) => `Node ${id} has a slow disk: writes take ${count(ms)} ms.`,
   unhealthy: (id: string) => `Node ${id} should not be leader because its disk or CPU is too slow.`,
   applies: (id: string, entries: number) => `Node ${id} has ${count(entries)} committed entries left to apply.`,
+  isStuck: (lock: string, waiters: number, owner: string | undefined) =>
+    `${count(waiters)} waiting for lock ${lock}${owner === undefined ? '' : `, held by ${owner}`}.`,
+  isOverdue: (job: string) => `Job ${job} is overdue.`,
+  hasFailed: (job: string) => `The last run of job ${job} failed.`,
+  lowMemory: (percent: number) => `The store uses ${percent}% of its memory limit.`,
+  nodesAreUp: 'No node reports a problem.',
 };
 
 export type LiveWords = typeof words;

@@ -1,3 +1,4 @@
+import { formatBytes, formatSpan } from './units.js';
 import type { LiveWords } from './words.en.js';
 
 const count = (number: number): string => number.toLocaleString('zh-CN');
@@ -28,7 +29,20 @@ export const words: LiveWords = {
   compacted: '已压缩',
   logOf: (id, first, last, commit) => `${id} 的日志：条目 ${count(first)} 到 ${count(last)}；已提交到 ${count(commit)}`,
   termFrom: (term, index) => `任期 ${term} 从条目 ${count(index)} 开始`,
-  flows: '最近一秒发出的消息：♥ 心跳，+ 条目，? 投票请求，✓ ✕ 应答',
+  termColors: '每个任期使用不同的颜色。',
+  flows: (markers) => `最近一秒发出的消息：${markers.join('，')}`,
+  markers: {
+    '♥': '心跳',
+    '+': '条目',
+    '>': '转发的写入',
+    R: '读取确认',
+    '??': '预投票',
+    '?': '投票请求',
+    '▤': '快照',
+    '!': '领导权转移',
+    '✓': '接受',
+    '✕': '拒绝',
+  },
   details: (address, ms) => `${address} · 磁盘写入延迟 ${ms}`,
   hint: '点击节点查看详情。',
   localHint: '点击节点可以终止、暂停或隔离它。',
@@ -42,6 +56,27 @@ export const words: LiveWords = {
     isolate: '隔离',
     reconnect: '重新连接',
   },
+
+  store: '键值存储',
+  keys: () => '个键',
+  bytes: formatBytes,
+  memoryOf: (limit) => `内存，上限 ${limit}`,
+  span: (ms) => formatSpan(ms, ['毫秒', '秒', '分钟', '小时', '天']),
+  locks: '锁',
+  lockColumns: ['锁', '持有者', '已持有', '等待者'],
+  noLocks: '当前没有被持有的锁。',
+  lease: (id) => `租约 ${id}`,
+  unknownOwner: '未知持有者',
+  jobs: '任务',
+  jobColumns: ['任务', '上次运行', '下次运行', '最近的运行'],
+  noJobs: '没有定时任务。',
+  outcomes: { completed: '完成', failed: '失败', interrupted: '中断', running: '运行中' },
+  ago: (span) => `${span}前`,
+  dueIn: (span) => `${span}后`,
+  due: '已到时间',
+  overdueBy: (span) => `已逾期 ${span}`,
+  unlisted: (more, command) => `还有 ${count(more)} 个；运行 raft-client ${command} 可列出全部。`,
+  namesHidden: '名称已隐藏。如需显示，请使用 --http-show-names 或 monitor() 的 showNames 选项。',
 
   leads: (id, term) => `节点 ${id} 当选为任期 ${term} 的领导者。`,
   noLeaderAnyMore: (id) => `${id} 不再是领导者。在多数节点选出新的领导者之前，写入会等待。`,
@@ -77,4 +112,10 @@ export const words: LiveWords = {
   slowDisk: (id, ms) => `${id} 的磁盘很慢：写入一次需要 ${count(ms)} 毫秒。`,
   unhealthy: (id) => `节点 ${id} 的磁盘或 CPU 太慢，不适合担任领导者。`,
   applies: (id, entries) => `${id} 还有 ${count(entries)} 个条目要应用。`,
+  isStuck: (lock, waiters, owner) =>
+    `${count(waiters)} 个等待者在等待锁 ${lock}${owner === undefined ? '' : `，持有者是 ${owner}`}。`,
+  isOverdue: (job) => `任务 ${job} 已逾期。`,
+  hasFailed: (job) => `任务 ${job} 上次运行失败。`,
+  lowMemory: (percent) => `存储已使用内存上限的 ${percent}%。`,
+  nodesAreUp: '所有节点均未报告问题。',
 };

@@ -249,6 +249,29 @@ tests:
         exp_samples:
           - { labels: '{alertname="RaftTwoClusters", job="raft"}', value: 1 }
       - { expr: *firing, eval_time: 10m, exp_samples: [] }
+  - name: a job is late briefly, then overdue until it runs again
+    interval: 15s
+    input_series:
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x60' }
+      - { series: 'raft_leader{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_kv_overdue_jobs{job="raft", instance="a"}', values: '1x5 0x9 2x20 0x20' }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 1m, exp_samples: [] }
+      - expr: *firing
+        eval_time: 8m
+        exp_samples:
+          - { labels: '{alertname="RaftJobOverdue", job="raft"}', value: 1 }
+      - { expr: *firing, eval_time: 11m, exp_samples: [] }
+  - name: a job looks overdue only to a follower that lags behind
+    interval: 15s
+    input_series:
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x60' }
+      - { series: 'raft_leader{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_leader{job="raft", instance="b"}', values: '0x60' }
+      - { series: 'raft_kv_overdue_jobs{job="raft", instance="a"}', values: '0x60' }
+      - { series: 'raft_kv_overdue_jobs{job="raft", instance="b"}', values: '1x60' }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 10m, exp_samples: [] }
   - name: a certificate nears its expiry, expires and is renewed
     interval: 15s
     input_series:

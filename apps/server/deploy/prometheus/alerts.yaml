@@ -81,6 +81,13 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} cannot take snapshots, so its log keeps growing. See snapshotError in its status.'
+      # A replica that lags behind has outdated records, so only the leader's count is used.
+      - alert: RaftJobOverdue
+        expr: max by (job) (raft_kv_overdue_jobs and on (job, instance) raft_leader == 1) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $value }} cron jobs of {{ $labels.job }} are overdue: no instance runs them, or a run hangs. Find them with raft-client jobs.'
       # If your certificates are renewed with less than 14 days left, lower this threshold.
       - alert: RaftCertificateExpiresSoon
         expr: (raft_tls_certificate_expiry_timestamp_seconds - time() > 0) < 14 * 86400

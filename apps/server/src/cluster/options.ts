@@ -36,6 +36,7 @@ const flags = {
   detach: toggle('detach', 'Leave the nodes running in the background'),
 };
 const tls = toggle('tls', 'Encrypt all traffic, with certificates that are created in the directory');
+const showNames = toggle('http-show-names', 'Show the names of locks and jobs on the dashboard');
 const forwarded = {
   heartbeat: text('heartbeat-interval', 'Time between heartbeats, such as 100ms', {
     warn: (given, source) => describeMissingUnit(given, source, plausibleSeconds.heartbeat),
@@ -50,7 +51,7 @@ export const program: Program = {
   name: 'raft-cluster',
   usage: '[COMMAND]',
   describe: 'Run a cluster of raft-server processes on this machine.',
-  groups: { Cluster: flags, TLS: { tls, ...tlsFileFlags }, 'Passed to each raft-server': forwarded },
+  groups: { Cluster: flags, TLS: { tls, ...tlsFileFlags }, 'Passed to each raft-server': { ...forwarded, showNames } },
   commands: {
     start: { describe: 'Start the nodes and run until Ctrl-C (the default)' },
     stop: { describe: 'Stop a cluster that runs in the background or in another terminal', uses: [flags.directory] },
@@ -95,9 +96,12 @@ export function readClusterOptions(line: CommandLine): ClusterOptions {
     durable: storages[options.storage].needsData,
     directory: resolve(options.directory),
     tls: line.get(tls) ? 'make' : files,
-    serverArguments: Object.values(forwarded).flatMap((flag) => {
-      const value = line.get(flag);
-      return value === undefined ? [] : [`--${flag.name}`, value];
-    }),
+    serverArguments: [
+      ...Object.values(forwarded).flatMap((flag) => {
+        const value = line.get(flag);
+        return value === undefined ? [] : [`--${flag.name}`, value];
+      }),
+      ...(line.get(showNames) ? [`--${showNames.name}`] : []),
+    ],
   };
 }

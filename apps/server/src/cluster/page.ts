@@ -11,6 +11,7 @@ import { Load, loads } from './load.js';
 import { nodeActions } from './node-processes.js';
 import type { NodeProcesses } from './node-processes.js';
 import type { ClusterState } from './state.js';
+import { StoreFeed } from './store-feed.js';
 
 /**
  * Serves the cluster's web page, which stays up when nodes exit, and the routes that kill, pause, isolate, start and
@@ -27,14 +28,24 @@ export async function servePage(
   const load = new Load(layout, connector);
   const watch = new ClusterWatch(connector);
   const addresses = Object.fromEntries(layout.nodes.map(({ id, address }) => [id, address]));
+  const store = new StoreFeed();
   const stream = new LiveStream(
     {
-      report: () => ({
-        clusterId: layout.clusterId,
-        nodes: watch.poll(addresses),
-        local: { processes: nodes.states, isolated: nodes.isolated, dropped: nodes.dropped, load: load.perSecond },
-      }),
-      release: () => watch.close(),
+      report() {
+        const polled = watch.poll(addresses);
+        const leaders = polled.filter(({ status, isSilent }) => status?.role === 'leader' && !isSilent);
+        const [leader] = leaders.toSorted((a, b) => b.status!.term - a.status!.term);
+        return {
+          clusterId: layout.clusterId,
+          nodes: polled,
+          store: store.poll(layout.nodes.find(({ id }) => id === leader?.id)?.http),
+          local: { processes: nodes.states, isolated: nodes.isolated, dropped: nodes.dropped, load: load.perSecond },
+        };
+      },
+      release() {
+        watch.close();
+        store.close();
+      },
     },
     maxViewers(),
   );

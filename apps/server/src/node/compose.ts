@@ -101,7 +101,7 @@ export async function startServer(given: ComposeOptions): Promise<RunningServer>
     transport,
     storage,
     stateMachine,
-    commandVersions: { ...commandVersions, latest },
+    commandVersions: { ...commandVersions, latest, ...(options.commandVersion !== undefined && { automatic: latest }) },
     ...(peers === undefined ? {} : { bootstrap: Object.fromEntries(peers) }),
     heartbeatIntervalMs: options.heartbeatIntervalMs,
     electionTimeoutMs: options.electionTimeoutMs,
@@ -140,7 +140,8 @@ export async function startServer(given: ComposeOptions): Promise<RunningServer>
     if (options.transport.listens) logClientLimit(options.limits, logger);
     if (options.http !== undefined) {
       const hosts = [...[options.http, listen, advertise, peers?.get(id) ?? ''].map(hostOf), ...options.httpHosts];
-      const handler = monitor(node, { tokens, hosts, version, maxViewers: maxViewers(), tls: certificates });
+      const showNames = options.httpShowNames;
+      const handler = monitor(node, { tokens, hosts, showNames, version, maxViewers: maxViewers(), tls: certificates });
       http = await openHttpServer(options.http, handler);
     }
     await node.start();

@@ -95,10 +95,11 @@ const raft = {
   }),
   commandVersion: integer(
     'command-version',
-    'Hold the cluster at this command version, so that it can be rolled back',
+    'Use this command version and no higher one, so that the cluster can be rolled back',
     {
       min: 0,
       max: 1000,
+      defaultDescription: '1, and 2 once a semaphore is used',
     },
   ),
 };
@@ -121,6 +122,7 @@ const store = {
 
 const monitoring = {
   http: text('http', 'host:port for the dashboard, /status, /metrics, /healthz and /readyz'),
+  httpShowNames: toggle('http-show-names', 'Show the names of locks and jobs on the dashboard'),
   logFormat: choice('log-format', 'Format of the log on stderr', logFormats, { default: 'json' }),
   logLevel: choice('log-level', 'Minimum level to log', logLevels, { default: 'info' }),
 };
@@ -184,6 +186,7 @@ export interface ServerOptions extends AuthOptions {
   readonly sessionTimeoutMs: number;
   /** `host:port` */
   readonly http: string | undefined;
+  readonly httpShowNames: boolean;
   readonly maxKeyBytes: number;
   readonly maxValueBytes: number;
   readonly limits: ConnectionLimits;

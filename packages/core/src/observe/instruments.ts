@@ -24,11 +24,15 @@ export interface InstrumentsHost {
 }
 
 /** A Prometheus metric that a state machine provides. */
-export interface MachineMetric {
-  readonly type: 'gauge' | 'counter';
-  readonly name: string;
-  readonly help: string;
-  read(): number;
+export type MachineMetric = { readonly name: string; readonly help: string } & (
+  | { readonly type: 'gauge' | 'counter'; read(): number }
+  | { readonly type: 'histogram'; read(): HistogramCounts }
+);
+
+export interface HistogramCounts {
+  /** Cumulative counts in ascending order. The last bound is Infinity. */
+  readonly buckets: readonly (readonly [upperBound: number, count: number])[];
+  readonly sum: number;
 }
 
 /**
@@ -41,6 +45,8 @@ export class Instruments {
   readonly observer: Observer;
   /** A state machine sets these when it is attached. */
   machineMetrics: readonly MachineMetric[] = [];
+  /** Describes the key-value store for the dashboard, as JSON without values. Set when the store is attached. */
+  machineOverview: ((showNames: boolean) => object) | undefined;
   readonly #proposalListeners: ((result: Promise<unknown>) => void)[] = [];
   #writeTimes: WriteTimes | undefined;
   #sentMessages: SentMessages | undefined;

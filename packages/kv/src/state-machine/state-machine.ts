@@ -1,13 +1,13 @@
 import type { Applied, AttachContext, Codec, CommandVersions, LogIndex, StateMachine } from '@raft/core';
-import { checkObject, checkType, fromDecimal, instrumentsOf, wrongNumber } from '@raft/core/internal';
+import { checkObject, checkType, fromDecimal, wrongNumber } from '@raft/core/internal';
 import { attachExpiry } from '../expiry/attach.js';
+import { attachMonitoring } from '../monitoring/attach.js';
 import type { KvAnswer, KvQuery, KvResult } from '../types.js';
 import type { MapView } from './arena/view.js';
 import { applyCommand, commandVersions } from './commands.js';
 import type { Expirations } from './expirations.js';
 import { defaultHistoryLimits } from './history.js';
 import type { KvMemory } from './memory.js';
-import { metricsOf } from './metrics.js';
 import { attachPurger } from './purger.js';
 import { runQuery } from './queries.js';
 import { resultCodec } from './result-codec.js';
@@ -87,8 +87,7 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
 
   /** Called by the node. Expires leases and keys with a TTL while the node is the leader, and purges deleted keys. */
   attach(context: AttachContext): () => void {
-    const instruments = instrumentsOf(context.node);
-    if (instruments !== undefined) instruments.machineMetrics = metricsOf(this.#store);
+    attachMonitoring(this.#store, this.#memory, context);
     this.#store.labels.useClock(context.clock);
     const stopExpiring = attachExpiry(this.#store.expirations, context);
     const stopPurging = attachPurger(this.#store, context.clock, () => this.#reportFreed());

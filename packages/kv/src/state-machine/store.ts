@@ -32,6 +32,8 @@ export class KvStore {
   history: History;
   /** Called when there are new keys to {@link purge}. */
   onTombstones: (() => void) | undefined;
+  /** Called after a key with a TTL is written, with the key as a binary string. Must not throw. */
+  onTtlWrite: ((key: string) => void) | undefined;
   lockObserver: LockObserver | undefined;
   readonly #historyLimits: HistoryLimits;
   readonly #maxImmediateKeys: number;
@@ -80,7 +82,9 @@ export class KvStore {
 
   putWithTtl(current: Stored | undefined, pair: Pair, index: LogIndex, ttlMs: number): void {
     this.put(current, pair, index, ownTtl);
-    this.expirations.renew(keyOf(pair), ttlMs, index);
+    const key = keyOf(pair);
+    this.expirations.renew(key, ttlMs, index);
+    this.onTtlWrite?.(key);
   }
 
   /** Changes a value. The key keeps its lease, or the rest of its TTL. */

@@ -3,7 +3,7 @@ import type { LiveSource } from './stream.js';
 import { ClusterWatch, pick } from './watch.js';
 
 /** Reports a cluster as one member sees it: its own status, and the statuses that it fetches from the others. */
-export function memberSource(instruments: Instruments): LiveSource {
+export function memberSource(instruments: Instruments, showNames: boolean): LiveSource {
   const { host } = instruments;
   let watch: ClusterWatch | undefined;
   return {
@@ -18,6 +18,7 @@ export function memberSource(instruments: Instruments): LiveSource {
         self: own.id,
         nodes: nodes.toSorted(byId),
         ...(otherClusters > 0 && { otherClusters }),
+        store: instruments.machineOverview?.(showNames),
       };
     },
     release: () => watch?.close(),

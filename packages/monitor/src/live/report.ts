@@ -26,6 +26,8 @@ export interface LiveReport {
   readonly nodes: readonly LiveNode[];
   /** How many other clusters the reporting node's discovery finds; absent if none. */
   readonly otherClusters?: number;
+  /** See `Instruments.machineOverview`. */
+  readonly store?: object | undefined;
   /** Set only by `raft-cluster`, whose page can also control the cluster. */
   readonly local?: LocalReport;
 }

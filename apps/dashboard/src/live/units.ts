@@ -1,0 +1,18 @@
+const unitsMs = [1, 1000, 60_000, 3_600_000, 86_400_000];
+
+/** Formats a duration in the largest unit that it has at least two of. `units` run from milliseconds to days. */
+export function formatSpan(ms: number, units: readonly string[]): string {
+  const unit =
+    ms < 1000
+      ? 0
+      : Math.max(
+          1,
+          unitsMs.findLastIndex((each) => ms >= 2 * each),
+        );
+  return `${Math.floor(Math.max(0, ms) / (unitsMs[unit] ?? 1))}\u00A0${units[unit]}`;
+}
+
+export function formatBytes(bytes: number): string {
+  const power = bytes < 2 ** 20 ? 1 : bytes < 2 ** 30 ? 2 : 3;
+  return `${Number((bytes / 1024 ** power).toFixed(1))}\u00A0${'KMG'[power - 1]}iB`;
+}

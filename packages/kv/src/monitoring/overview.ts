@@ -1,0 +1,115 @@
+import { escapeControls } from '@raft/core/internal';
+import { fromBinary } from '../bytes.js';
+import { type CronRecord, cronPrefix, oncePrefix } from '../runs/records.js';
+import { isFailing, isOverdue } from '../runs/state.js';
+import type { KvMemory } from '../state-machine/memory.js';
+import type { KvStore } from '../state-machine/store.js';
+import type { JobRecords } from './jobs.js';
+import type { JobOverview, LockOverview, StoreOverview } from './types.js';
+
+/** These bound the size of an overview. */
+const maxRows = 20;
+const maxHolders = 3;
+const maxRuns = 20;
+const maxTextLength = 120;
+/** The most locks and holders that one scan visits. */
+const maxScanned = 10_000;
+
+const stuckAfterMs = 3000;
+/** A failed run of `once` may never be repeated, so it stops being news. */
+const onceFailureShownMs = 3_600_000;
+
+type LockRow = LockOverview & { readonly lock: string };
+
+export interface OverviewSource {
+  readonly store: KvStore;
+  readonly jobs: JobRecords;
+  readonly memory: KvMemory | undefined;
+}
+
+/** `now` is in milliseconds since the epoch. Fields are copied one by one, so that no error text can get through. */
+export function overviewOf({ store, jobs, memory }: OverviewSource, showsNames: boolean, now: number): StoreOverview {
+  const nameOf = (binary: string): string | undefined =>
+    showsNames ? shorten(new TextDecoder().decode(fromBinary(binary.slice(0, 4 * maxTextLength)))) : undefined;
+  const cronJobs = jobs
+    .cronJobs()
+    .flatMap(({ key, record }, at) => (record === undefined ? [] : { key, record, number: at + 1 }));
+  const urgency = (record: CronRecord): number => Number(isOverdue(record, now) || isFailing(record));
+  const cronRows = cronJobs
+    .toSorted((a, b) => urgency(b.record) - urgency(a.record))
+    .slice(0, maxRows)
+    .map(({ key, record, number }) => ({
+      name: nameOf(key.slice(cronPrefix.length)),
+      number,
+      ...cronRow(record, now),
+    }));
+  const onceRows = jobs.failedOnceRuns().flatMap(({ key, record }): JobOverview[] => {
+    const { owner = '', startedAt = 0, durationMs } = record;
+    if (now - startedAt - (durationMs ?? 0) > onceFailureShownMs) return [];
+    const run = { outcome: 'failed', owner: shorten(owner), startedAgoMs: now - startedAt, durationMs } as const;
+    return [{ name: nameOf(key.slice(oncePrefix.length)), isOverdue: false, isFailing: true, runs: [run] }];
+  });
+  return {
+    keys: store.map.size,
+    memory: memory && { usedBytes: memory.usedBytes, limitBytes: memory.limitBytes },
+    showsNames,
+    lockCount: store.leases.locks - countCronLocks(store),
+    locks: lockRows(store).map(({ lock, ...row }) => ({ name: nameOf(lock), ...row })),
+    jobCount: cronJobs.length + onceRows.length,
+    jobs: [...onceRows, ...cronRows],
+  };
+}
+
+function cronRow(record: CronRecord, now: number): JobOverview {
+  const active = record.running
+    .filter(({ state }) => state !== 'waiting')
+    .map((run) => ({ ...run, outcome: 'running' as const, durationMs: undefined }));
+  const runs = [...record.recent, ...active].slice(-maxRuns).map(({ outcome, owner, startedAt, durationMs }) => ({
+    outcome,
+    owner: shorten(owner),
+    startedAgoMs: now - startedAt,
+    durationMs,
+  }));
+  return {
+    nextInMs: record.nextAt === undefined ? undefined : record.nextAt - now,
+    isOverdue: isOverdue(record, now),
+    isFailing: isFailing(record),
+    runs,
+  };
+}
+
+/** Lists stuck locks first. Those of cron jobs are left out, because idle instances wait for them by design. */
+function lockRows(store: KvStore): LockRow[] {
+  const rows = new Map<string, LockRow>();
+  let scanned = 0;
+  for (const onlyContended of [true, false]) {
+    for (const [lock, length] of store.leases.locksFrom('', onlyContended)) {
+      if (++scanned > maxScanned || (!onlyContended && rows.size >= maxRows)) break;
+      if (lock.startsWith(cronPrefix)) continue;
+      const { holders: all, firstWaiter } = store.leases.queueOf(lock);
+      scanned += all.length;
+      const holders = all.slice(0, maxHolders).map((lease) => {
+        const { owner, heldMs } = store.describe(lease);
+        return { owner: shorten(owner), token: lease.id, heldMs };
+      });
+      const isStuck = firstWaiter !== undefined && store.describe(firstWaiter).ageMs >= stuckAfterMs;
+      rows.set(lock, { lock, holders, holderCount: all.length, waiters: length - all.length, isStuck });
+    }
+  }
+  return [...rows.values()]
+    .toSorted((a, b) => Number(b.isStuck) - Number(a.isStuck) || b.waiters - a.waiters)
+    .slice(0, maxRows);
+}
+
+function countCronLocks({ leases }: KvStore): number {
+  let count = 0;
+  for (const [lock] of leases.locksFrom(cronPrefix, false)) {
+    if (!lock.startsWith(cronPrefix) || count >= maxScanned) break;
+    count++;
+  }
+  return count;
+}
+
+function shorten(text: string): string {
+  return escapeControls(text.length > maxTextLength ? `${text.slice(0, maxTextLength)}…` : text);
+}
