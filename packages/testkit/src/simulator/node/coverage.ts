@@ -36,6 +36,8 @@ const coordinationSituations = [
   'onceRecordedLate',
   'onceSkipped',
   'onceRetried',
+  'cronRunsCompleted',
+  'cronRunsTakenOver',
   'changesWatched',
   'writesAfterWatch',
   'watchesResumed',

@@ -42,7 +42,8 @@ export class ClientProcess {
   #onKilled!: () => void;
   #names = 0;
 
-  constructor(name: string, rng: Rng, scene: CoordinationScene) {
+  /** `wallNow` replaces the wall clock of the process, which is otherwise unrelated to that of any other. */
+  constructor(name: string, rng: Rng, scene: CoordinationScene, wallNow?: () => number) {
     const { clockDrift, turnDelayMs, features, load, node, voters } = scene.profile;
     this.name = name;
     this.rng = rng;
@@ -50,6 +51,7 @@ export class ClientProcess {
     this.killed = new Promise((resolve) => (this.#onKilled = resolve));
     const clockRate = (1 + clockDrift) * rng.pick([1 - CLIENT_DRIFT, 1, 1.1]);
     this.#process = new Process(scene.agenda, rng.fork(), { clockRate, turnDelayMs });
+    if (wallNow !== undefined) this.#process.wallNow = wallNow;
     const home = node.forward && rng.chance(0.5) ? rng.pick(scene.members.slice(0, voters.length)) : undefined;
     this.#home = home;
     this.#peers = rng.shuffled(scene.members).map(({ address }) => address);

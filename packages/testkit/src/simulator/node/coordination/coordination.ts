@@ -12,6 +12,7 @@ import type { WatchCall } from './changes.js';
 import { ClientProcess } from './client-process.js';
 import { CoordinationClient, MAX_TTL_TIMEOUTS } from './client.js';
 import type { Observations } from './client.js';
+import { CronJobs } from './cron.js';
 import { Holders } from './holders.js';
 import { bytesOf, canonical } from './model.js';
 import { OnceJobs } from './once.js';
@@ -52,6 +53,7 @@ export class Coordination implements Observations, WatchScene {
   readonly leaseTtls: Set<number> = new Set();
   isSettled = false;
   readonly #scene: CoordinationScene;
+  #cron: CronJobs | undefined;
   #processes = 0;
   #isWatching = true;
 
@@ -74,7 +76,9 @@ export class Coordination implements Observations, WatchScene {
       () => (this.#isWatching = false),
       (error: unknown) => this.#scene.violated(error),
     );
-    await Promise.all([...clients, this.#proposeOutdated(rng.fork(), isOver)]);
+    const proposing = this.#proposeOutdated(rng.fork(), isOver);
+    if (rng.chance(0.5)) this.#cron = new CronJobs(this.#scene, this.timeline, rng.fork());
+    await Promise.all([...clients, proposing, this.#cron?.run(isOver)]);
   }
 
   /**
@@ -104,6 +108,7 @@ export class Coordination implements Observations, WatchScene {
   applied(member: NodeMember, entries: readonly Applied<Uint8Array>[], results: readonly unknown[]): void {
     this.timeline.applied(member, entries, results);
     this.holders.check();
+    this.#cron?.applied();
   }
 
   /**
@@ -114,6 +119,7 @@ export class Coordination implements Observations, WatchScene {
     const { agenda, profile } = this.#scene;
     const { min } = profile.node.electionTimeoutMs;
     const remaining = (): unknown[] => this.timeline.model.lifetimes.filter(({ ttlMs }) => ttlMs < ENDLESS_TTL_MS);
+    await this.#cron?.finish(runUntil);
     const latest = agenda.now + this.#maxExpiryMs;
     while (remaining().length > 0 && agenda.now < latest) await runUntil(agenda.now + min);
     must(remaining().length === 0, () => `abandoned leases or TTLs never expire: ${canonical(remaining())}`);
