@@ -1,5 +1,5 @@
 // Runs the cron engine with real patterns on real nodes, in virtual time.
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   type CronContext,
   type CronOptions,
@@ -11,8 +11,8 @@ import { virtualClock } from '../../kv/test/support/clock.js';
 import { watch } from '../../kv/test/support/outcome.js';
 import { type VirtualCluster, virtualCluster } from '../../kv/test/support/virtual-cluster.js';
 import { parseSchedule } from '../src/cron.js';
-import { joinCluster } from '../src/index.js';
-import { aborted } from './support.js';
+import { connectCluster, joinCluster } from '../src/index.js';
+import { aborted, clusterToken, freePeers, start, temporaryDirectory } from './support.js';
 
 vi.setConfig({ testTimeout: 60_000 });
 
@@ -67,7 +67,7 @@ async function scene() {
     advance: (ms: number) => cluster.advance(ms),
     jump: (ms: number) => void (offsetMs += ms),
     sleep: (ms: number) => new Promise<void>((resolve) => void time.setTimer(time.now() + ms, resolve)),
-    times: () => starts.map((start) => Number(start.split('@')[1])),
+    times: () => starts.map((text) => Number(text.split('@')[1])),
     record: async () => decodeCronRecord((await cluster.run(reader.get('__cron/job')))!.value)!,
   };
 }
@@ -302,4 +302,24 @@ it('cluster.cron rejects invalid arguments at the call, and new jobs after close
     await close();
   }
   expect(call('a', everySecond, hang)).toThrow('the cluster was closed');
+});
+
+it('cron runs from connectCluster and from a shared member, under the given owner', async () => {
+  const [peers, directory] = await Promise.all([freePeers(1), temporaryDirectory()]);
+  const token = 'a-client-token-for-tests';
+  await start({ id: '1', peers, clusterToken, clientTokens: { write: token } });
+  const host = await joinCluster({ directory, shared: true });
+  onTestFinished(host.close);
+  const clusters = [
+    await connectCluster({ peers, token, owner: 'me' }),
+    await joinCluster({ directory, shared: true, owner: 'me' }),
+  ];
+  for (const { cron, close } of clusters) {
+    onTestFinished(close);
+    cron('job', everySecond, () => {});
+  }
+  for (const { kv } of clusters) {
+    const firstRun = async () => decodeCronRecord((await kv.get('__cron/job'))?.value ?? new Uint8Array())?.recent[0];
+    await expect.poll(firstRun, { timeout: 30_000 }).toMatchObject({ owner: 'me', outcome: 'completed' });
+  }
 });
