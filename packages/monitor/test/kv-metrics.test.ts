@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { createNode } from '@raft/core';
 import { instrumentsOf } from '@raft/core/internal';
 import { KvStateMachine } from '@raft/kv';
@@ -48,4 +49,6 @@ test('reports the leases, locks and expirations of a key-value store that has no
   };
   await expect.poll(scrape, { timeout: 10_000 }).toEqual(expected);
   expect(await scrape()).toEqual(expected);
+  const alerts = readFileSync(new URL('../../../apps/server/deploy/prometheus/alerts.yaml', import.meta.url), 'utf8');
+  expect(Object.keys(expected)).toEqual(expect.arrayContaining([...alerts.match(/(?<=raft_kv_)\w+/g)!]));
 }, 30_000);

@@ -112,7 +112,8 @@ it('exports every metric that the shipped alerts and dashboard use', { timeout: 
   const shipped = ['alerts.yaml', 'dashboard.json']
     .map((name) => readFileSync(new URL(`../../../apps/server/deploy/prometheus/${name}`, import.meta.url), 'utf8'))
     .join('');
-  const names = [...new Set(shipped.match(/\b(raft|nodejs|process)_\w+/g))];
+  // This node has no key-value store; kv-metrics.test.ts checks those metrics.
+  const names = [...new Set(shipped.match(/\b(raft(?!_kv_)|nodejs|process)_\w+/g))];
   expect(names).toContain('raft_log_sync_seconds_bucket');
   const session = await leader.openSession();
   const missing = async (): Promise<string[]> => {
