@@ -6175,6 +6175,9 @@ export namespace kv {
             /** GrantLeaseRequest owner. */
             owner: string;
 
+            /** GrantLeaseRequest standby. */
+            standby: boolean;
+
             /** GrantLeaseRequest session. */
             session?: (kv.v1.Session.$Properties|null);
 
@@ -6213,6 +6216,9 @@ export namespace kv {
 
                 /** GrantLeaseRequest owner */
                 owner?: (string|null);
+
+                /** GrantLeaseRequest standby */
+                standby?: (boolean|null);
 
                 /** GrantLeaseRequest session */
                 session?: (kv.v1.Session.$Properties|null);
@@ -6406,6 +6412,9 @@ export namespace kv {
             /** RenewLeasesRequest heldMs. */
             heldMs: number[];
 
+            /** RenewLeasesRequest standby. */
+            standby: boolean[];
+
             /**
              * Encodes the specified RenewLeasesRequest message. Does not implicitly {@link kv.v1.RenewLeasesRequest.verify|verify} messages.
              * @param message RenewLeasesRequest message or plain object to encode
@@ -6441,6 +6450,9 @@ export namespace kv {
 
                 /** RenewLeasesRequest heldMs */
                 heldMs?: (number[]|null);
+
+                /** RenewLeasesRequest standby */
+                standby?: (boolean[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -9261,6 +9261,7 @@ export const kv = $root.kv = (() => {
             GrantLeaseRequest.prototype.lock = $util.newBuffer([]);
             GrantLeaseRequest.prototype.ifFree = false;
             GrantLeaseRequest.prototype.owner = "";
+            GrantLeaseRequest.prototype.standby = false;
             GrantLeaseRequest.prototype.session = null;
 
             GrantLeaseRequest.encode = function (message, writer, _depth) {
@@ -9278,6 +9279,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(24).bool(message.ifFree);
                 if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
                     writer.uint32(34).string(message.owner);
+                if (message.standby != null && $Object.hasOwnProperty.call(message, "standby") && message.standby !== false)
+                    writer.uint32(40).bool(message.standby);
                 if (message.session != null && $Object.hasOwnProperty.call(message, "session"))
                     $root.kv.v1.Session.encode(message.session, writer.uint32(122).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -9347,6 +9350,15 @@ export const kv = $root.kv = (() => {
                                 message.owner = value;
                             else
                                 delete message.owner;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.standby = value;
+                            else
+                                delete message.standby;
                             continue;
                         }
                     case 15: {
@@ -9614,6 +9626,7 @@ export const kv = $root.kv = (() => {
                 this.ids = [];
                 this.agesMs = [];
                 this.heldMs = [];
+                this.standby = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -9624,6 +9637,7 @@ export const kv = $root.kv = (() => {
             RenewLeasesRequest.prototype.owner = "";
             RenewLeasesRequest.prototype.agesMs = $util.emptyArray;
             RenewLeasesRequest.prototype.heldMs = $util.emptyArray;
+            RenewLeasesRequest.prototype.standby = $util.emptyArray;
 
             RenewLeasesRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -9640,6 +9654,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(26).uint64s(message.agesMs);
                 if (message.heldMs != null && message.heldMs.length)
                     writer.uint32(34).uint64s(message.heldMs);
+                if (message.standby != null && message.standby.length)
+                    writer.uint32(42).bools(message.standby);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -9722,6 +9738,20 @@ export const kv = $root.kv = (() => {
                             if (!(message.heldMs && message.heldMs.length))
                                 message.heldMs = [];
                             message.heldMs.push($readUint64(reader));
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType === 2) {
+                                if (!(message.standby && message.standby.length))
+                                    message.standby = [];
+                                reader.bools(message.standby);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.standby && message.standby.length))
+                                message.standby = [];
+                            message.standby.push(reader.bool());
                             continue;
                         }
                     }

@@ -35,7 +35,7 @@ export function whileLeader(
   const report = errorReporter(options.onError, logger, 'whileLeader failed', 'job_failed');
   const prepared = locks.prepare(name, job, options);
   const stopping = new LinkedController(options.signal, locks.closing);
-  const request: LockRequest = { ...prepared, signal: stopping.signal };
+  const request: LockRequest = { ...prepared, signal: stopping.signal, standby: true };
   let delayMs = 0;
   let retriedAt = Number.NEGATIVE_INFINITY;
 

@@ -47,6 +47,8 @@ export class HeldLease implements Lease, Due {
   readonly grantedAt: number;
   /** When the lease acquired its lock. */
   lockedAt: number | undefined;
+  /** Whether it belongs to a candidate in an election. */
+  isStandby = false;
   dueAt = 0;
   position = -1;
   /** Why the last renewal failed. */

@@ -21,6 +21,7 @@ interface GrantRequest {
   readonly lock?: Uint8Array;
   readonly ifFree?: boolean;
   readonly permits?: number;
+  readonly standby?: boolean;
 }
 
 interface Granted {
@@ -109,6 +110,7 @@ export class Leases {
     if (id === 0 && grant.ifFree === true) return undefined;
     const history = known.of(id, leaseScope) ?? known.current;
     const lease = new HeldLease(this.#owner, { id, ttlMs, history, isLock: lock !== undefined, sentAt });
+    lease.isStandby = grant.standby === true;
     try {
       if (options.clock.now() - sentAt > ttlMs / 2) await this.#confirm(lease);
       this.#shutdown.signal.throwIfAborted();

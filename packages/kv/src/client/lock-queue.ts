@@ -14,6 +14,8 @@ export interface LockRequest {
   readonly ttlMs: number;
   readonly timeoutMs: number | undefined;
   readonly signal: AbortSignal | undefined;
+  /** A long wait is normal, so the dashboard must not report it. */
+  readonly standby?: boolean;
 }
 
 /** The conditions under which a call gives up its claim to the lock. */
@@ -108,9 +110,9 @@ export class LockQueue {
     ifFree: boolean,
     options: CallOptions & { readonly signal: AbortSignal },
   ): Promise<HeldLease | undefined> {
-    const { lock, permits, ttlMs } = request;
+    const { lock, permits, ttlMs, standby = false } = request;
     const { signal } = options;
-    const grant = () => this.#leases.grant({ ttlMs, lock, ifFree, permits }, options);
+    const grant = () => this.#leases.grant({ ttlMs, lock, ifFree, permits, ...(standby && { standby }) }, options);
     const granted = await (ifFree ? grant() : this.#batcher.send(request, signal, grant));
     if (granted === undefined) return undefined;
     const { lease, holdsLock } = granted;

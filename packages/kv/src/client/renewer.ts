@@ -52,6 +52,7 @@ export class Renewer {
       owner: this.#owner,
       agesMs: leases.map(({ grantedAt }) => Math.floor(now - grantedAt)),
       heldMs: leases.map(({ lockedAt = now }) => Math.floor(now - lockedAt)),
+      standby: leases.some(({ isStandby }) => isStandby) ? leases.map(({ isStandby }) => isStandby) : [],
     };
     const request = idempotentWrite('renewLeases', body, { history: leases[0]!.history, ttlMs });
     return (await this.#dispatcher.call(request, { timeoutMs }, 'own')).missing;

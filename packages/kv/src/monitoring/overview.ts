@@ -92,7 +92,10 @@ function lockRows(store: KvStore): LockRow[] {
         const { owner, heldMs } = store.describe(lease);
         return { owner: shorten(owner), token: lease.id, heldMs };
       });
-      const isStuck = firstWaiter !== undefined && store.describe(firstWaiter).ageMs >= stuckAfterMs;
+      const isStuck =
+        firstWaiter !== undefined &&
+        !store.labels.isStandby(firstWaiter.id) &&
+        store.describe(firstWaiter).ageMs >= stuckAfterMs;
       rows.set(lock, { lock, holders, holderCount: all.length, waiters: length - all.length, isStuck });
     }
   }

@@ -21,7 +21,7 @@ export interface LockOverview {
   readonly holders: readonly { readonly owner: string; readonly token: number; readonly heldMs: number }[];
   readonly holderCount: number;
   readonly waiters: number;
-  /** Whether its first waiter has waited for several seconds. */
+  /** Whether its first waiter has waited for several seconds, and is not a standby of `whileLeader`. */
   readonly isStuck: boolean;
 }
 

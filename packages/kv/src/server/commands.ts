@@ -32,7 +32,7 @@ export const checkTransaction: CheckCommand = (body, limits) => {
 
 export const checkGrantLease: CheckCommand = (body, limits) => {
   const request = decodeMessage(kvV1.GrantLeaseRequest, body, 'grant lease request');
-  return commandOf({ grantLease: checkGrant(request, limits) }, 1);
+  return commandOf({ grantLease: { ...checkGrant(request, limits), standby: request.standby } }, 1);
 };
 
 export const checkGrantPermit: CheckCommand = (body, limits) => {
@@ -68,14 +68,14 @@ export const checkRenewLeases: CheckCommand = (body) => {
   const tooMany = (): Error => new InvalidArgumentError(`too many leases to renew (the limit is ${maxRenewedLeases})`);
   // Check the size before decoding. An id takes at most 11 bytes, and the rest leaves space for other fields.
   if (body.length > 16 * maxRenewedLeases) throw tooMany();
-  const { ids, owner, agesMs, heldMs } = decodeMessage(kvV1.RenewLeasesRequest, body, 'renew leases request');
+  const { ids, owner, agesMs, heldMs, standby } = decodeMessage(kvV1.RenewLeasesRequest, body, 'renew leases request');
   if (ids.length > maxRenewedLeases) throw tooMany();
   if (ids.length === 0) throw new InvalidArgumentError('the request names no lease to renew');
-  if ([agesMs, heldMs].some(({ length }) => length > 0 && length !== ids.length)) {
-    throw new InvalidArgumentError('ages_ms and held_ms must be empty or have one element per lease');
+  if ([agesMs, heldMs, standby].some(({ length }) => length > 0 && length !== ids.length)) {
+    throw new InvalidArgumentError('ages_ms, held_ms and standby must be empty or have one element per lease');
   }
   checkOwner(owner);
-  return commandOf({ renewLeases: { ids, owner, agesMs, heldMs } }, 0);
+  return commandOf({ renewLeases: { ids, owner, agesMs, heldMs, standby } }, 0);
 };
 
 export const checkRevokeLease: CheckCommand = (body) => {

@@ -107,16 +107,18 @@ function applyVersioned(store: KvStore, bytes: Uint8Array, index: LogIndex): Sto
 
 function grantLease(
   store: KvStore,
-  { ttlMs, lock, ifFree, owner }: kvV1.GrantLeaseRequest | kvV1.GrantPermitRequest,
+  request: kvV1.GrantLeaseRequest | kvV1.GrantPermitRequest,
   permits: number,
   index: LogIndex,
 ): StoreResult {
+  const { ttlMs, lock, ifFree, owner } = request;
   if (ttlMs === 0) return invalid('invalid TTL 0: a lease must last at least 1 ms');
   if (permits < 1 || permits > maxPermits) return invalid(`invalid permits ${permits}: must be 1-${maxPermits}`);
   const name = toBinary(lock);
   if (ifFree && name !== '' && !store.leases.isFree(name, permits))
     return { type: 'grantLease', id: 0, holdsLock: false };
   const lease = store.grant(index, ttlMs, name, permits, boundedOwner(owner));
+  if ('standby' in request && request.standby) store.labels.markStandby(index);
   return { type: 'grantLease', id: index, holdsLock: store.leases.holds(lease) };
 }
 
@@ -132,6 +134,7 @@ function renewLeases(store: KvStore, request: kvV1.RenewLeasesRequest, index: Lo
     const lease = store.leases.usable(id);
     if (lease === undefined) missing.push(id);
     else store.renew(lease, index, hasLabels ? { owner, ageMs: agesMs[at] ?? 0, heldMs: heldMs[at] } : undefined);
+    if (lease !== undefined && request.standby[at] === true) store.labels.markStandby(id);
   }
   return { type: 'renewLeases', missing };
 }

@@ -19,6 +19,8 @@ interface LabelRecord {
   /** Local times. Undefined in a record from a snapshot. */
   readonly grantedAt?: number | undefined;
   readonly heldAt?: number | undefined;
+  /** Whether the lease may wait indefinitely. Snapshots omit this, and the next renewal restores it. */
+  readonly isStandby?: boolean | undefined;
 }
 
 export type LabelRecords = BTree<LogIndex, LabelRecord>;
@@ -54,10 +56,19 @@ export class LeaseLabels {
     this.#records.set(id, {
       label,
       isReplicated,
+      isStandby: before.isStandby,
       owner: label.owner === '' || label.owner === before.owner ? before.owner : label.owner,
       grantedAt: Math.min(this.#grantedAt(before), now - label.ageMs),
       heldAt: label.heldMs === undefined ? undefined : Math.min(this.#heldAt(before), now - label.heldMs),
     });
+  }
+
+  markStandby(id: LogIndex): void {
+    if (!this.isStandby(id)) this.#records.set(id, { ...this.#get(id), isStandby: true });
+  }
+
+  isStandby(id: LogIndex): boolean {
+    return this.#get(id).isStandby === true;
   }
 
   /** Records that a waiter got its lock. */
