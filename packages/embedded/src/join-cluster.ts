@@ -113,7 +113,7 @@ export async function joinCluster(options: JoinOptions): Promise<SharedCluster> 
       // Rejecting a top-level `await cluster.ready()` ends the process. Let the handover finish first, and then the
       // caller of `close`, which usually exits.
       if (closing !== undefined && error instanceof NodeStoppedError) {
-        await Promise.allSettled([closing]);
+        await Promise.allSettled([Promise.resolve(closing)]);
         await new Promise<void>((resolve) => void realTime.setImmediate(resolve));
       }
       throw error;

@@ -111,8 +111,7 @@ describe('a mirror', () => {
     }
     const { revision } = await writer.set('p/k', 'unseen');
     await expect(held.waitFor(revision, { timeoutMs: 100 })).rejects.toMatchObject({ code: 'RAFT_TIMEOUT' });
-    const future = mirror.waitFor(revision + 1000, { timeoutMs: 100 });
-    await expect(future).rejects.toMatchObject({ code: 'RAFT_TIMEOUT' });
+    await expect(mirror.waitFor(revision + 1000)).rejects.toMatchObject({ code: 'RAFT_HISTORY_CHANGED' });
   });
 
   /** An older server, whose pages have no revision. Its store is empty until `k` is set at revision 5. */

@@ -11,7 +11,14 @@ test('refuses the bulk connection of a peer that has just disconnected, without 
   const connections = new InboundConnections(context as never);
   const reply = vi.fn<Inbound['reply']>();
   const inbound: Inbound = { noun: 'connection', reply, finish() {}, destroy() {} };
-  const hello = { version: PROTOCOL_VERSION, kind: 'peer', clusterId: 'raft', nodeId: '2', targetId: '1' } as const;
+  const hello = {
+    version: PROTOCOL_VERSION,
+    kind: 'peer',
+    clusterId: 'raft',
+    nodeId: '2',
+    address: '',
+    targetId: '1',
+  } as const;
 
   connections.handshake(inbound, () => ({ ...hello, bulk: true }));
   connections.handshake(inbound, () => ({ ...hello, bulk: true, clusterId: 'other' }));

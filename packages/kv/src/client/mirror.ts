@@ -43,7 +43,8 @@ export interface KvMirror extends Iterable<MirrorItem> {
   get(key: Bytes): MirrorItem | undefined;
   /**
    * Resolves once the mirror includes every change up to `revision`, such as that of a write. Rejects with
-   * `RAFT_TIMEOUT` after `timeoutMs`, by default the client's, and with `RAFT_ABORTED` if the mirror has stopped.
+   * `RAFT_TIMEOUT` after `timeoutMs`, by default the client's, with `RAFT_ABORTED` if the mirror has stopped, and with
+   * `RAFT_HISTORY_CHANGED` for a revision that this cluster has not issued.
    */
   waitFor(revision: LogIndex, options?: CallOptions): Promise<void>;
   /** Stops updating. The contents remain readable. */

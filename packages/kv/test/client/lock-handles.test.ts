@@ -136,7 +136,7 @@ describe('owners', () => {
       { name: 'größe', holders: [{ owner: 'web-2', token: other.token }], waiters: 0 },
       { name: 'l', holders: [{ owner, token: lock.token }], waiters: 1 },
     ]);
-    expect(locks.map(({ holders }) => Math.round(holders[0]!.heldMs! / 3000))).toEqual([0, 1]);
+    expect(locks.map(({ holders }) => Math.round(holders[0]!.heldMs / 3000))).toEqual([0, 1]);
     expect((await cluster.leases()).map((lease) => lease.owner)).toEqual([owner, 'web-2', 'web-2']);
   });
 

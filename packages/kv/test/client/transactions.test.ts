@@ -118,7 +118,12 @@ describe('older servers', () => {
     ['a conditional delete', (client) => client.delete('k', { ifRevision: 1 })],
   ])('make %s fail fast', async (_, call) => {
     const { client, servers, clock } = world();
-    for (const address of ['a', 'b', 'c']) servers.on(address, ({ fail }) => fail('RAFT_CHANNEL_REFUSED', 'maybe'));
+    for (const address of ['a', 'b', 'c']) {
+      // Every release serves `get`, with which `once` starts.
+      servers.on(address, ({ request, answer, fail }) =>
+        request.get ? answer({ get: {} }) : fail('RAFT_CHANNEL_REFUSED', 'maybe'),
+      );
+    }
     const outcome = watch(call(client, {} as never));
     await clock.advance(50);
     expect(outcome.error).toMatchObject({ code: 'RAFT_CHANNEL_REFUSED', maybeDone: false });
