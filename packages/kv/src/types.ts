@@ -13,6 +13,21 @@ export interface StoredChange {
   readonly ephemeral?: true;
 }
 
+/** A key's value, as a binary string, and its metadata. `lease` is 0 unless the key is attached to a lease. */
+export interface PastRecord {
+  readonly value: string;
+  readonly revision: LogIndex;
+  readonly createRevision: LogIndex;
+  readonly version: number;
+  readonly lease: LogIndex;
+}
+
+/** A change at command version 2. The metadata is the key's after the change, and all 0 for a deletion. */
+export interface DetailedChange extends Omit<StoredChange, 'ephemeral'>, Omit<PastRecord, 'value'> {
+  /** Undefined if the change created the key. */
+  readonly previous: PastRecord | undefined;
+}
+
 /**
  * The value of a key. The store and the client always set `createRevision` and `version`; they are optional so that
  * application code that builds this type need not.

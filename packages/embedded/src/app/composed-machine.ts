@@ -148,7 +148,7 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
 
   /** The node looks this up for each check, and hashes the snapshot if it is undefined, as for the store alone. */
   get digest(): () => Promise<string> {
-    return (this.#isEnabled ? () => digestOf(this.#app, this.#store) : undefined)!;
+    return this.#isEnabled ? () => digestOf(this.#app, this.#store) : this.#store.digest;
   }
 
   async restore(chunks: AsyncIterable<Uint8Array>, index?: LogIndex): Promise<void> {

@@ -98,15 +98,15 @@ export async function splitSnapshot(chunks: Chunks): Promise<{ app: Chunks | und
 
 /** Hashes each state separately, because the snapshot depends on the application's chunk boundaries. */
 export async function digestOf(app: Source & { digest?(): unknown }, store: Source): Promise<string> {
-  const hashes = [hashOf(store.snapshot()), hashOf(ownDigest(app))];
+  const hashes = [hashOf(ownDigest(store)), hashOf(ownDigest(app))];
   // Wait for both even if one fails, so that no stream stays open.
   await Promise.allSettled(hashes);
   return (await Promise.all(hashes)).join();
 }
 
-async function* ownDigest(app: Source & { digest?(): unknown }): AsyncGenerator<Uint8Array> {
-  if (app.digest === undefined) return yield* app.snapshot();
-  const value = await app.digest();
+async function* ownDigest(machine: Source & { digest?(): unknown }): AsyncGenerator<Uint8Array> {
+  if (machine.digest === undefined) return yield* machine.snapshot();
+  const value = await machine.digest();
   if (typeof value === 'string') yield Buffer.from(value);
   else if (ArrayBuffer.isView(value)) yield value as Uint8Array;
   else throw new TypeError(`digest must return a string or a Uint8Array, not ${typeof value}`);

@@ -9,13 +9,15 @@ const chunkBytes = 16 * 1024;
  * Data may span chunks, so all chunks have one size and any of them can be reused: a full queue needs no new ones.
  */
 export class ByteQueue {
-  readonly #chunks: Uint8Array[] = [];
+  #chunks: Uint8Array[] = [];
   readonly #spare: Uint8Array[] = [];
   /** The position of the first byte of the first chunk. */
   #base = 0;
   #end = 0;
   /** Unused bytes in the last chunk. */
   #free = 0;
+  /** A view may still read the bytes before this position, so their chunks are not reused. */
+  #sharedEnd = 0;
 
   /** The position of the next byte. */
   get end(): number {
@@ -43,10 +45,32 @@ export class ByteQueue {
   /** Releases the bytes before `position`. Later appends overwrite them. */
   discard(position: number): void {
     while (position - this.#base >= chunkBytes) {
-      this.#spare.push(this.#chunks.shift()!);
+      const chunk = this.#chunks.shift()!;
+      if (this.#base >= this.#sharedEnd) this.#spare.push(chunk);
       this.#base += chunkBytes;
       // Keep enough to absorb changes of different sizes, and give the rest back when the queue shrinks.
       while (this.#spare.length > 1 + this.#chunks.length / 8) this.#spare.pop();
+    }
+  }
+
+  /** Returns a queue that keeps the current bytes without copying them. Do not append to it. */
+  view(): ByteQueue {
+    const view = new ByteQueue();
+    view.#chunks = this.#chunks.slice();
+    view.#base = this.#base;
+    view.#end = view.#sharedEnd = this.#sharedEnd = this.#end;
+    return view;
+  }
+
+  /** Copies the bytes between two positions to `out[to]`. */
+  copy(start: number, end: number, out: Uint8Array, to: number): void {
+    for (let at = start - this.#base, left = end - start; left > 0;) {
+      const offset = at % chunkBytes;
+      const length = Math.min(left, chunkBytes - offset);
+      copySpan(this.#chunks[(at - offset) / chunkBytes]!, offset, offset + length, out, to);
+      at += length;
+      to += length;
+      left -= length;
     }
   }
 

@@ -1,8 +1,16 @@
 import type { LogIndex } from '@raft/core';
 import { fromBinary } from '../bytes.js';
-import type { KvChange, StoredChange } from '../types.js';
-import type { Stored } from './arena/record.js';
+import type { DetailedChange, KvChange, StoredChange } from '../types.js';
+import { noLease, type Pair, type Stored } from './arena/record.js';
 import { ByteQueue } from './byte-queue.js';
+import {
+  appendChange,
+  changeBytesOf,
+  changeHeaderBytes,
+  type ChangeSummary,
+  readChange,
+  summaryAt,
+} from './change-record.js';
 
 export interface HistoryLimits {
   readonly maxChanges: number;
@@ -12,7 +20,17 @@ export interface HistoryLimits {
 
 export const defaultHistoryLimits: HistoryLimits = { maxChanges: 100_000, maxBytes: 64 * 1024 * 1024 };
 
-/** The fields of a change in the index. Its key starts at `startField`, and its value ends where the next key starts. */
+/** The detailed changes that a snapshot is written from: all after the revision `after`, from `start` in `data`. */
+export interface HistoryView {
+  readonly after: LogIndex;
+  readonly data: ByteQueue;
+  readonly start: number;
+}
+
+/**
+ * The fields of a change in the index. Its data starts at `startField` and ends where the next change starts. The data
+ * is the key and the value, or the layout in change-record.ts for a detailed change.
+ */
 const revisionField = 0;
 const startField = 1;
 const keyLengthField = 2;
@@ -31,6 +49,8 @@ const overheadBytes = 2 * fields * Float64Array.BYTES_PER_ELEMENT;
 /**
  * The store's most recent changes, in order. When over a limit, evicts the oldest, one whole revision at a time. Adding
  * a change copies its bytes once and retains no object.
+ *
+ * From command version 2 on, changes are detailed: they include the key's metadata and its previous record.
  */
 export class History {
   readonly #limits: HistoryLimits;
@@ -41,6 +61,8 @@ export class History {
   #count = 0;
   #droppedTo: LogIndex;
   #latest: LogIndex;
+  /** The changes after this revision are detailed. */
+  #detailedAfter: LogIndex = Infinity;
 
   /** Starts empty after `revision`. */
   constructor(revision: LogIndex, limits: HistoryLimits) {
@@ -59,9 +81,24 @@ export class History {
     return this.#droppedTo + 1;
   }
 
+  /** The history has every change from this revision on, with details. Infinity before command version 2. */
+  get oldestDetailed(): LogIndex {
+    return Math.max(this.#droppedTo, this.#detailedAfter) + 1;
+  }
+
+  /** Whether to call {@link addDetailed} instead of {@link add}. */
+  get isDetailed(): boolean {
+    return this.#detailedAfter !== Infinity;
+  }
+
   /** Allocated bytes. */
   get bytes(): number {
     return this.#data.allocatedBytes + this.#index.byteLength;
+  }
+
+  /** Makes all later changes detailed. */
+  enableDetails(): void {
+    this.#detailedAfter = Math.min(this.#detailedAfter, this.#latest);
   }
 
   /** `value` is undefined for a deletion. `isEphemeral` is true if the key now has a lease or a TTL. */
@@ -75,12 +112,25 @@ export class History {
     valueEnd: number,
     isEphemeral: boolean,
   ): void {
-    this.#latest = revision;
-    this.#evictFor(revision, 1, keyEnd - keyStart + (value === undefined ? 0 : valueEnd - valueStart));
-    // The revision alone exceeds the limits, and a part of it is of no use to any watch.
-    if (revision === this.#droppedTo) return;
-    this.#push(revision, key, keyStart, keyEnd, value === undefined ? deletion : isEphemeral ? ephemeralPut : put);
+    if (!this.#admit(revision, 1, keyEnd - keyStart + (value === undefined ? 0 : valueEnd - valueStart))) return;
+    this.#push(revision, keyEnd - keyStart, kindOf(value === undefined, isEphemeral));
+    this.#data.append(key, keyStart, keyEnd);
     if (value !== undefined) this.#data.append(value, valueStart, valueEnd);
+  }
+
+  /** Call this before the map changes. `pair` is undefined for a deletion, and `previous` for a new key. */
+  addDetailed(revision: LogIndex, pair: Pair | undefined, lease: LogIndex, previous: Stored | undefined): void {
+    if (!this.#admit(revision, 1, changeBytesOf(pair, previous))) return;
+    const { keyStart, keyEnd } = pair ?? previous!;
+    this.#push(revision, keyEnd - keyStart, kindOf(pair === undefined, lease !== noLease));
+    appendChange(this.#data, revision, pair, lease, previous);
+  }
+
+  /** Adds a detailed change from a snapshot, whose writer may have had higher limits. */
+  addEncoded({ revision, keyBytes, bytes, isDeletion, lease }: ChangeSummary, source: Uint8Array, start: number): void {
+    if (!this.#admit(revision, 1, bytes)) return;
+    this.#push(revision, keyBytes, kindOf(isDeletion, lease !== noLease));
+    this.#data.append(source, start, start + bytes);
   }
 
   /** Adds `count` deletions. Calls `keyAt` only for as long as the history can hold the whole revision. */
@@ -93,7 +143,8 @@ export class History {
     for (let first = 0; first < count && revision !== this.#droppedTo; first += deletionsPerBatch) {
       const keys: Stored[] = [];
       for (let nth = first; nth < count && keys.length < deletionsPerBatch; nth++) keys.push(keyAt(nth));
-      this.#addBatch(revision, keys);
+      if (this.isDetailed) for (const key of keys) this.addDetailed(revision, undefined, noLease, key);
+      else this.#addBatch(revision, keys);
     }
   }
 
@@ -107,39 +158,91 @@ export class History {
     skip: number = 0,
   ): Generator<StoredChange, void, void> {
     for (let nth = this.#find(revision) + skip; nth < this.#count; nth++) {
-      const start = this.#startOf(nth);
-      const keyEnd = start + this.#field(nth, keyLengthField);
-      const key = this.#data.read(start, keyEnd);
+      const key = this.#keyOf(nth);
       const kind = this.#field(nth, kindField);
       let value: string | undefined;
-      if (kind !== deletion) value = needsValue?.(key) === false ? '' : this.#data.read(keyEnd, this.#startOf(nth + 1));
+      if (kind !== deletion) value = needsValue?.(key) === false ? '' : this.#valueOf(nth);
       const change = { revision: this.#field(nth, revisionField), key, value };
       yield kind === ephemeralPut ? { ...change, ephemeral: true } : change;
     }
+  }
+
+  /**
+   * Like {@link from}, with details. `revision` must be at least {@link oldestDetailed}. A change whose key is not
+   * selected has only its revision and key, so that the caller can bound its work.
+   */
+  *detailedFrom(
+    revision: LogIndex,
+    isSelected?: (key: string) => boolean,
+    skip: number = 0,
+  ): Generator<DetailedChange | StoredChange, void, void> {
+    for (let nth = this.#find(revision) + skip; nth < this.#count; nth++) {
+      const key = this.#keyOf(nth);
+      if (isSelected?.(key) === false) yield { revision: this.#field(nth, revisionField), key, value: '' };
+      else yield readChange(this.#data, this.#startOf(nth), key);
+    }
+  }
+
+  /**
+   * Yields the selected changes after `revision`, which must be at least `oldestDetailed - 1`. The `previous` of a key's
+   * first change is its record at `revision`. The history must not change during the iteration.
+   */
+  *after(revision: LogIndex, isSelected: (key: string) => boolean): Generator<DetailedChange, void, void> {
+    for (let nth = this.#find(revision + 1); nth < this.#count; nth++) {
+      const key = this.#keyOf(nth);
+      if (isSelected(key)) yield readChange(this.#data, this.#startOf(nth), key);
+    }
+  }
+
+  /** Returns the detailed changes without copying them. Later changes and evictions do not affect the view. */
+  view(): HistoryView {
+    const after = this.oldestDetailed - 1;
+    return { after, data: this.#data.view(), start: this.#startOf(this.#find(after + 1)) };
+  }
+
+  #keyOf(nth: number): string {
+    const start = this.#keyStartOf(nth);
+    return this.#data.read(start, start + this.#field(nth, keyLengthField));
+  }
+
+  #keyStartOf(nth: number): number {
+    return this.#startOf(nth) + (this.#field(nth, revisionField) > this.#detailedAfter ? changeHeaderBytes : 0);
+  }
+
+  #valueOf(nth: number): string {
+    const start = this.#keyStartOf(nth) + this.#field(nth, keyLengthField);
+    if (this.#field(nth, revisionField) <= this.#detailedAfter) return this.#data.read(start, this.#startOf(nth + 1));
+    return this.#data.read(start, start + summaryAt(this.#data, this.#startOf(nth)).valueBytes);
   }
 
   /** The keys are scattered in memory. Measuring them in a short loop first lets the CPU overlap the cache misses. */
   #addBatch(revision: LogIndex, keys: readonly Stored[]): void {
     let bytes = 0;
     for (let at = 0; at < keys.length; at++) bytes += keys[at]!.keyBytes;
-    this.#latest = revision;
-    this.#evictFor(revision, keys.length, bytes);
-    if (revision === this.#droppedTo) return;
+    if (!this.#admit(revision, keys.length, bytes)) return;
     for (let at = 0; at < keys.length; at++) {
       const { bytes: key, keyStart, keyBytes } = keys[at]!;
-      this.#push(revision, key, keyStart, keyStart + keyBytes, deletion);
+      this.#push(revision, keyBytes, deletion);
+      this.#data.append(key, keyStart, keyStart + keyBytes);
     }
   }
 
-  #push(revision: LogIndex, key: Uint8Array, keyStart: number, keyEnd: number, kind: number): void {
+  /** Frees space for changes. Returns false if their revision alone exceeds the limits, since a part of it is useless. */
+  #admit(revision: LogIndex, changes: number, bytes: number): boolean {
+    this.#latest = revision;
+    this.#evictFor(revision, changes, bytes);
+    return revision !== this.#droppedTo;
+  }
+
+  /** Indexes a change. The caller appends its data next. */
+  #push(revision: LogIndex, keyBytes: number, kind: number): void {
     if (this.#count * fields === this.#index.length) this.#growIndex();
     const index = this.#index;
     const at = this.#elementOf(this.#count++);
     index[at + revisionField] = revision;
     index[at + startField] = this.#data.end;
-    index[at + keyLengthField] = keyEnd - keyStart;
+    index[at + keyLengthField] = keyBytes;
     index[at + kindField] = kind;
-    this.#data.append(key, keyStart, keyEnd);
   }
 
   /** Evicts until `changes` with a total of `bytes` fit. If they never do, their own revision is dropped too. */
@@ -194,6 +297,10 @@ export class History {
     }
     return low;
   }
+}
+
+function kindOf(isDeletion: boolean, isEphemeral: boolean): number {
+  return isDeletion ? deletion : isEphemeral ? ephemeralPut : put;
 }
 
 export function changeOf({ key, value, revision, ephemeral }: StoredChange): KvChange {

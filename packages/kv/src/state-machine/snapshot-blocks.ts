@@ -1,6 +1,7 @@
 import { crc32, StorageError } from '@raft/core';
 import { asBuffer, concat, toBinary, writeBinary } from '../bytes.js';
 import { copySpan } from './arena/spans.js';
+import type { ByteQueue } from './byte-queue.js';
 
 // A snapshot is a sequence of blocks, independent of how it is split into chunks. Integers are little-endian.
 //
@@ -63,6 +64,11 @@ export class BlockWriter {
 
   span(bytes: Uint8Array, start: number, end: number): void {
     copySpan(bytes, start, end, this.#block, this.#at);
+    this.#at += end - start;
+  }
+
+  queued(queue: ByteQueue, start: number, end: number): void {
+    queue.copy(start, end, this.#block, this.#at);
     this.#at += end - start;
   }
 }

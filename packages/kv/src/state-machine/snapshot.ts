@@ -4,7 +4,9 @@ import { toBinary, toBytes } from '../bytes.js';
 import { maxPermits } from '../limits.js';
 import { noLease, ownTtl, type Stored } from './arena/record.js';
 import type { MapView } from './arena/view.js';
+import { changeHeaderBytes, summaryAt } from './change-record.js';
 import { type Expiration, type ExpirationId, Expirations, type ExpirationsView } from './expirations.js';
+import { defaultHistoryLimits, History, type HistoryLimits, type HistoryView } from './history.js';
 import { type Label, type LabelRecords, newLabelRecords, unlabeled } from './lease-labels.js';
 import { type LeasesView, LeaseTable } from './leases.js';
 import { KvMap } from './map.js';
@@ -15,18 +17,22 @@ import { BlockReader, BlockWriter, BodyReader, corrupt } from './snapshot-blocks
 //
 //   0  header     "raft.kv" | uint8 format
 //   3  globals *  clock | index of the latest tick | index of the latest recovery | longest TTL of a lock |
-//                 revision of the latest deletion
+//                 revision of the latest deletion | compacted revision **
+//   5  history ** the revision after which the changes are complete
+//   6  changes ** in the order in which they were made (see change-record.ts)
 //   4  leases *   in the order of their ids, each: id | lifetime | uint32 bytes of the lock's name | name |
 //                 uint32 permits ** | label **
 //   1  records    in the order of their keys, each:
 //                 uint32 bytes of the key | uint32 bytes of the value | revision | metadata * | key | value
 //   2  end        number of records | revision of the latest change, perhaps a deletion
 //
+// Kinds 5 and 6 depend on the replica's history limits, so the digest omits them.
+//
 //   metadata      uint8 flags | if flag 1: create revision, version | if flag 2: lease id | if flag 4: lifetime
 //   label         age | uint8 1 if it held its lock | time held | uint32 bytes of the owner | owner in UTF-8
 //   lifetime      TTL | index of the latest renewal | stamp, or 0 if no tick has followed the renewal
 
-const Kind = { header: 0, records: 1, end: 2, globals: 3, leases: 4 } as const;
+const Kind = { header: 0, records: 1, end: 2, globals: 3, leases: 4, history: 5, changes: 6 } as const;
 const Flag = { rewritten: 1, lease: 2, ttl: 4 } as const;
 const magic = 'raft.kv';
 const lifetimeBytes = 24;
@@ -40,10 +46,12 @@ interface Summary {
   /** The revision of the latest change. */
   latest: LogIndex;
   latestDeletion: LogIndex;
+  compactedRevision: LogIndex;
 }
 
 /** The state that a snapshot is written from. */
 export interface ContentsView extends Readonly<Summary> {
+  readonly history: HistoryView | undefined;
   readonly keys: MapView;
   readonly leases: LeasesView;
   readonly labels: LabelRecords;
@@ -56,11 +64,12 @@ export interface Contents extends Summary {
   readonly leases: LeaseTable;
   readonly labels: LabelRecords;
   expirations: Expirations;
+  history?: History;
 }
 
 export function emptyContents(): Contents {
   const tables = { map: new KvMap(), leases: new LeaseTable(), expirations: new Expirations() };
-  return { version: 0, latest: 0, latestDeletion: 0, labels: newLabelRecords(), ...tables };
+  return { version: 0, latest: 0, latestDeletion: 0, compactedRevision: 0, labels: newLabelRecords(), ...tables };
 }
 
 /** Yields the blocks of a view, returning to the event loop after each. */
@@ -83,9 +92,13 @@ function* blocksOf(view: ContentsView): Generator<Uint8Array | undefined> {
   if (isUpgraded) {
     const { clock, tickIndex } = expirations;
     const globals = [clock, tickIndex, leases.recoveredIndex, leases.longestLockTtlMs, view.latestDeletion];
+    if (version >= 2) globals.push(view.compactedRevision);
     yield out.begin(Kind.globals, 8 * globals.length)!;
     for (const value of globals) out.uint64(value);
   }
+
+  // The history comes first, because its view keeps evicted changes in memory until they are written.
+  if (view.history !== undefined) yield* historyBlocks(out, view.history);
 
   // The iterator reuses one array for all pairs.
   for (const [id, { lock, permits }] of leases.byId.entries(undefined, [])) {
@@ -130,6 +143,19 @@ function* blocksOf(view: ContentsView): Generator<Uint8Array | undefined> {
   yield out.seal();
 }
 
+function* historyBlocks(out: BlockWriter, { after, data, start }: HistoryView): Generator<Uint8Array> {
+  yield out.begin(Kind.history, 8)!;
+  out.uint64(after);
+  for (let at = start; at < data.end;) {
+    const { bytes } = summaryAt(data, at);
+    const full = out.begin(Kind.changes, bytes);
+    if (full !== undefined) yield full;
+    out.queued(data, at, at + bytes);
+    at += bytes;
+    data.discard(at);
+  }
+}
+
 function metadataBytes({ version, lease }: Stored): number {
   return 1 + (version > 1 ? 16 : 0) + (lease === ownTtl ? lifetimeBytes : lease === noLease ? 0 : 8);
 }
@@ -161,9 +187,10 @@ function writeLifetime(out: BlockWriter, { records, tickIndex }: ExpirationsView
 export async function readSnapshot(
   chunks: AsyncIterable<Uint8Array>,
   progress: (partial: Contents) => void,
+  historyLimits: HistoryLimits = defaultHistoryLimits,
 ): Promise<Contents> {
   const blocks = new BlockReader();
-  const reader = new ContentsReader();
+  const reader = new ContentsReader(historyLimits);
   for await (const chunk of chunks) {
     blocks.push(chunk);
     for (let body = blocks.next(); body !== undefined; body = blocks.next()) {
@@ -183,6 +210,11 @@ class ContentsReader {
   readonly contents: Contents = emptyContents();
   #previousKind: number | undefined;
   #lastLease: LogIndex = 0;
+  readonly #historyLimits: HistoryLimits;
+
+  constructor(historyLimits: HistoryLimits) {
+    this.#historyLimits = historyLimits;
+  }
 
   get isComplete(): boolean {
     return this.#previousKind === Kind.end;
@@ -197,6 +229,8 @@ class ContentsReader {
     else if (kind === Kind.records) while (!body.done) this.#readRecord(body);
     else if (kind === Kind.end) this.#readEnd(body);
     else if (kind === Kind.leases && previous >= Kind.globals) while (!body.done) this.#readLease(body);
+    else if (kind === Kind.history && previous === Kind.globals && this.contents.version >= 2) this.#readHistory(body);
+    else if (kind === Kind.changes && previous >= Kind.history) while (!body.done) this.#readChange(body);
     else throw corrupt(`unknown block kind ${kind}`);
     if (!body.done) throw corrupt(`unexpected data in a block of kind ${kind}`);
     this.#previousKind = kind;
@@ -216,6 +250,21 @@ class ContentsReader {
     contents.leases.recoveredIndex = body.uint64();
     contents.leases.longestLockTtlMs = body.uint64();
     contents.latestDeletion = body.uint64();
+    if (contents.version >= 2) contents.compactedRevision = body.uint64();
+  }
+
+  #readHistory(body: BodyReader): void {
+    this.contents.history = new History(body.uint64(), this.#historyLimits);
+    this.contents.history.enableDetails();
+  }
+
+  #readChange(body: BodyReader): void {
+    const history = this.contents.history!;
+    const start = body.take(changeHeaderBytes);
+    const summary = summaryAt(body.bytes, start);
+    body.take(summary.bytes - changeHeaderBytes);
+    if (!(summary.revision >= history.latest)) throw corrupt('changes are out of order');
+    history.addEncoded(summary, body.bytes, start);
   }
 
   #readLease(body: BodyReader): void {
@@ -265,7 +314,10 @@ class ContentsReader {
   #readEnd(body: BodyReader): void {
     const { size } = this.contents.map;
     if (body.uint64() !== size) throw corrupt(`the end block does not match the ${size} records read`);
-    this.contents.latest = body.uint64();
+    const latest = body.uint64();
+    if ((this.contents.history?.latest ?? latest) !== latest)
+      throw corrupt('the history does not end at the latest change');
+    this.contents.latest = latest;
   }
 }
 

@@ -1,7 +1,16 @@
-import type { Applied, AttachContext, Codec, CommandVersions, LogIndex, StateMachine } from '@raft/core';
+import {
+  type Applied,
+  type AttachContext,
+  type Codec,
+  type CommandVersions,
+  InvalidArgumentError,
+  type LogIndex,
+  type StateMachine,
+} from '@raft/core';
 import { checkObject, checkType, fromDecimal, wrongNumber } from '@raft/core/internal';
 import { attachExpiry } from '../expiry/attach.js';
 import { attachMonitoring } from '../monitoring/attach.js';
+import { nodeModule } from '../node-module.js';
 import type { KvAnswer, KvQuery, KvResult } from '../types.js';
 import type { MapView } from './arena/view.js';
 import { applyCommand, commandVersions } from './commands.js';
@@ -108,13 +117,22 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
   }
 
   /**
-   * Replaces the state and clears the history, so watches see only later changes. If the stream is truncated or
+   * From command version 2 on, hashes the state without the history, whose length differs between replicas. Before that
+   * it is undefined, so that the node hashes the snapshot, as older members do.
+   */
+  get digest(): () => Promise<string> {
+    return (this.#store.version >= 2 ? () => this.#digest() : undefined)!;
+  }
+
+  /**
+   * Replaces the state and the history. Before command version 2, snapshots have no history, so watches see only later
+   * changes. If the stream is truncated or
    * corrupt, throws {@link StorageError} `RAFT_STORAGE_CORRUPT` and leaves the store empty.
    */
   async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
     // Release the old state first, since two may not fit in memory. The node does not read until the restore succeeds.
     this.#store.replaceWith(emptyContents());
-    this.#store.replaceWith(await readSnapshot(chunks, (partial) => this.#hold(partial)));
+    this.#store.replaceWith(await readSnapshot(chunks, (partial) => this.#hold(partial), this.#store.historyLimits));
   }
 
   /**
@@ -123,6 +141,13 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
    */
   recovered(index: LogIndex): void {
     this.#store.recovered(index);
+  }
+
+  async #digest(): Promise<string> {
+    const hash = nodeModule?.('node:crypto')?.createHash('sha256');
+    if (hash === undefined) throw new InvalidArgumentError('the node:crypto module is not available');
+    for await (const block of this.#read({ ...this.#store.view(), history: undefined })) hash.update(block);
+    return hash.digest('hex');
   }
 
   async *#read(view: ContentsView): AsyncGenerator<Uint8Array> {
@@ -145,10 +170,10 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
     }
   }
 
-  #hold({ map, leases, expirations }: Pick<Contents, 'map' | 'leases' | 'expirations'>): void {
+  #hold({ map, leases, expirations, history }: Pick<Contents, 'map' | 'leases' | 'expirations' | 'history'>): void {
     if (this.#memory === undefined) return;
     const { allocatedBytes, gapBytes } = map;
     const objectBytes = leases.bytes + expirations.bytes;
-    this.#memory.hold(allocatedBytes - gapBytes + objectBytes + this.#store.history.bytes, { objectBytes, gapBytes });
+    this.#memory.hold(allocatedBytes - gapBytes + objectBytes + (history?.bytes ?? 0), { objectBytes, gapBytes });
   }
 }

@@ -30,12 +30,14 @@ export class KvStore {
   map: KvMap = new KvMap();
   leases: LeaseTable = new LeaseTable();
   history: History;
+  /** The revision of etcd's latest Compact request. It is replicated, and does not shorten the history. */
+  compactedRevision: LogIndex = 0;
   /** Called when there are new keys to {@link purge}. */
   onTombstones: (() => void) | undefined;
   /** Called after a key with a TTL is written, with the key as a binary string. Must not throw. */
   onTtlWrite: ((key: string) => void) | undefined;
   lockObserver: LockObserver | undefined;
-  readonly #historyLimits: HistoryLimits;
+  readonly historyLimits: HistoryLimits;
   readonly #maxImmediateKeys: number;
   /** The number of keys that `#deleteAll` has removed immediately for the command at `index`. */
   #immediate = { index: 0, keys: 0 };
@@ -46,7 +48,7 @@ export class KvStore {
 
   constructor(historyLimits: HistoryLimits, maxImmediateKeys: number = defaultImmediateKeys) {
     this.#maxImmediateKeys = maxImmediateKeys;
-    this.#historyLimits = historyLimits;
+    this.historyLimits = historyLimits;
     this.history = new History(0, historyLimits);
   }
 
@@ -68,9 +70,18 @@ export class KvStore {
     return this.isUpgraded ? this.#latestDeletion : this.history.latest;
   }
 
+  /**
+   * The lowest revision whose keys this replica can reconstruct with `history.after`. It depends on the replica's history
+   * limits, so no command may depend on it. Revisions from before command version 2 count as compacted.
+   */
+  get oldestReadable(): LogIndex {
+    return Math.max(this.compactedRevision, this.history.oldestDetailed - 1);
+  }
+
   upgrade(version: number = 1): void {
     this.#latestDeletion = this.latestDeletion;
     this.#version = Math.max(this.#version, version);
+    if (this.#version >= 2) this.history.enableDetails();
   }
 
   /** Writes a key and detaches it from its previous lease or TTL. `current` is the key's item, if it exists. */
@@ -93,7 +104,8 @@ export class KvStore {
   }
 
   delete(stored: Stored, index: LogIndex): void {
-    this.history.add(index, stored.bytes, stored.keyStart, stored.keyEnd, undefined, 0, 0, false);
+    if (this.history.isDetailed) this.history.addDetailed(index, undefined, noLease, stored);
+    else this.history.add(index, stored.bytes, stored.keyStart, stored.keyEnd, undefined, 0, 0, false);
     this.#remove(stored);
     this.#latestDeletion = index;
   }
@@ -194,7 +206,8 @@ export class KvStore {
    */
   recovered(index: LogIndex): void {
     // The history lacks the changes made after the backup, so every replica must reject watches from before `index`.
-    this.history = new History(index, this.#historyLimits);
+    this.history = new History(index, this.historyLimits);
+    if (this.#version >= 2) this.history.enableDetails();
     this.#latestDeletion = index;
     if (!this.isUpgraded) return;
     for (const lease of this.leases.from(0)) this.renew(lease, index);
@@ -209,6 +222,8 @@ export class KvStore {
       version: this.#version,
       latest,
       latestDeletion: this.latestDeletion,
+      compactedRevision: this.compactedRevision,
+      history: this.history.isDetailed ? this.history.view() : undefined,
       keys: this.map.view(),
       leases: this.leases.view(),
       labels: this.labels.view(),
@@ -216,7 +231,7 @@ export class KvStore {
     };
   }
 
-  /** Replaces the state and clears the history. */
+  /** Replaces the state. The history starts empty unless `contents` has one. */
   replaceWith(contents: Contents): void {
     this.#version = contents.version;
     this.#latestDeletion = contents.latestDeletion;
@@ -224,7 +239,9 @@ export class KvStore {
     this.leases = contents.leases;
     this.labels.replaceWith(contents.labels);
     this.lockChanges.forget();
-    this.history = new History(contents.latest, this.#historyLimits);
+    this.history = contents.history ?? new History(contents.latest, this.historyLimits);
+    if (this.#version >= 2) this.history.enableDetails();
+    this.compactedRevision = contents.compactedRevision;
     this.expirations.replaceWith(contents.expirations);
   }
 
@@ -271,10 +288,11 @@ export class KvStore {
     const isRewrite = current !== undefined && this.isUpgraded;
     const createRevision = isRewrite ? current.createRevision : revision;
     const metadata = { revision, createRevision, version: isRewrite ? current.version + 1 : 1, lease };
+    const { bytes, keyStart, keyEnd, valueStart, valueEnd } = pair;
+    if (this.history.isDetailed) this.history.addDetailed(revision, pair, lease, current);
+    else this.history.add(revision, bytes, keyStart, keyEnd, bytes, valueStart, valueEnd, lease !== noLease);
     const handle = current === undefined ? this.#add(pair, metadata) : current.handle;
     if (current !== undefined) this.map.replace(current, pair, metadata);
-    const { bytes, keyStart, keyEnd, valueStart, valueEnd } = pair;
-    this.history.add(revision, bytes, keyStart, keyEnd, bytes, valueStart, valueEnd, lease !== noLease);
     return handle;
   }
 
