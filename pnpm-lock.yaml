@@ -171,6 +171,9 @@ importers:
       '@raft/core':
         specifier: workspace:^
         version: link:../../packages/core
+      '@raft/etcd':
+        specifier: workspace:^
+        version: link:../../packages/etcd
       '@raft/kv':
         specifier: workspace:^
         version: link:../../packages/kv
@@ -271,6 +274,24 @@ importers:
       croner:
         specifier: 11.0.0
         version: 11.0.0
+
+  packages/etcd:
+    dependencies:
+      '@raft/core':
+        specifier: workspace:^
+        version: link:../core
+      '@raft/kv':
+        specifier: workspace:^
+        version: link:../kv
+      '@raft/net':
+        specifier: workspace:^
+        version: link:../net
+      '@raft/proto':
+        specifier: workspace:^
+        version: link:../../proto
+      '@raft/service':
+        specifier: workspace:^
+        version: link:../service
 
   packages/kv:
     dependencies:

@@ -25,6 +25,7 @@ const allowed: readonly (readonly [folder: RegExp, imports: RegExp])[] = [
   [/^packages\/storage-/, /^(packages\/(core|storage-common)|proto)$/],
   [/^packages\/(transport-|cli$)/, /^(packages\/(core|net)|proto)$/],
   [/^packages\/(kv|monitor)$/, /^(packages\/(core|service)|proto)$/],
+  [/^packages\/etcd$/, /^(packages\/(core|service|kv|net)|proto)$/],
   [/^packages\/embedded$/, /^(packages\/(core|net|service|kv|storage-(common|file|memory)|transport-tcp)|proto)$/],
   [/^packages\/testkit$/, /^(packages\/(core|service|kv)|proto)$/],
   [/^apps\/cluster$/, /^apps\/server$/],

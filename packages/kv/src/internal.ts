@@ -1,4 +1,4 @@
-// Shared with @raft/testkit. Not covered by the compatibility promise.
+// Shared with the other packages. Not covered by the compatibility promise.
 
 /** @internal */
 export type { StoreAnswer, StoreQuery, StoreResult } from './types.js';
@@ -14,3 +14,5 @@ export type { CronContext, CronJob, CronOptions } from './runs/cron.js';
 export type { Schedule } from './runs/plan.js';
 export { isFailing, isOverdue } from './runs/state.js';
 export type { JobOverview, LockOverview, RunOverview, StoreOverview } from './monitoring/types.js';
+export { resolveLimits } from './limits.js';
+export type { StoreNode } from './server/node.js';

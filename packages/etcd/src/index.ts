@@ -1,0 +1,1 @@
+export { allMethods } from './methods.js';

@@ -1,0 +1,6 @@
+import type { EtcdContext } from '../context.js';
+import type { Method } from '../method.js';
+
+export function kvMethods(_context: EtcdContext): Method[] {
+  return [];
+}
