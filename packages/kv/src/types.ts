@@ -1,4 +1,5 @@
 import type { LogIndex } from '@raft/core';
+import type { EtcdQuery, EtcdResult } from './state-machine/etcd/types.js';
 
 /**
  * The change that one command made to one key, with binary strings (see bytes.ts). It is immutable, because watches
@@ -151,6 +152,7 @@ export interface KvChanges {
 
 /** The result of an applied command. */
 export type StoreResult =
+  | EtcdResult
   | ({ readonly type: 'set' } & SetResult)
   | ({ readonly type: 'delete' } & DeleteResult)
   | ({ readonly type: 'compareAndSet' } & CompareAndSetResult)
@@ -171,6 +173,7 @@ export type StoreResult =
   | { readonly type: 'malformed' };
 
 export type StoreQuery =
+  | EtcdQuery
   | { readonly type: 'getMany'; readonly keys: readonly Uint8Array[] }
   /** Lists at most 1000 leases whose id is greater than `after`. `withLabels` adds owners and ages, which vary by replica. */
   | { readonly type: 'listLeases'; readonly after: LogIndex; readonly withLabels?: boolean }
@@ -232,6 +235,7 @@ export type StoreQuery =
     };
 
 export type StoreAnswer =
+  | EtcdResult
   | ({ readonly type: 'getMany' } & GetManyResult)
   | { readonly type: 'listLeases'; readonly leases: readonly LeaseInfo[]; readonly more: boolean }
   | { readonly type: 'listLocks'; readonly locks: readonly StoredLock[]; readonly more: boolean }

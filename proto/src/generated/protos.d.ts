@@ -4175,8 +4175,14 @@ export namespace kv {
             /** Command grantPermit. */
             grantPermit?: (kv.v1.GrantPermitRequest.$Properties|null);
 
+            /** Command etcd. */
+            etcd?: (kv.v1.EtcdOperation.$Properties|null);
+
+            /** Command etcdCompact. */
+            etcdCompact?: (kv.v1.EtcdCompaction.$Properties|null);
+
             /** Command body. */
-            body?: ("set"|"delete"|"compareAndSet"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"expire"|"tick"|"grantPermit");
+            body?: ("set"|"delete"|"compareAndSet"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"expire"|"tick"|"grantPermit"|"etcd"|"etcdCompact");
 
             /**
              * Encodes the specified Command message. Does not implicitly {@link kv.v1.Command.verify|verify} messages.
@@ -4232,8 +4238,14 @@ export namespace kv {
                 /** Command grantPermit */
                 grantPermit?: (kv.v1.GrantPermitRequest.$Properties|null);
 
+                /** Command etcd */
+                etcd?: (kv.v1.EtcdOperation.$Properties|null);
+
+                /** Command etcdCompact */
+                etcdCompact?: (kv.v1.EtcdCompaction.$Properties|null);
+
                 /** Command body */
-                body?: ("set"|"delete"|"compareAndSet"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"expire"|"tick"|"grantPermit");
+                body?: ("set"|"delete"|"compareAndSet"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"expire"|"tick"|"grantPermit"|"etcd"|"etcdCompact");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -4251,10 +4263,598 @@ export namespace kv {
               expire?: kv.v1.ExpireCommand.$Shape|null;
               tick?: kv.v1.TickCommand.$Shape|null;
               grantPermit?: kv.v1.GrantPermitRequest.$Shape|null;
+              etcd?: kv.v1.EtcdOperation.$Shape|null;
+              etcdCompact?: kv.v1.EtcdCompaction.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null; grantPermit?: null }|{ body?: "set"; set: kv.v1.SetRequest.$Shape; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null; grantPermit?: null }|{ body?: "delete"; set?: null; "delete": kv.v1.DeleteRequest.$Shape; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null; grantPermit?: null }|{ body?: "compareAndSet"; set?: null; "delete"?: null; compareAndSet: kv.v1.CompareAndSetRequest.$Shape; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null; grantPermit?: null }|{ body?: "transaction"; set?: null; "delete"?: null; compareAndSet?: null; transaction: kv.v1.TransactionRequest.$Shape; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null; grantPermit?: null }|{ body?: "grantLease"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease: kv.v1.GrantLeaseRequest.$Shape; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null; grantPermit?: null }|{ body?: "renewLeases"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases: kv.v1.RenewLeasesRequest.$Shape; revokeLease?: null; expire?: null; tick?: null; grantPermit?: null }|{ body?: "revokeLease"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease: kv.v1.RevokeLeaseRequest.$Shape; expire?: null; tick?: null; grantPermit?: null }|{ body?: "expire"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire: kv.v1.ExpireCommand.$Shape; tick?: null; grantPermit?: null }|{ body?: "tick"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick: kv.v1.TickCommand.$Shape; grantPermit?: null }|{ body?: "grantPermit"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null; grantPermit: kv.v1.GrantPermitRequest.$Shape })
+              ({ body?: undefined; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null; grantPermit?: null; etcd?: null; etcdCompact?: null }|{ body?: "set"; set: kv.v1.SetRequest.$Shape; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null; grantPermit?: null; etcd?: null; etcdCompact?: null }|{ body?: "delete"; set?: null; "delete": kv.v1.DeleteRequest.$Shape; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null; grantPermit?: null; etcd?: null; etcdCompact?: null }|{ body?: "compareAndSet"; set?: null; "delete"?: null; compareAndSet: kv.v1.CompareAndSetRequest.$Shape; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null; grantPermit?: null; etcd?: null; etcdCompact?: null }|{ body?: "transaction"; set?: null; "delete"?: null; compareAndSet?: null; transaction: kv.v1.TransactionRequest.$Shape; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null; grantPermit?: null; etcd?: null; etcdCompact?: null }|{ body?: "grantLease"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease: kv.v1.GrantLeaseRequest.$Shape; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null; grantPermit?: null; etcd?: null; etcdCompact?: null }|{ body?: "renewLeases"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases: kv.v1.RenewLeasesRequest.$Shape; revokeLease?: null; expire?: null; tick?: null; grantPermit?: null; etcd?: null; etcdCompact?: null }|{ body?: "revokeLease"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease: kv.v1.RevokeLeaseRequest.$Shape; expire?: null; tick?: null; grantPermit?: null; etcd?: null; etcdCompact?: null }|{ body?: "expire"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire: kv.v1.ExpireCommand.$Shape; tick?: null; grantPermit?: null; etcd?: null; etcdCompact?: null }|{ body?: "tick"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick: kv.v1.TickCommand.$Shape; grantPermit?: null; etcd?: null; etcdCompact?: null }|{ body?: "grantPermit"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null; grantPermit: kv.v1.GrantPermitRequest.$Shape; etcd?: null; etcdCompact?: null }|{ body?: "etcd"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null; grantPermit?: null; etcd: kv.v1.EtcdOperation.$Shape; etcdCompact?: null }|{ body?: "etcdCompact"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null; grantPermit?: null; etcd?: null; etcdCompact: kv.v1.EtcdCompaction.$Shape })
             );
+        }
+
+        /**
+         * Properties of an EtcdOperation.
+         * @deprecated Use kv.v1.EtcdOperation.$Properties instead.
+         */
+        interface IEtcdOperation extends kv.v1.EtcdOperation.$Properties {
+        }
+
+        /** Represents an EtcdOperation. */
+        class EtcdOperation {
+
+            /**
+             * Constructs a new EtcdOperation.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.EtcdOperation.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** EtcdOperation range. */
+            range?: (kv.v1.EtcdOperation.Range.$Properties|null);
+
+            /** EtcdOperation put. */
+            put?: (kv.v1.EtcdOperation.Put.$Properties|null);
+
+            /** EtcdOperation deleteRange. */
+            deleteRange?: (kv.v1.EtcdOperation.DeleteRange.$Properties|null);
+
+            /** EtcdOperation txn. */
+            txn?: (kv.v1.EtcdOperation.Txn.$Properties|null);
+
+            /** EtcdOperation body. */
+            body?: ("range"|"put"|"deleteRange"|"txn");
+
+            /**
+             * Encodes the specified EtcdOperation message. Does not implicitly {@link kv.v1.EtcdOperation.verify|verify} messages.
+             * @param message EtcdOperation message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.EtcdOperation.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an EtcdOperation message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.EtcdOperation & kv.v1.EtcdOperation.$Shape} EtcdOperation
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.EtcdOperation & kv.v1.EtcdOperation.$Shape;
+        }
+
+        namespace EtcdOperation {
+
+            /** Properties of an EtcdOperation. */
+            interface $Properties {
+
+                /** EtcdOperation range */
+                range?: (kv.v1.EtcdOperation.Range.$Properties|null);
+
+                /** EtcdOperation put */
+                put?: (kv.v1.EtcdOperation.Put.$Properties|null);
+
+                /** EtcdOperation deleteRange */
+                deleteRange?: (kv.v1.EtcdOperation.DeleteRange.$Properties|null);
+
+                /** EtcdOperation txn */
+                txn?: (kv.v1.EtcdOperation.Txn.$Properties|null);
+
+                /** EtcdOperation body */
+                body?: ("range"|"put"|"deleteRange"|"txn");
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Narrowed shape of an EtcdOperation. */
+            type $Shape = {
+              range?: kv.v1.EtcdOperation.Range.$Shape|null;
+              put?: kv.v1.EtcdOperation.Put.$Shape|null;
+              deleteRange?: kv.v1.EtcdOperation.DeleteRange.$Shape|null;
+              txn?: kv.v1.EtcdOperation.Txn.$Shape|null;
+              $unknowns?: Uint8Array[];
+            } & (
+              ({ body?: undefined; range?: null; put?: null; deleteRange?: null; txn?: null }|{ body?: "range"; range: kv.v1.EtcdOperation.Range.$Shape; put?: null; deleteRange?: null; txn?: null }|{ body?: "put"; range?: null; put: kv.v1.EtcdOperation.Put.$Shape; deleteRange?: null; txn?: null }|{ body?: "deleteRange"; range?: null; put?: null; deleteRange: kv.v1.EtcdOperation.DeleteRange.$Shape; txn?: null }|{ body?: "txn"; range?: null; put?: null; deleteRange?: null; txn: kv.v1.EtcdOperation.Txn.$Shape })
+            );
+
+            /**
+             * Properties of a Range.
+             * @deprecated Use kv.v1.EtcdOperation.Range.$Properties instead.
+             */
+            interface IRange extends kv.v1.EtcdOperation.Range.$Properties {
+            }
+
+            /** Represents a Range. */
+            class Range {
+
+                /**
+                 * Constructs a new Range.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kv.v1.EtcdOperation.Range.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Range key. */
+                key: Uint8Array;
+
+                /** Range rangeEnd. */
+                rangeEnd: Uint8Array;
+
+                /** Range limit. */
+                limit: number;
+
+                /** Range revision. */
+                revision: number;
+
+                /** Range sortOrder. */
+                sortOrder: number;
+
+                /** Range sortTarget. */
+                sortTarget: number;
+
+                /** Range keysOnly. */
+                keysOnly: boolean;
+
+                /** Range countOnly. */
+                countOnly: boolean;
+
+                /** Range minModRevision. */
+                minModRevision: number;
+
+                /** Range maxModRevision. */
+                maxModRevision: number;
+
+                /** Range minCreateRevision. */
+                minCreateRevision: number;
+
+                /** Range maxCreateRevision. */
+                maxCreateRevision: number;
+
+                /**
+                 * Encodes the specified Range message. Does not implicitly {@link kv.v1.EtcdOperation.Range.verify|verify} messages.
+                 * @param message Range message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: kv.v1.EtcdOperation.Range.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Range message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {kv.v1.EtcdOperation.Range & kv.v1.EtcdOperation.Range.$Shape} Range
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.EtcdOperation.Range & kv.v1.EtcdOperation.Range.$Shape;
+            }
+
+            namespace Range {
+
+                /** Properties of a Range. */
+                interface $Properties {
+
+                    /** Range key */
+                    key?: (Uint8Array|null);
+
+                    /** Range rangeEnd */
+                    rangeEnd?: (Uint8Array|null);
+
+                    /** Range limit */
+                    limit?: (number|null);
+
+                    /** Range revision */
+                    revision?: (number|null);
+
+                    /** Range sortOrder */
+                    sortOrder?: (number|null);
+
+                    /** Range sortTarget */
+                    sortTarget?: (number|null);
+
+                    /** Range keysOnly */
+                    keysOnly?: (boolean|null);
+
+                    /** Range countOnly */
+                    countOnly?: (boolean|null);
+
+                    /** Range minModRevision */
+                    minModRevision?: (number|null);
+
+                    /** Range maxModRevision */
+                    maxModRevision?: (number|null);
+
+                    /** Range minCreateRevision */
+                    minCreateRevision?: (number|null);
+
+                    /** Range maxCreateRevision */
+                    maxCreateRevision?: (number|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Range. */
+                type $Shape = kv.v1.EtcdOperation.Range.$Properties;
+            }
+
+            /**
+             * Properties of a Put.
+             * @deprecated Use kv.v1.EtcdOperation.Put.$Properties instead.
+             */
+            interface IPut extends kv.v1.EtcdOperation.Put.$Properties {
+            }
+
+            /** Represents a Put. */
+            class Put {
+
+                /**
+                 * Constructs a new Put.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kv.v1.EtcdOperation.Put.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Put key. */
+                key: Uint8Array;
+
+                /** Put value. */
+                value: Uint8Array;
+
+                /** Put lease. */
+                lease: number;
+
+                /** Put prevKv. */
+                prevKv: boolean;
+
+                /** Put ignoreValue. */
+                ignoreValue: boolean;
+
+                /** Put ignoreLease. */
+                ignoreLease: boolean;
+
+                /**
+                 * Encodes the specified Put message. Does not implicitly {@link kv.v1.EtcdOperation.Put.verify|verify} messages.
+                 * @param message Put message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: kv.v1.EtcdOperation.Put.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Put message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {kv.v1.EtcdOperation.Put & kv.v1.EtcdOperation.Put.$Shape} Put
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.EtcdOperation.Put & kv.v1.EtcdOperation.Put.$Shape;
+            }
+
+            namespace Put {
+
+                /** Properties of a Put. */
+                interface $Properties {
+
+                    /** Put key */
+                    key?: (Uint8Array|null);
+
+                    /** Put value */
+                    value?: (Uint8Array|null);
+
+                    /** Put lease */
+                    lease?: (number|null);
+
+                    /** Put prevKv */
+                    prevKv?: (boolean|null);
+
+                    /** Put ignoreValue */
+                    ignoreValue?: (boolean|null);
+
+                    /** Put ignoreLease */
+                    ignoreLease?: (boolean|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Put. */
+                type $Shape = kv.v1.EtcdOperation.Put.$Properties;
+            }
+
+            /**
+             * Properties of a DeleteRange.
+             * @deprecated Use kv.v1.EtcdOperation.DeleteRange.$Properties instead.
+             */
+            interface IDeleteRange extends kv.v1.EtcdOperation.DeleteRange.$Properties {
+            }
+
+            /** Represents a DeleteRange. */
+            class DeleteRange {
+
+                /**
+                 * Constructs a new DeleteRange.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kv.v1.EtcdOperation.DeleteRange.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** DeleteRange key. */
+                key: Uint8Array;
+
+                /** DeleteRange rangeEnd. */
+                rangeEnd: Uint8Array;
+
+                /** DeleteRange prevKv. */
+                prevKv: boolean;
+
+                /**
+                 * Encodes the specified DeleteRange message. Does not implicitly {@link kv.v1.EtcdOperation.DeleteRange.verify|verify} messages.
+                 * @param message DeleteRange message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: kv.v1.EtcdOperation.DeleteRange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a DeleteRange message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {kv.v1.EtcdOperation.DeleteRange & kv.v1.EtcdOperation.DeleteRange.$Shape} DeleteRange
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.EtcdOperation.DeleteRange & kv.v1.EtcdOperation.DeleteRange.$Shape;
+            }
+
+            namespace DeleteRange {
+
+                /** Properties of a DeleteRange. */
+                interface $Properties {
+
+                    /** DeleteRange key */
+                    key?: (Uint8Array|null);
+
+                    /** DeleteRange rangeEnd */
+                    rangeEnd?: (Uint8Array|null);
+
+                    /** DeleteRange prevKv */
+                    prevKv?: (boolean|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a DeleteRange. */
+                type $Shape = kv.v1.EtcdOperation.DeleteRange.$Properties;
+            }
+
+            /**
+             * Properties of a Compare.
+             * @deprecated Use kv.v1.EtcdOperation.Compare.$Properties instead.
+             */
+            interface ICompare extends kv.v1.EtcdOperation.Compare.$Properties {
+            }
+
+            /** Represents a Compare. */
+            class Compare {
+
+                /**
+                 * Constructs a new Compare.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kv.v1.EtcdOperation.Compare.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Compare key. */
+                key: Uint8Array;
+
+                /** Compare rangeEnd. */
+                rangeEnd: Uint8Array;
+
+                /** Compare target. */
+                target: number;
+
+                /** Compare result. */
+                result: number;
+
+                /** Compare value. */
+                value: Uint8Array;
+
+                /** Compare number. */
+                number: number;
+
+                /**
+                 * Encodes the specified Compare message. Does not implicitly {@link kv.v1.EtcdOperation.Compare.verify|verify} messages.
+                 * @param message Compare message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: kv.v1.EtcdOperation.Compare.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Compare message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {kv.v1.EtcdOperation.Compare & kv.v1.EtcdOperation.Compare.$Shape} Compare
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.EtcdOperation.Compare & kv.v1.EtcdOperation.Compare.$Shape;
+            }
+
+            namespace Compare {
+
+                /** Properties of a Compare. */
+                interface $Properties {
+
+                    /** Compare key */
+                    key?: (Uint8Array|null);
+
+                    /** Compare rangeEnd */
+                    rangeEnd?: (Uint8Array|null);
+
+                    /** Compare target */
+                    target?: (number|null);
+
+                    /** Compare result */
+                    result?: (number|null);
+
+                    /** Compare value */
+                    value?: (Uint8Array|null);
+
+                    /** Compare number */
+                    number?: (number|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Compare. */
+                type $Shape = kv.v1.EtcdOperation.Compare.$Properties;
+            }
+
+            /**
+             * Properties of a Txn.
+             * @deprecated Use kv.v1.EtcdOperation.Txn.$Properties instead.
+             */
+            interface ITxn extends kv.v1.EtcdOperation.Txn.$Properties {
+            }
+
+            /** Represents a Txn. */
+            class Txn {
+
+                /**
+                 * Constructs a new Txn.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kv.v1.EtcdOperation.Txn.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Txn compare. */
+                compare: kv.v1.EtcdOperation.Compare.$Properties[];
+
+                /** Txn success. */
+                success: kv.v1.EtcdOperation.$Properties[];
+
+                /** Txn failure. */
+                failure: kv.v1.EtcdOperation.$Properties[];
+
+                /**
+                 * Encodes the specified Txn message. Does not implicitly {@link kv.v1.EtcdOperation.Txn.verify|verify} messages.
+                 * @param message Txn message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: kv.v1.EtcdOperation.Txn.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Txn message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {kv.v1.EtcdOperation.Txn & kv.v1.EtcdOperation.Txn.$Shape} Txn
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.EtcdOperation.Txn & kv.v1.EtcdOperation.Txn.$Shape;
+            }
+
+            namespace Txn {
+
+                /** Properties of a Txn. */
+                interface $Properties {
+
+                    /** Txn compare */
+                    compare?: (kv.v1.EtcdOperation.Compare.$Properties[]|null);
+
+                    /** Txn success */
+                    success?: (kv.v1.EtcdOperation.$Properties[]|null);
+
+                    /** Txn failure */
+                    failure?: (kv.v1.EtcdOperation.$Properties[]|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Txn. */
+                type $Shape = {
+                  compare?: kv.v1.EtcdOperation.Compare.$Shape[]|null;
+                  success?: kv.v1.EtcdOperation.$Shape[]|null;
+                  failure?: kv.v1.EtcdOperation.$Shape[]|null;
+                  $unknowns?: Uint8Array[];
+                };
+            }
+        }
+
+        /**
+         * Properties of an EtcdCompaction.
+         * @deprecated Use kv.v1.EtcdCompaction.$Properties instead.
+         */
+        interface IEtcdCompaction extends kv.v1.EtcdCompaction.$Properties {
+        }
+
+        /** Represents an EtcdCompaction. */
+        class EtcdCompaction {
+
+            /**
+             * Constructs a new EtcdCompaction.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.EtcdCompaction.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** EtcdCompaction revision. */
+            revision: number;
+
+            /**
+             * Encodes the specified EtcdCompaction message. Does not implicitly {@link kv.v1.EtcdCompaction.verify|verify} messages.
+             * @param message EtcdCompaction message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.EtcdCompaction.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an EtcdCompaction message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.EtcdCompaction & kv.v1.EtcdCompaction.$Shape} EtcdCompaction
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.EtcdCompaction & kv.v1.EtcdCompaction.$Shape;
+        }
+
+        namespace EtcdCompaction {
+
+            /** Properties of an EtcdCompaction. */
+            interface $Properties {
+
+                /** EtcdCompaction revision */
+                revision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an EtcdCompaction. */
+            type $Shape = kv.v1.EtcdCompaction.$Properties;
         }
 
         /**

@@ -5,6 +5,8 @@ import { maxOwnerBytes, maxPermits } from '../limits.js';
 import type { StoreResult } from '../types.js';
 import { type CommandSpans, parseCommand } from '../wire/command.js';
 import type { Stored } from './arena/record.js';
+import { applyEtcd, compactEtcd } from './etcd/evaluation.js';
+import type { EtcdOperation } from './etcd/types.js';
 import { valueOf } from './map.js';
 import { parsePlainSet } from './plain-set.js';
 import type { KvStore } from './store.js';
@@ -12,7 +14,7 @@ import { applyTransaction, invalid } from './transaction.js';
 
 /** The fields of Command that have version 1 and 2. Their tags are two bytes long. */
 const version1Fields = new Set([25, 26, 27, 28, 31, 32]);
-const version2Fields = new Set([34]);
+const version2Fields = new Set([34, 36, 37]);
 const lengthDelimited = 2;
 
 export const commandVersions: CommandVersions<Uint8Array> = {
@@ -88,6 +90,12 @@ function applyVersioned(store: KvStore, bytes: Uint8Array, index: LogIndex): Sto
     case 'grantPermit': {
       const request = command.grantPermit as kvV1.GrantPermitRequest;
       return store.version < 2 ? { type: 'malformed' } : grantLease(store, request, request.permits, index);
+    }
+    case 'etcd':
+      return store.version < 2 ? { type: 'malformed' } : applyEtcd(store, command.etcd as EtcdOperation, index);
+    case 'etcdCompact': {
+      const { revision } = command.etcdCompact as kvV1.EtcdCompaction;
+      return store.version < 2 ? { type: 'malformed' } : compactEtcd(store, revision);
     }
     case 'renewLeases':
       return renewLeases(store, command.renewLeases as kvV1.RenewLeasesRequest, index);

@@ -10,6 +10,15 @@ import { cloneSpan } from './arena/spans.js';
 import { Tombstones } from './arena/tombstones.js';
 import { MapView } from './arena/view.js';
 
+/** The keys from `start` up to but excluding `end`, which is greater or undefined. Both are binary strings. */
+export interface KeyRange {
+  readonly start: string;
+  readonly end: string | undefined;
+}
+
+/** A prefix or a range. */
+export type KeySelection = Uint8Array | KeyRange;
+
 export function metadataOf({ revision, createRevision, version, lease }: Stored): Omit<KvValue, 'value'> {
   return lease > 0 ? { revision, createRevision, version, lease } : { revision, createRevision, version };
 }
@@ -109,11 +118,15 @@ export class KvMap {
     return this.#byOrder.seek(lowestKey, 0, lowestKey.length, this.tombstones > 0 ? this.#tombstones : undefined);
   }
 
-  /** Returns the handles of the keys that start with `prefix`, in key order. */
-  handlesOf(prefix: Uint8Array): Int32Array {
-    // This check skips whole leaves of tombstones, so deleting a prefix again is cheap.
-    if (this.seek(prefix).next()?.hasPrefix(prefix) !== true) return new Int32Array(0);
-    return this.seek(prefix).handlesBefore(this.#seekPast(prefix));
+  count(keys: KeySelection): number {
+    return this.#seekFirst(keys).countBefore(this.#seekPast(keys));
+  }
+
+  /** Returns the handles of the keys, in key order. */
+  handlesOf(keys: KeySelection): Int32Array {
+    // This check skips whole leaves of tombstones, so deleting the same keys again is cheap.
+    if (this.tombstones > 0 && this.count(keys) === 0) return new Int32Array(0);
+    return this.#seekFirst(keys).handlesBefore(this.#seekPast(keys));
   }
 
   /** Whether the key in `bytes[start, end)` sorts after every key in the map. */
@@ -139,11 +152,11 @@ export class KvMap {
 
   /**
    * Hides records from everything but earlier views. Each keeps its memory until it is passed to {@link delete}. Pass
-   * `prefix` if the handles are all of its keys.
+   * `keys` if the handles are all of that selection.
    */
-  markDeleted(handles: Int32Array, prefix: Uint8Array | undefined): void {
+  markDeleted(handles: Int32Array, keys: KeySelection | undefined): void {
     this.#tombstones.add(handles, this.#arena.highestHandle);
-    if (prefix !== undefined) this.seek(prefix).noteDeletedBefore(this.#seekPast(prefix));
+    if (keys !== undefined) this.#seekFirst(keys).noteDeletedBefore(this.#seekPast(keys));
   }
 
   delete(stored: Stored): void {
@@ -168,12 +181,17 @@ export class KvMap {
     return view;
   }
 
-  /** Returns a cursor after the keys that start with `prefix`, or undefined if no key can sort after them. */
-  #seekPast(prefix: Uint8Array): Cursor | undefined {
-    let length = prefix.length;
-    while (prefix[length - 1] === 0xff) length--;
+  #seekFirst(keys: KeySelection): Cursor {
+    return this.seek('start' in keys ? fromBinary(keys.start) : keys);
+  }
+
+  /** Returns a cursor after the keys, or undefined if no key can sort after them. */
+  #seekPast(keys: KeySelection): Cursor | undefined {
+    if ('start' in keys) return keys.end === undefined ? undefined : this.seek(fromBinary(keys.end));
+    let length = keys.length;
+    while (keys[length - 1] === 0xff) length--;
     if (length === 0) return undefined;
-    const end = cloneSpan(prefix, 0, length);
+    const end = cloneSpan(keys, 0, length);
     end[length - 1]!++;
     return this.seek(end);
   }

@@ -13,6 +13,7 @@ import type {
 } from '../types.js';
 import { noLease, ownTtl } from './arena/record.js';
 import { cloneSpan, compareSpans } from './arena/spans.js';
+import { queryEtcd } from './etcd/evaluation.js';
 import { changeOf, type History } from './history.js';
 import type { Lease } from './leases.js';
 import { metadataOf, valueOf } from './map.js';
@@ -38,6 +39,8 @@ export function runQuery(store: KvStore, query: StoreQuery): StoreAnswer {
       return listLeases(store, query);
     case 'listLocks':
       return listLocks(store, query);
+    case 'etcd':
+      return queryEtcd(store, query);
     case 'lockChanges':
       return store.lockChanges.since(query.from);
     case 'lease': {

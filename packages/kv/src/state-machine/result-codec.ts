@@ -13,7 +13,8 @@ export const resultCodec: Codec<StoreResult> = { encode, decode };
 
 function encode(result: StoreResult): Uint8Array {
   if (result.type === 'malformed') return new Uint8Array(0);
-  if (result.type === 'done') return Uint8Array.of(doneByte);
+  // The etcd port has no sessions, so no client can ask for those results again.
+  if (result.type === 'done' || result.type === 'etcd' || result.type === 'etcdFailure') return Uint8Array.of(doneByte);
   if (result.type === 'compareAndSet' && !result.swapped && result.current?.version === 1 && !result.current.lease) {
     // The session table is replicated state, so until the upgrade it must have the same bytes as on members that do not
     // know key metadata. Every key has version 1 until then, and the decoder restores the omitted defaults.

@@ -6,7 +6,7 @@ import { History, type HistoryLimits } from './history.js';
 import { type Label, LeaseLabels, unlabeled } from './lease-labels.js';
 import { type Lease, LeaseTable } from './leases.js';
 import { LockChanges } from './lock-changes.js';
-import { KvMap } from './map.js';
+import { type KeySelection, KvMap } from './map.js';
 import type { Contents, ContentsView } from './snapshot.js';
 
 /** A command removes at most this many keys of a prefix or a lease immediately. Further keys get tombstones. */
@@ -111,9 +111,9 @@ export class KvStore {
   }
 
   /** Returns the number of deleted keys. */
-  deletePrefix(prefix: Uint8Array, index: LogIndex): number {
-    const handles = this.map.handlesOf(prefix);
-    this.#deleteAll(handles, index, prefix);
+  deleteKeys(keys: KeySelection, index: LogIndex): number {
+    const handles = this.map.handlesOf(keys);
+    this.#deleteAll(handles, index, keys);
     return handles.length;
   }
 
@@ -249,7 +249,7 @@ export class KvStore {
     return this.map.keepLive(this.leases.handlesOf(lease));
   }
 
-  #deleteAll(handles: Int32Array, index: LogIndex, prefix?: Uint8Array): void {
+  #deleteAll(handles: Int32Array, index: LogIndex, selection?: KeySelection): void {
     const { map } = this;
     const keys = (this.#immediate.index === index ? this.#immediate.keys : 0) + handles.length;
     if (keys <= this.#maxImmediateKeys) {
@@ -258,7 +258,7 @@ export class KvStore {
       return;
     }
     this.history.addDeletions(index, handles.length, (nth) => map.at(handles[nth]!));
-    map.markDeleted(handles, prefix);
+    map.markDeleted(handles, selection);
     this.#deletedKeys = new WeakMap();
     this.#latestDeletion = index;
     this.onTombstones?.();

@@ -137,7 +137,7 @@ function incrementProblem(value: string, by: number): string | undefined {
 
 function run(store: KvStore, operation: Operation, index: LogIndex): OperationResult {
   if (operation.type === 'deletePrefix') {
-    return { type: 'deletePrefix', deleted: store.deletePrefix(fromBinary(operation.key), index) };
+    return { type: 'deletePrefix', deleted: store.deleteKeys(fromBinary(operation.key), index) };
   }
   const { key } = operation;
   const current = store.map.get(key);

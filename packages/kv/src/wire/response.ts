@@ -41,7 +41,7 @@ export type Body = ResponseBody & {
 };
 
 /** The result of a client's command that was valid. */
-export type AppliedResult = Exclude<StoreResult, { type: 'malformed' | 'rejected' | 'done' }>;
+export type AppliedResult = Exclude<StoreResult, { type: 'malformed' | 'rejected' | 'done' | 'etcd' | 'etcdFailure' }>;
 
 /** A decoded response to a key-value request. */
 export type KeyValueResponse =
@@ -162,7 +162,9 @@ function changeBody(change: KvChange): kvV1.Change.$Properties {
 export function encodeResult(result: StoreResult): Uint8Array {
   if (result.type === 'set') return encodeSetResult(result.revision);
   if (result.type === 'malformed') throw new InvalidArgumentError('malformed command; nothing was changed');
-  if (result.type === 'done') throw new Error('cannot encode the result of an expire or tick command as a response');
+  if (result.type === 'done' || result.type === 'etcd' || result.type === 'etcdFailure') {
+    throw new Error(`cannot encode a result of type ${result.type} as a response`);
+  }
   if (result.type === 'rejected') return encodeResponse({ error: { code: result.code, message: result.message } });
   return encodeResponse(resultBody(result));
 }

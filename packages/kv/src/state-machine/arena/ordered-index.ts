@@ -13,6 +13,9 @@ interface Leaf {
   count: number;
   /** Whether all keys are known to have tombstones, so that a cursor can skip the leaf in one step. */
   isDeleted: boolean;
+  /** The number of keys with a tombstone, valid while `countedAt` is the generation of the tombstones. */
+  deleted: number;
+  countedAt: number;
 }
 
 /** A position in an {@link OrderedIndex}. It is valid until a key is added or removed. */
@@ -65,6 +68,19 @@ export class Cursor {
     }
     const all = handles.subarray(0, length);
     return this.#skipped?.keepLive(all) ?? all;
+  }
+
+  /** Counts the keys from this position up to `end`, or up to the last one, without reading their records. */
+  countBefore(end: Cursor | undefined): number {
+    const last = Math.min(end?.leaf ?? Infinity, this.#leaves.length - 1);
+    let count = 0;
+    for (let at = this.leaf; at <= last; at++) {
+      const leaf = this.#leaves[at]!;
+      const from = at === this.leaf ? this.slot : 0;
+      const to = at === end?.leaf ? end.slot : leaf.count;
+      count += to - from - (this.#skipped === undefined ? 0 : countDeleted(leaf, from, to, this.#skipped));
+    }
+    return count;
   }
 
   /** Records that every key from this position up to `end` has a tombstone, which saves later cursors a scan. */
@@ -190,7 +206,7 @@ export class OrderedIndex {
 
   #addLeaf(index: number, capacity: number, first: Handle): Leaf {
     const bound = this.#arena.get(first).key;
-    const leaf = { handles: new Int32Array(capacity), count: 0, isDeleted: false };
+    const leaf = { handles: new Int32Array(capacity), count: 0, isDeleted: false, deleted: 0, countedAt: -1 };
     this.#leaves.splice(index, 0, leaf);
     this.#bounds.splice(index, 0, bound);
     this.#allocatedBytes += leaf.handles.byteLength + bound.length;
@@ -203,10 +219,25 @@ export class OrderedIndex {
   }
 }
 
+/** Caches the result for a whole leaf, so that a transaction with many counts checks each key only once. */
+function countDeleted(leaf: Leaf, from: number, to: number, tombstones: Tombstones): number {
+  if (leaf.isDeleted) return to - from;
+  const isWhole = to - from === leaf.count;
+  if (isWhole && leaf.countedAt === tombstones.generation) return leaf.deleted;
+  let deleted = 0;
+  for (let slot = from; slot < to; slot++) if (tombstones.has(leaf.handles[slot]!)) deleted++;
+  if (isWhole) {
+    leaf.deleted = deleted;
+    leaf.countedAt = tombstones.generation;
+  }
+  return deleted;
+}
+
 /** Appends the handles of `source` from `slot` on to `target`. */
 function moveTail(source: Leaf, slot: number, target: Leaf): void {
   target.handles.set(source.handles.subarray(slot, source.count), target.count);
   target.count += source.count - slot;
   target.isDeleted &&= source.isDeleted;
   source.count = slot;
+  source.countedAt = target.countedAt = -1;
 }

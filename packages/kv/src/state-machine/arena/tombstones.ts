@@ -7,6 +7,8 @@ import type { Handle } from './record.js';
  */
 export class Tombstones {
   size = 0;
+  /** Increases whenever a record is marked or unmarked. */
+  generation = 0;
   /** One bit per handle. Handles in key order are scattered, so marking is fast only if this fits in the CPU cache. */
   #bits = new Int32Array(0);
   /** The handles to purge, newest last. Some may have been purged out of order, and even reused. */
@@ -41,6 +43,7 @@ export class Tombstones {
     }
     mark(this.#bits, handles);
     this.size += handles.length;
+    this.generation++;
     this.#pending.push({ handles, next: 0 });
     this.#pendingBytes += handles.buffer.byteLength;
   }
@@ -60,6 +63,7 @@ export class Tombstones {
   /** Unmarks a record that is being purged. */
   remove(handle: Handle): void {
     this.#bits[handle >>> 5]! &= ~(1 << (handle & 31));
+    this.generation++;
     if (--this.size > 0) return;
     this.#bits = new Int32Array(0);
     this.#pending = [];
