@@ -1,6 +1,167 @@
+import { encodeSet } from '@raft/kv';
+import {
+  encodeEtcd,
+  encodeEtcdCompaction,
+  type EtcdFailure,
+  type EtcdOperation,
+  type EtcdResponse,
+  type StoreAnswer,
+  type StoreResult,
+} from '@raft/kv/internal';
 import type { EtcdContext } from '../context.js';
-import type { Method } from '../method.js';
+import { Code, EtcdError, etcdError } from '../errors.js';
+import { type EtcdCall, type Method, method } from '../method.js';
+import {
+  CompactionRequest,
+  DeleteRangeRequest,
+  DeleteRangeResponse,
+  HeaderResponse,
+  PutRequest,
+  PutResponse,
+  RangeRequest,
+  RangeResponse,
+  type ResponseOp,
+  TxnRequest,
+  TxnResponse,
+} from '../wire/schema.js';
+import { Validator } from './validate.js';
 
-export function kvMethods(_context: EtcdContext): Method[] {
-  return [];
+/** Approximate memory that a new key needs beyond its bytes in the command. */
+const recordBytes = 256;
+
+/** The size of a large read is not known in advance. This estimate allows one per event-loop iteration. */
+const largeReadBytes = 256 * 1024;
+
+/** etcd's KV service. */
+export function kvMethods(context: EtcdContext): Method[] {
+  /**
+   * Small reads finish as soon as their level is confirmed. Others run again once they can be sent, because all reads
+   * that share a ReadIndex round would otherwise copy their results in one event-loop iteration.
+   */
+  async function read(operation: EtcdOperation, isLocal: boolean, call: EtcdCall): Promise<StoreAnswer> {
+    const level = isLocal ? 'local' : 'linearizable';
+    const answer = await context.read({ type: 'etcd', operation, onlyIfSmall: true }, level, call);
+    if (answer.type !== 'etcdFailure' || (answer.reason !== 'tooManyKeys' && answer.reason !== 'responseTooLarge')) {
+      return answer;
+    }
+    await call.whenRoom(largeReadBytes);
+    return context.read({ type: 'etcd', operation }, 'local', call);
+  }
+
+  function write(operation: EtcdOperation, puts: number, call: EtcdCall): Promise<StoreResult> {
+    const command = encodeEtcd(operation);
+    return context.propose(command, puts === 0 ? 0 : command.length + puts * recordBytes, call);
+  }
+
+  function respond(result: StoreResult | StoreAnswer): object {
+    if (result.type === 'set') return { header: context.header(result.revision) };
+    if (result.type !== 'etcd') throw errorOf(result.type === 'etcdFailure' ? result.reason : 'malformed');
+    return messageOf(result.response, context.header(result.response.revision));
+  }
+
+  const validator = (): Validator => new Validator(context.limits);
+
+  return [
+    method({
+      name: 'KV/Range',
+      paths: ['kv/range'],
+      role: 'read',
+      request: RangeRequest,
+      response: RangeResponse,
+      handle: async (request, call) => respond(await read(validator().range(request), request.serializable, call)),
+    }),
+    method({
+      name: 'KV/Put',
+      paths: ['kv/put'],
+      role: 'write',
+      request: PutRequest,
+      response: PutResponse,
+      async handle(request, call) {
+        const operation = validator().put(request);
+        if (request.lease !== 0 || request.prevKv || request.ignoreValue || request.ignoreLease) {
+          return respond(await write(operation, 1, call));
+        }
+        // Replicas apply a plain set without decoding it.
+        const command = encodeSet(request.key, request.value);
+        return respond(await context.propose(command, command.length, call));
+      },
+    }),
+    method({
+      name: 'KV/DeleteRange',
+      paths: ['kv/deleterange'],
+      role: 'write',
+      request: DeleteRangeRequest,
+      response: DeleteRangeResponse,
+      handle: async (request, call) => respond(await write(validator().deleteRange(request), 0, call)),
+    }),
+    method({
+      name: 'KV/Txn',
+      paths: ['kv/txn'],
+      role: 'read',
+      request: TxnRequest,
+      response: TxnResponse,
+      async handle(request, call) {
+        const checked = validator();
+        const operation = checked.txn(request);
+        if (!checked.writes) return respond(await read(operation, isSerializable(request), call));
+        call.authorize('write');
+        return respond(await write(operation, checked.puts, call));
+      },
+    }),
+    method({
+      name: 'KV/Compact',
+      paths: ['kv/compaction'],
+      role: 'write',
+      request: CompactionRequest,
+      response: HeaderResponse,
+      async handle({ revision }, call) {
+        if (revision < 0) throw etcdError('compacted');
+        if (!Number.isSafeInteger(revision)) throw etcdError('futureRevision');
+        return respond(await context.propose(encodeEtcdCompaction(revision), 0, call));
+      },
+    }),
+  ];
+}
+
+/** A transaction may read stale data only if it consists of ranges that all ask for that. */
+function isSerializable({ success, failure }: TxnRequest): boolean {
+  const operations = [...success, ...failure];
+  return operations.length > 0 && operations.every(({ requestRange }) => requestRange?.serializable === true);
+}
+
+function messageOf(response: EtcdResponse, header: object): object {
+  switch (response.type) {
+    case 'range':
+      return { header, kvs: response.kvs, more: response.more, count: response.count };
+    case 'put':
+      return { header, prevKv: response.prevKv };
+    case 'deleteRange':
+      return { header, deleted: response.deleted, prevKvs: response.prevKvs };
+    case 'txn':
+      return { header, succeeded: response.succeeded, responses: response.responses.map(responseOpOf) };
+    case 'compact':
+      return { header };
+  }
+}
+
+/** As in etcd, an inner header has only the revision, and that of a nested transaction is empty. */
+function responseOpOf(response: EtcdResponse): Partial<ResponseOp> {
+  if (response.type === 'txn') return { responseTxn: messageOf(response, {}) };
+  const message = messageOf(response, { revision: response.revision });
+  if (response.type === 'range') return { responseRange: message };
+  return response.type === 'put' ? { responsePut: message } : { responseDeleteRange: message };
+}
+
+/** Clients retry on ResourceExhausted, so requests that exceed a fixed limit get InvalidArgument. */
+function errorOf(reason: EtcdFailure): EtcdError {
+  switch (reason) {
+    case 'tooManyKeys':
+      return new EtcdError(Code.invalidArgument, 'the request examines too many keys; use a limit or a smaller range');
+    case 'responseTooLarge':
+      return new EtcdError(Code.invalidArgument, 'the response would be too large; use a limit or a smaller range');
+    case 'malformed':
+      return new EtcdError(Code.invalidArgument, 'malformed command; nothing was changed');
+    default:
+      return etcdError(reason);
+  }
 }
