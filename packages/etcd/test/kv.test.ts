@@ -61,7 +61,10 @@ class Member {
       authorize: (role: string) => void this.log.push(`role ${role}`),
       whenRoom: () => Promise.resolve(void this.log.push('wait')),
     } as unknown as EtcdCall;
-    const response = await method.handle(decode(method.request, encode(method.request, withBytes(request) as object)), call);
+    const response = await method.handle(
+      decode(method.request, encode(method.request, withBytes(request) as object)),
+      call,
+    );
     return decode(method.response, encode(method.response, response)) as Response;
   }
 
@@ -98,7 +101,10 @@ describe('Range', () => {
     expect(await member.pairs({ minModRevision: 4, maxCreateRevision: 3 })).toEqual(['c=0']);
     expect(await member.pairs({ key: 'c', rangeEnd: 'a' })).toEqual([]);
     expect(await member.call('Range', { ...all, limit: 1 })).toMatchObject({ count: 3, more: true });
-    expect(await member.call('Range', { ...all, limit: 1, minModRevision: 5 })).toMatchObject({ count: 3, more: false });
+    expect(await member.call('Range', { ...all, limit: 1, minModRevision: 5 })).toMatchObject({
+      count: 3,
+      more: false,
+    });
   });
 
   it('does not count keys that have tombstones', async () => {
@@ -113,7 +119,11 @@ describe('Range', () => {
         if (added !== undefined) member.set(`${numbered(added)}=`);
         if (added !== undefined) live.add(added);
         const from = round * 97;
-        const { count } = await member.call('Range', { key: numbered(from), rangeEnd: numbered(4900), countOnly: true });
+        const { count } = await member.call('Range', {
+          key: numbered(from),
+          rangeEnd: numbered(4900),
+          countOnly: true,
+        });
         expect(count).toBe([...live].filter((n) => n >= from && n < 4900).length);
       }
     }
@@ -165,7 +175,9 @@ describe('writes', () => {
     await member.txn(put('a', '2', { ignoreLease: true }), put('t', '2', { ignoreLease: true }));
     expect(await member.call('Range', all)).toMatchObject({ kvs: [{ lease: 2 }, { lease: 0 }] });
     expect(member.machine.query({ type: 'list', prefix: Buffer.from('t') })).toMatchObject({ items: [{ ttlMs: 500 }] });
-    expect(await member.call('Put', { key: 'a', ignoreValue: true, prevKv: true })).toMatchObject({ prevKv: { lease: 2 } });
+    expect(await member.call('Put', { key: 'a', ignoreValue: true, prevKv: true })).toMatchObject({
+      prevKv: { lease: 2 },
+    });
     member.apply(command({ revokeLease: { id: 2 } }));
     expect(await member.pairs()).toEqual(['a=2', 't=2']);
   });
@@ -177,7 +189,10 @@ describe('writes', () => {
   ])('applies nothing if an operation fails: %j', async (failing, message) => {
     const member = new Member().fill(6, 'v'.repeat(1024 * 1024));
     await expect(member.txn(put('a'), remove(numbered(0)), nested([failing]))).rejects.toThrow(message);
-    expect(await member.call('Range', { ...all, countOnly: true })).toMatchObject({ header: { revision: 7 }, count: 6 });
+    expect(await member.call('Range', { ...all, countOnly: true })).toMatchObject({
+      header: { revision: 7 },
+      count: 6,
+    });
   });
 
   it('bounds the keys that one command examines', async () => {
@@ -189,7 +204,11 @@ describe('writes', () => {
   it('rejects unvalidated commands that read the history or lack a key', () => {
     const member = new Member().set('a=1');
     const range = { ...RangeRequest.create(), key: Buffer.from('a'), revision: 1 };
-    for (const command of [encodeEtcd({ range }), encodeEtcd({}), kvV1.Command.encode({ etcd: { put: {} } }).finish()]) {
+    for (const command of [
+      encodeEtcd({ range }),
+      encodeEtcd({}),
+      kvV1.Command.encode({ etcd: { put: {} } }).finish(),
+    ]) {
       expect(member.apply(command)).toEqual({ type: 'etcdFailure', reason: 'malformed' });
     }
   });

@@ -16,3 +16,8 @@ export { isFailing, isOverdue } from './runs/state.js';
 export type { JobOverview, LockOverview, RunOverview, StoreOverview } from './monitoring/types.js';
 export { resolveLimits } from './limits.js';
 export type { StoreNode } from './server/node.js';
+export { encodeEtcd, encodeEtcdCompaction, etcdNoop } from './state-machine/etcd/encode.js';
+export { CompareResult, CompareTarget, maxEtcdItems, SortOrder, SortTarget } from './state-machine/etcd/types.js';
+export type { EtcdCompare, EtcdFailure, EtcdOperation, EtcdResponse } from './state-machine/etcd/types.js';
+export { checkKeyBytes, checkValueBytes } from './limits.js';
+export { toBinary } from './bytes.js';

@@ -62,7 +62,13 @@ export function readRange(view: KeyView, request: EtcdRange, budget: Budget, rev
   const sorted = isInKeyOrder ? items : sort(items, request, budget);
   const more = sorted.length > limit;
   if (more) sorted.length = limit;
-  return { type: 'range', revision, kvs: sorted.map((item) => keyValueOf(item, budget, request.keysOnly)), more, count };
+  return {
+    type: 'range',
+    revision,
+    kvs: sorted.map((item) => keyValueOf(item, budget, request.keysOnly)),
+    more,
+    count,
+  };
 }
 
 function passesFilters({ revision, createRevision }: Item, request: EtcdRange): boolean {
