@@ -87,7 +87,8 @@ function sort(items: Item[], { sortOrder, sortTarget }: EtcdRange, budget: Budge
   if (sortTarget === SortTarget.value) {
     // The number of comparisons depends on the JavaScript engine, so charge an upper bound.
     const rounds = 32 - Math.clz32(items.length);
-    if (items.length > 1) for (const item of items) budget.visit(0, rounds * (item.valueEnd - item.valueStart));
+    if (items.length > 1)
+      for (const item of items) budget.visit(rounds / 4, rounds * (item.valueEnd - item.valueStart));
     return items.toSorted(
       (a, b) => sign * compareSpans(a.bytes, a.valueStart, a.valueEnd, b.bytes, b.valueStart, b.valueEnd),
     );
