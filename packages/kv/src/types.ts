@@ -185,6 +185,15 @@ export type StoreQuery =
       readonly onlyContended?: boolean;
     }
   | { readonly type: 'lease'; readonly id: LogIndex }
+  | { readonly type: 'historyBounds' }
+  /** Like `changes`, but `visit` gets a {@link DetailedChange} for each key that `needsValue` accepts. */
+  | {
+      readonly type: 'detailedChanges';
+      readonly from: LogIndex;
+      readonly visit: (change: StoredChange) => boolean;
+      readonly skip: number;
+      readonly needsValue: (key: string) => boolean;
+    }
   /** Lists the leases that got a lock or left its queue. `from` is 0, or the `next` of this node's previous answer. */
   | { readonly type: 'lockChanges'; readonly from: number }
   | {
@@ -234,7 +243,17 @@ export type StoreQuery =
       readonly needsValue?: ((key: string) => boolean) | undefined;
     };
 
+export interface HistoryBounds {
+  readonly type: 'historyBounds';
+  readonly latest: LogIndex;
+  /** The lowest revision at which an etcd watch can start. */
+  readonly oldest: LogIndex;
+  /** Details begin after this revision. */
+  readonly base: LogIndex;
+}
+
 export type StoreAnswer =
+  | HistoryBounds
   | EtcdResult
   | ({ readonly type: 'getMany' } & GetManyResult)
   | { readonly type: 'listLeases'; readonly leases: readonly LeaseInfo[]; readonly more: boolean }

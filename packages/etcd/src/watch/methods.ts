@@ -1,6 +1,20 @@
+import { defaultMaxWatches } from '@raft/kv/internal';
 import type { EtcdContext } from '../context.js';
-import type { Method } from '../method.js';
+import { type Method, method } from '../method.js';
+import { WatchRequest, WatchResponse } from '../wire/schema.js';
+import { WatchHub } from './hub.js';
+import { WatchStream } from './stream.js';
 
-export function watchMethods(_context: EtcdContext): Method[] {
-  return [];
+export function watchMethods(context: EtcdContext): Method[] {
+  const hub = new WatchHub(context.node, Number(context.options.maxWatches ?? defaultMaxWatches));
+  return [
+    method({
+      name: 'Watch/Watch',
+      paths: ['watch'],
+      role: 'read',
+      request: WatchRequest,
+      response: WatchResponse,
+      open: (stream) => new WatchStream(context, hub, stream),
+    }),
+  ];
 }

@@ -1,6 +1,6 @@
 import type { LogIndex } from '@raft/core';
 import { toBinary } from '../bytes.js';
-import type { KvSelection, StoredChange } from '../types.js';
+import type { DetailedChange, KvSelection, StoredChange } from '../types.js';
 
 /** Soft limit on key and value bytes per response. A revision is never split, so a response may exceed it. */
 const maxResponseBytes = 1024 * 1024;
@@ -13,6 +13,8 @@ const bytesPerStep = 256;
 /** A watch that waits for its changes. */
 export interface PendingWatch {
   readonly select: KvSelection | undefined;
+  /** Narrows the selection. It is called only for changes to the selected keys. */
+  readonly accepts?: (change: StoredChange) => boolean;
   /** The watch skips changes below this revision. */
   from: LogIndex;
   /** The changes found so far, in order. They are copies, so they stay valid when the history reuses its memory. */
@@ -105,10 +107,10 @@ export class ChangeScan {
 
   /** Processes the next change. Returns false when the budget for this event-loop iteration is used up. */
   readonly visit = (change: StoredChange): boolean => {
-    const { revision, key, value = '' } = change;
+    const { revision, key } = change;
     this.#visited = revision === this.#revision ? this.#visited + 1 : 1;
     this.#revision = revision;
-    this.#steps += 1 + this.#byPrefix.size + Math.floor((key.length + value.length) / bytesPerStep);
+    this.#steps += 1 + this.#byPrefix.size + Math.floor(bytesOf(change) / bytesPerStep);
     this.#match(this.#byKey.get(key), change);
     for (const [length, byText] of this.#byPrefix) {
       if (length <= key.length) this.#match(byText.get(key.slice(0, length)), change);
@@ -121,10 +123,10 @@ export class ChangeScan {
   #match(watches: Set<PendingWatch> | undefined, change: StoredChange): void {
     if (watches === undefined) return;
     this.#steps += watches.size;
-    const { revision, key, value } = change;
+    const { revision } = change;
     const maxChanges = this.#maxChanges(this.#matched.size);
     for (const watch of watches) {
-      if (revision < watch.from) continue;
+      if (revision < watch.from || watch.accepts?.(change) === false) continue;
       const { found, bytes } = watch;
       const isFull = found.length >= maxChanges || bytes > maxResponseBytes;
       if (isFull && found.at(-1)?.revision !== revision) {
@@ -133,7 +135,7 @@ export class ChangeScan {
         continue;
       }
       found.push(change);
-      watch.bytes += key.length + (value?.length ?? 0);
+      watch.bytes += bytesOf(change);
       this.#matched.add(watch);
     }
   }
@@ -147,4 +149,8 @@ export class ChangeScan {
       this.#finish(watch, Math.max(watch.from, this.next));
     }
   }
+}
+
+function bytesOf({ key, value, previous }: StoredChange & Partial<Pick<DetailedChange, 'previous'>>): number {
+  return key.length + (value?.length ?? 0) + (previous?.value.length ?? 0);
 }

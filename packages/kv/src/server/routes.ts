@@ -2,7 +2,7 @@ import { checkObject, checkType, fromDecimal, wrongNumber } from '@raft/core/int
 import { decodeMessage, kvV1 } from '@raft/proto';
 import { clusterRoutes, type Route, type RouteOptions, type Routes, ServiceContext } from '@raft/service/internal';
 import { HistoryGoneError } from '../errors.js';
-import { checkKeyBytes, checkStartKey, resolveLimits } from '../limits.js';
+import { checkKeyBytes, checkStartKey, defaultMaxWatches, resolveLimits } from '../limits.js';
 import type { StoreAnswer, KvSelection } from '../types.js';
 import { BodyTag } from '../wire/command.js';
 import { type Body, bodyBytes, changesBody, encodeBody } from '../wire/response.js';
@@ -28,7 +28,7 @@ export function kvRoutes(
 ): { context: ServiceContext; routes: Routes; batch: Route } {
   checkObject('options', options);
   const { memory } = options;
-  const maxWatches = fromDecimal(options.maxWatches ?? 10_000);
+  const maxWatches = fromDecimal(options.maxWatches ?? defaultMaxWatches);
   if (typeof maxWatches !== 'number' || !(maxWatches >= 0)) {
     throw wrongNumber('maxWatches', 'a non-negative number', maxWatches);
   }

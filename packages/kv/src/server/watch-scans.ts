@@ -35,6 +35,7 @@ export interface ScanEvents<Watch> {
 export class WatchScans<Watch extends PendingWatch> {
   readonly #node: StoreNode;
   readonly #events: ScanEvents<Watch>;
+  readonly #queryType: 'changes' | 'detailedChanges';
   /** The watches that have seen every change and wait for new ones. */
   readonly #caughtUp: ChangeScan = this.#newScan();
   #catchingUp: ChangeScan = this.#newScan();
@@ -45,7 +46,8 @@ export class WatchScans<Watch extends PendingWatch> {
   #isReading = false;
   #isListening = false;
 
-  constructor(node: StoreNode, events: ScanEvents<Watch>) {
+  constructor(node: StoreNode, events: ScanEvents<Watch>, queryType: 'changes' | 'detailedChanges' = 'changes') {
+    this.#queryType = queryType;
     this.#node = node;
     this.#events = events;
   }
@@ -142,7 +144,7 @@ export class WatchScans<Watch extends PendingWatch> {
   async #readPart(scan: ChangeScan): Promise<boolean> {
     try {
       const { next: from, skip, visit, selects: needsValue } = scan;
-      const query = { type: 'changes', from, skip, visit, needsValue } as const;
+      const query = { type: this.#queryType, from, skip, visit, needsValue } as const;
       const answer = await this.#node.read(query, { level: 'local' });
       if (answer.type === 'forgotten') {
         this.#endForgotten(scan, answer);

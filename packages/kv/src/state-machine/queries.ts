@@ -35,6 +35,13 @@ export function runQuery(store: KvStore, query: StoreQuery): StoreAnswer {
       return { type: 'list', ...list(store, query) };
     case 'changes':
       return changesSince(store, query);
+    case 'detailedChanges':
+      return detailedChanges(store.history, query);
+    case 'historyBounds': {
+      const { history, compactedRevision, baseRevision: base } = store;
+      const oldest = Math.max(compactedRevision, history.oldestDetailed);
+      return { type: 'historyBounds', latest: history.latest, oldest, base };
+    }
     case 'listLeases':
       return listLeases(store, query);
     case 'listLocks':
@@ -172,6 +179,12 @@ function changesSince(
     changes.push(changeOf(change));
   }
   return { type: 'changes', changes, next, more: false };
+}
+
+function detailedChanges(history: History, query: StoreQuery & { type: 'detailedChanges' }): StoreAnswer {
+  const { from, needsValue, skip, visit } = query;
+  if (from < history.oldestDetailed) return { type: 'forgotten', oldest: history.oldestDetailed };
+  return visitChanges(history, history.detailedFrom(from, needsValue, skip), visit, true);
 }
 
 function visitChanges(

@@ -17,7 +17,7 @@ import { BlockReader, BlockWriter, BodyReader, corrupt } from './snapshot-blocks
 //
 //   0  header     "raft.kv" | uint8 format
 //   3  globals *  clock | index of the latest tick | index of the latest recovery | longest TTL of a lock |
-//                 revision of the latest deletion | compacted revision **
+//                 revision of the latest deletion | compacted revision ** | base revision **
 //   5  history ** the revision after which the changes are complete
 //   6  changes ** in the order in which they were made (see change-record.ts)
 //   4  leases *   in the order of their ids, each: id | lifetime | uint32 bytes of the lock's name | name |
@@ -47,6 +47,7 @@ interface Summary {
   latest: LogIndex;
   latestDeletion: LogIndex;
   compactedRevision: LogIndex;
+  baseRevision: LogIndex;
 }
 
 /** The state that a snapshot is written from. */
@@ -69,7 +70,15 @@ export interface Contents extends Summary {
 
 export function emptyContents(): Contents {
   const tables = { map: new KvMap(), leases: new LeaseTable(), expirations: new Expirations() };
-  return { version: 0, latest: 0, latestDeletion: 0, compactedRevision: 0, labels: newLabelRecords(), ...tables };
+  return {
+    version: 0,
+    latest: 0,
+    latestDeletion: 0,
+    compactedRevision: 0,
+    baseRevision: 0,
+    labels: newLabelRecords(),
+    ...tables,
+  };
 }
 
 /** Yields the blocks of a view, returning to the event loop after each. */
@@ -92,7 +101,7 @@ function* blocksOf(view: ContentsView): Generator<Uint8Array | undefined> {
   if (isUpgraded) {
     const { clock, tickIndex } = expirations;
     const globals = [clock, tickIndex, leases.recoveredIndex, leases.longestLockTtlMs, view.latestDeletion];
-    if (version >= 2) globals.push(view.compactedRevision);
+    if (version >= 2) globals.push(view.compactedRevision, view.baseRevision);
     yield out.begin(Kind.globals, 8 * globals.length)!;
     for (const value of globals) out.uint64(value);
   }
@@ -250,7 +259,9 @@ class ContentsReader {
     contents.leases.recoveredIndex = body.uint64();
     contents.leases.longestLockTtlMs = body.uint64();
     contents.latestDeletion = body.uint64();
-    if (contents.version >= 2) contents.compactedRevision = body.uint64();
+    if (contents.version < 2) return;
+    contents.compactedRevision = body.uint64();
+    contents.baseRevision = body.uint64();
   }
 
   #readHistory(body: BodyReader): void {

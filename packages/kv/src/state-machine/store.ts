@@ -32,6 +32,8 @@ export class KvStore {
   history: History;
   /** The revision of etcd's latest Compact request. It is replicated, and does not shorten the history. */
   compactedRevision: LogIndex = 0;
+  /** The latest revision at the switch to command version 2, or at a later recovery. Details begin after it. */
+  baseRevision: LogIndex = 0;
   /** Called when there are new keys to {@link purge}. */
   onTombstones: (() => void) | undefined;
   /** Called after a key with a TTL is written, with the key as a binary string. Must not throw. */
@@ -81,7 +83,12 @@ export class KvStore {
   upgrade(version: number = 1): void {
     this.#latestDeletion = this.latestDeletion;
     this.#version = Math.max(this.#version, version);
-    if (this.#version >= 2) this.history.enableDetails();
+    if (this.#version >= 2 && !this.history.isDetailed) this.#beginDetails();
+  }
+
+  #beginDetails(): void {
+    this.baseRevision = this.history.latest;
+    this.history.enableDetails();
   }
 
   /** Writes a key and detaches it from its previous lease or TTL. `current` is the key's item, if it exists. */
@@ -207,7 +214,7 @@ export class KvStore {
   recovered(index: LogIndex): void {
     // The history lacks the changes made after the backup, so every replica must reject watches from before `index`.
     this.history = new History(index, this.historyLimits);
-    if (this.#version >= 2) this.history.enableDetails();
+    if (this.#version >= 2) this.#beginDetails();
     this.#latestDeletion = index;
     if (!this.isUpgraded) return;
     for (const lease of this.leases.from(0)) this.renew(lease, index);
@@ -223,6 +230,7 @@ export class KvStore {
       latest,
       latestDeletion: this.latestDeletion,
       compactedRevision: this.compactedRevision,
+      baseRevision: this.baseRevision,
       history: this.history.isDetailed ? this.history.view() : undefined,
       keys: this.map.view(),
       leases: this.leases.view(),
@@ -242,6 +250,7 @@ export class KvStore {
     this.history = contents.history ?? new History(contents.latest, this.historyLimits);
     if (this.#version >= 2) this.history.enableDetails();
     this.compactedRevision = contents.compactedRevision;
+    this.baseRevision = contents.baseRevision;
     this.expirations.replaceWith(contents.expirations);
   }
 

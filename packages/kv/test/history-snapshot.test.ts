@@ -1,0 +1,85 @@
+import { expect, it } from 'vitest';
+import { encodeDelete, encodeSet, KvMemory, KvStateMachine, type KvStateMachineOptions } from '../src/index.js';
+import type { KvQuery, StoredChange } from '../src/types.js';
+import { chunksOf, collect } from './support/machine.js';
+
+function machineAt(version: number, options?: KvStateMachineOptions): KvStateMachine {
+  const machine = new KvStateMachine(options);
+  machine.upgraded(version);
+  return machine;
+}
+
+/** Sets and deletes a few keys, with values that span the history's chunks. */
+function write(machine: KvStateMachine, from: number, to: number): void {
+  for (let index = from; index <= to; index++) {
+    const key = Buffer.from(`k${index % 3}`);
+    const command = index % 7 === 0 ? encodeDelete(key) : encodeSet(key, Buffer.alloc(5000 + index, index));
+    machine.apply([{ index, term: 1, command }]);
+  }
+}
+
+/** Returns the changes from a revision on, or the oldest revision if they are gone. */
+function changesOf(machine: KvStateMachine, from: number, type = 'detailedChanges'): StoredChange[] | number {
+  const changes: StoredChange[] = [];
+  const answer = machine.query({ type, from, visit: (change: StoredChange) => changes.push(change) > 0 } as KvQuery);
+  return answer.type === 'forgotten' ? answer.oldest : changes;
+}
+
+async function restored(snapshot: AsyncIterable<Uint8Array>, options?: KvStateMachineOptions): Promise<KvStateMachine> {
+  const machine = new KvStateMachine(options);
+  await machine.restore(chunksOf(await collect(snapshot), 10_000));
+  return machine;
+}
+
+it('restores the history as of the snapshot, although writes evict it while it is streamed', async () => {
+  const machine = machineAt(2, { maxHistoryChanges: 30 });
+  write(machine, 1, 50);
+  const expected = [changesOf(machine, 21), changesOf(machine, 21, 'changes')];
+  const snapshot = machine.snapshot();
+  write(machine, 51, 150);
+  const copy = await restored(snapshot);
+  copy.upgraded(2);
+  expect(expected[0]).toHaveLength(30);
+  expect([changesOf(copy, 21), changesOf(copy, 21, 'changes')]).toEqual(expected);
+  expect(changesOf(copy, 20)).toBe(21);
+  write(copy, 51, 150);
+  expect(changesOf(copy, 121)).toEqual(changesOf(machine, 121));
+});
+
+it('keeps earlier changes for its own watches at the switch to version 2, but snapshots only later ones', async () => {
+  const [machine, old] = [machineAt(1), machineAt(1)];
+  write(old, 1, 20);
+  write(machine, 1, 10);
+  machine.upgraded(2);
+  write(machine, 11, 20);
+  expect(changesOf(machine, 1, 'changes')).toEqual(changesOf(old, 1, 'changes'));
+  expect(changesOf(machine, 10)).toBe(11);
+  expect(changesOf(await restored(machine.snapshot()), 1, 'changes')).toBe(11);
+  expect(changesOf(await restored(old.snapshot()), 1, 'changes')).toBe(21);
+});
+
+it('has the same digest with any history limit, and none before version 2', async () => {
+  const [long, short] = [machineAt(2), machineAt(2, { maxHistoryChanges: 3 })];
+  for (const machine of [long, short]) write(machine, 1, 20);
+  const trimmed = await restored(long.snapshot(), { maxHistoryChanges: 5 });
+  expect(changesOf(trimmed, 1)).toBe(16);
+  const digest = await long.digest();
+  expect([await short.digest(), await trimmed.digest()]).toEqual([digest, digest]);
+  write(long, 21, 21);
+  expect(await long.digest()).not.toBe(digest);
+  expect(Reflect.get(machineAt(1), 'digest')).toBeUndefined();
+});
+
+it('counts a restored history toward the memory limit, and drops it in a recovery', async () => {
+  const [machine, old] = [machineAt(2), machineAt(1)];
+  for (const one of [machine, old]) write(one, 1, 200);
+  const [memory, without] = [new KvMemory({ limitBytes: 2 ** 28 }), new KvMemory({ limitBytes: 2 ** 28 })];
+  const copy = await restored(machine.snapshot(), { memory });
+  await restored(old.snapshot(), { memory: without });
+  expect(memory.usedBytes - without.usedBytes).toBeGreaterThan(1_500_000);
+  copy.recovered(1000);
+  write(copy, 1002, 1002);
+  const again = await restored(copy.snapshot());
+  expect(changesOf(again, 200, 'changes')).toBe(1001);
+  expect(changesOf(again, 1001)).toHaveLength(1);
+});
