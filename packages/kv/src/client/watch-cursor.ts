@@ -93,7 +93,7 @@ export class WatchCursor {
     return new HistoryGoneError(this.next, next);
   }
 
-  /** Tries the other servers. One that has restarted may have lost changes that another still has. */
+  /** Tries the other servers. Their histories differ in length, and before command version 2 a restart shortens one. */
   async #pollElsewhere(asked: string, gone: HistoryGoneError, signal: AbortSignal | undefined): Promise<KvChanges> {
     let best = gone;
     const request = this.#request(0);

@@ -44,7 +44,7 @@ export let expirationsOf: (machine: KvStateMachine) => Expirations;
  */
 export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuery, KvAnswer> {
   readonly resultCodec: Codec<KvResult> = resultCodec as Codec<KvResult>;
-  /** Transactions, leases and locks have version 1. Semaphores have version 2, which is enabled on first use. */
+  /** Transactions, leases and locks have version 1. Semaphores and etcd requests have version 2, which is enabled on first use. */
   readonly commandVersions: CommandVersions<Uint8Array> = commandVersions;
   readonly #store: KvStore;
   readonly #memory: KvMemory | undefined;
