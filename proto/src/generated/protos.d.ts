@@ -8234,6 +8234,9 @@ export namespace kv {
             /** StatusResponse autopilot. */
             autopilot?: (kv.v1.AutopilotStatus.$Properties|null);
 
+            /** StatusResponse etcdUrl. */
+            etcdUrl: string;
+
             /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link kv.v1.StatusResponse.verify|verify} messages.
              * @param message StatusResponse message or plain object to encode
@@ -8329,6 +8332,9 @@ export namespace kv {
 
                 /** StatusResponse autopilot */
                 autopilot?: (kv.v1.AutopilotStatus.$Properties|null);
+
+                /** StatusResponse etcdUrl */
+                etcdUrl?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -12385,6 +12385,7 @@ export const kv = $root.kv = (() => {
             StatusResponse.prototype.terms = $util.emptyArray;
             StatusResponse.prototype.sent = $util.emptyArray;
             StatusResponse.prototype.autopilot = null;
+            StatusResponse.prototype.etcdUrl = "";
 
             StatusResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -12444,6 +12445,8 @@ export const kv = $root.kv = (() => {
                         $root.kv.v1.SentMessages.encode(message.sent[i], writer.uint32(186).fork(), _depth + 1).ldelim();
                 if (message.autopilot != null && $Object.hasOwnProperty.call(message, "autopilot"))
                     $root.kv.v1.AutopilotStatus.encode(message.autopilot, writer.uint32(194).fork(), _depth + 1).ldelim();
+                if (message.etcdUrl != null && $Object.hasOwnProperty.call(message, "etcdUrl") && message.etcdUrl !== "")
+                    writer.uint32(202).string(message.etcdUrl);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -12682,6 +12685,15 @@ export const kv = $root.kv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.autopilot = $root.kv.v1.AutopilotStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.autopilot);
+                            continue;
+                        }
+                    case 25: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.etcdUrl = value;
+                            else
+                                delete message.etcdUrl;
                             continue;
                         }
                     }
