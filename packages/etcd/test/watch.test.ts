@@ -56,7 +56,8 @@ class Member {
     const header = (revision: number): Partial<ResponseHeader> => ({ revision: Math.max(1, revision) });
     const localHeader = async (): Promise<unknown> => header(this.store.history.latest);
     const node = { read, on: this.#events.on.bind(this.#events) };
-    this.context = { node, read, header, localHeader, limits: defaultLimits } as unknown as EtcdContext;
+    const service = { role: { checkHasLeader() {} } };
+    this.context = { service, node, read, header, localHeader, limits: defaultLimits } as unknown as EtcdContext;
     this.hub = new WatchHub(this.context.node, maxWatches);
   }
 
@@ -82,6 +83,7 @@ class Client {
   #responses: WatchResponse[] = [];
   /** The number of responses that the stream accepts before it is full. */
   #window = Infinity;
+  reservedBytes = 0;
 
   constructor(member: Member) {
     const isWritable = (): boolean => this.#window > 0;
@@ -90,9 +92,10 @@ class Client {
       get isWritable() {
         return isWritable();
       },
-      whenRoom: async () => {},
+      whenRoom: async (size) => void (this.reservedBytes = size),
       send: (response) => {
         this.#window--;
+        this.reservedBytes = 0;
         this.#responses.push(decode(WatchResponse, encode(WatchResponse, response)));
       },
       end: (error) => {
@@ -300,6 +303,7 @@ it('notifies only quiet watches that asked for progress and have started', async
   expect(await client.lines()).toEqual(['1@2 progress']);
   await client.send({ progressRequest: {} });
   expect(await client.lines()).toEqual([]);
+  expect(client.reservedBytes).toBe(0);
   client.handler.onClose();
   expect(vi.getTimerCount()).toBe(0);
 });

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { encodeDelete, encodeSet, KvMemory, KvStateMachine, type KvStateMachineOptions } from '../src/index.js';
 import type { KvQuery, StoredChange } from '../src/types.js';
 import { chunksOf, collect } from './support/machine.js';
+import { startCluster } from './support/restartable-cluster.js';
 
 function machineAt(version: number, options?: KvStateMachineOptions): KvStateMachine {
   const machine = new KvStateMachine(options);
@@ -83,3 +84,17 @@ it('counts a restored history toward the memory limit, and drops it in a recover
   expect(changesOf(again, 200, 'changes')).toBe(1001);
   expect(changesOf(again, 1001)).toHaveLength(1);
 });
+
+it('lets a watch resume after a restart, in a cluster whose history limits differ and whose check passes', async () => {
+  const ids = ['1', '2', '3'];
+  const cluster = await startCluster(ids, (id) => ({ maxHistoryChanges: 2 + Number(id) }));
+  const client = cluster.connect();
+  await (await client.lock('enables version 2', { permits: 2 })).release();
+  for (let n = 0; n < 5; n++) await client.set('other', 'v');
+  const from = (await client.set('a', '1')).revision;
+  const { revision } = await client.delete('a');
+  expect((await client.check()).ok).toBe(true);
+  await Promise.all(ids.map((id) => cluster.restart(id, revision)));
+  const { changes } = await client.changes({ key: 'a' }, from);
+  expect(changes.map(({ type }) => type)).toEqual(['put', 'delete']);
+}, 30_000);

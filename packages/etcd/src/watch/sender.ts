@@ -1,7 +1,7 @@
 import type { LogIndex } from '@raft/core';
 import type { EtcdContext } from '../context.js';
 import type { EtcdStream } from '../method.js';
-import type { Id } from '../wire/message.js';
+import type { Encodable, Id } from '../wire/message.js';
 import type { WatchResponse } from '../wire/schema.js';
 import { encodeInSlices, eventsOf, eventsPerSlice } from './events.js';
 import type { Watch, WatchHub, WatchOwner } from './hub.js';
@@ -41,6 +41,8 @@ export class WatchSender implements WatchOwner {
   /** The highest revision in the header of a response with events or a progress notification. */
   #reported: LogIndex = 0;
   #isFlushing = false;
+  /** The connection has reserved space for a response that has not been sent. */
+  #hasRoom = false;
 
   /** `remove` is called for a watch that ends because of compaction. */
   constructor(context: EtcdContext, hub: WatchHub, stream: EtcdStream<WatchResponse>, remove: (watch: Watch) => void) {
@@ -120,12 +122,21 @@ export class WatchSender implements WatchOwner {
         break;
       }
       await this.#stream.whenRoom(responseOverheadBytes + watch.queuedBytes);
-      if (!this.#queue.has(watch)) continue;
-      if (watch.compactRevision !== 0) this.#sendCompacted(watch);
-      else if (watch.queuedBytes === 0) this.#sendNotification(watch);
-      else await this.#sendEvents(watch);
+      this.#hasRoom = true;
+      if (this.#queue.has(watch)) {
+        if (watch.compactRevision !== 0) this.#sendCompacted(watch);
+        else if (watch.queuedBytes === 0) this.#sendNotification(watch);
+        else await this.#sendEvents(watch);
+      }
+      // Give unused space back, or it would block the connection's other calls while this stream is idle.
+      if (this.#hasRoom) await this.#stream.whenRoom(0);
     }
     this.#isFlushing = false;
+  }
+
+  #send(response: Encodable<WatchResponse>): void {
+    this.#hasRoom = false;
+    this.#stream.send(response);
   }
 
   async #sendEvents(watch: Watch): Promise<void> {
@@ -144,7 +155,7 @@ export class WatchSender implements WatchOwner {
         changes.length > eventsPerSlice
           ? await encodeInSlices(head, changes, withPrevious)
           : { ...head, events: eventsOf(changes, withPrevious) };
-      if (this.#queue.has(watch)) this.#stream.send(response);
+      if (this.#queue.has(watch)) this.#send(response);
       watch.from = through + 1;
       watch.isQuiet = false;
     }
@@ -157,7 +168,7 @@ export class WatchSender implements WatchOwner {
   #sendCompacted(watch: Watch): void {
     const { id: watchId, compactRevision } = watch;
     this.#remove(watch);
-    this.#stream.send({ header: this.#context.header(compactRevision - 1), watchId, canceled: true, compactRevision });
+    this.#send({ header: this.#context.header(compactRevision - 1), watchId, canceled: true, compactRevision });
   }
 
   #sendNotification(watch: Watch): void {
@@ -166,7 +177,7 @@ export class WatchSender implements WatchOwner {
     if (startsLater || this.#progress !== undefined) return;
     const revision = this.#hub.sentThrough(watch);
     this.#reported = Math.max(this.#reported, revision);
-    this.#stream.send({ header: this.#context.header(revision), watchId: watch.id });
+    this.#send({ header: this.#context.header(revision), watchId: watch.id });
   }
 
   #sendProgressIfDue(): void {
@@ -177,7 +188,7 @@ export class WatchSender implements WatchOwner {
       behind.delete(watch);
     }
     this.#endProgress();
-    this.#stream.send({ header: this.#context.header(revision), watchId: noWatchId });
+    this.#send({ header: this.#context.header(revision), watchId: noWatchId });
   }
 
   #endProgress(): void {

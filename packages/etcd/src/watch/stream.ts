@@ -133,6 +133,7 @@ export class WatchStream implements StreamHandler<WatchRequest> {
     const query = { type: 'historyBounds' } as const;
     const { timeoutMs } = this.#stream;
     try {
+      this.#context.service.role.checkHasLeader('linearizable');
       const options = { timeoutMs: Math.min(timeoutMs, leaderWaitMs) };
       return (await this.#context.read(query, 'linearizable', options)) as HistoryBounds;
     } catch (error) {

@@ -10,14 +10,14 @@ type Intercept = (request: kvV1.Request) => Promise<unknown>;
 
 export interface RestartableCluster {
   connect(intercept?: Intercept): KvClient;
-  /** Restarts a node from a snapshot that includes `revision`, which discards its history. */
+  /** Restarts a node from a snapshot that includes `revision`, which discards its history before command version 2. */
   restart(id: string, revision: number): Promise<void>;
 }
 
 /** Starts real nodes in memory, which stop when the test ends. */
 export async function startCluster(
   ids: readonly string[],
-  options: KvStateMachineOptions = {},
+  options: KvStateMachineOptions | ((id: string) => KvStateMachineOptions) = {},
 ): Promise<RestartableCluster> {
   const network = memoryNetwork();
   const peers = Object.fromEntries(ids.map((id) => [id, `node-${id}`]));
@@ -26,7 +26,7 @@ export async function startCluster(
   const start = async (id: string): Promise<void> => {
     const transport = network.transport({ nodeId: id, address: peers[id]! });
     const storage = storages.get(id)!;
-    const stateMachine = new KvStateMachine(options);
+    const stateMachine = new KvStateMachine(typeof options === 'function' ? options(id) : options);
     nodes.set(id, await startNode({ id, storage, transport, stateMachine, service: kvService, bootstrap: peers }));
   };
   await Promise.all(ids.map(start));
