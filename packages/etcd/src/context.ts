@@ -1,8 +1,18 @@
 import { createHash } from 'node:crypto';
-import type { CallOptions, LogIndex, ReadLevel } from '@raft/core';
+import { type Caller, type CallOptions, type LogIndex, RaftError, type ReadLevel } from '@raft/core';
 import type { KvLimits, KvServiceOptions } from '@raft/kv';
-import { resolveLimits, type StoreAnswer, type StoreNode, type StoreQuery, type StoreResult } from '@raft/kv/internal';
+import {
+  etcdNoop,
+  resolveLimits,
+  type StoreAnswer,
+  type StoreNode,
+  type StoreQuery,
+  type StoreResult,
+} from '@raft/kv/internal';
+import type { ClientRole } from '@raft/service';
 import { ServiceContext } from '@raft/service/internal';
+import { etcdError } from './errors.js';
+import type { Method } from './method.js';
 import type { ResponseHeader } from './wire/schema.js';
 
 /** The cheapest query: it returns only the next revision. */
@@ -17,6 +27,8 @@ export class EtcdContext {
   readonly #clusterId: number;
   readonly #memberId: number;
   #term: number;
+  #isEnabled = false;
+  #enabling: Promise<void> | undefined;
 
   constructor(node: StoreNode, options: KvServiceOptions) {
     this.service = new ServiceContext(node, options, { barrier: (granted) => node.read(nextRevision, granted) });
@@ -28,6 +40,38 @@ export class EtcdContext {
     this.#memberId = numericId(id);
     this.#term = term;
     node.on('role', (event) => (this.#term = event.term));
+  }
+
+  /** Throws unless the caller has the role. */
+  authorize(role: ClientRole, caller: Caller | undefined): void {
+    try {
+      this.service.access.check({ role }, caller);
+    } catch (error) {
+      // Clients authenticate when they get this error.
+      throw caller?.token === undefined ? etcdError('noUser') : error;
+    }
+  }
+
+  /** Switches the cluster to command version 2. Returns undefined if the method can run immediately. */
+  enable({ role, isDiagnostic }: Method): Promise<void> | undefined {
+    if (this.#isEnabled || role === undefined) return undefined;
+    const { commandVersion = 0, appliedIndex, commitIndex } = this.node.status();
+    this.#isEnabled = commandVersion >= 2 && appliedIndex >= commitIndex;
+    if (this.#isEnabled || (isDiagnostic === true && !this.service.role.hasLeader)) return undefined;
+    this.#enabling ??= this.#switchVersion();
+    return isDiagnostic === true ? this.#enabling.catch(() => {}) : this.#enabling;
+  }
+
+  async #switchVersion(): Promise<void> {
+    try {
+      await this.propose(etcdNoop, 0, { timeoutMs: this.service.timeout(0) });
+      this.#isEnabled = true;
+    } catch (error) {
+      // The client's own request has not started, so it is safe to retry.
+      throw error instanceof RaftError && error.maybeDone ? etcdError('timeout') : error;
+    } finally {
+      this.#enabling = undefined;
+    }
   }
 
   /** `revision` is that of the store's latest change. Clients reject revision 0, so an empty store reports 1. */
@@ -62,12 +106,12 @@ export class EtcdContext {
   async propose(
     command: Uint8Array,
     growthBytes: number,
-    { timeoutMs }: CallOptions,
+    { timeoutMs, waitedMs }: CallOptions & { readonly waitedMs?: number },
     shed?: false,
   ): Promise<StoreResult> {
     const release = growthBytes === 0 ? undefined : this.options.memory?.admit(growthBytes);
     try {
-      return await this.service.propose({ timeoutMs, shed, forward: true }, (options) =>
+      return await this.service.propose({ timeoutMs, waitedMs, shed, forward: true }, (options) =>
         this.node.propose(command, options),
       );
     } catch (error) {

@@ -116,6 +116,10 @@ export function toEtcdError(error: unknown): EtcdError | undefined {
   );
 }
 
+/**
+ * etcd reports an unknown outcome as Unavailable, which the npm client and Patroni retry. The npm client also retries
+ * Unknown, Internal, Aborted, Canceled, DeadlineExceeded and ResourceExhausted, and Patroni FailedPrecondition.
+ */
 export function unknownOutcome(why: string): EtcdError {
   return new EtcdError(Code.dataLoss, `unknown outcome: ${why}`);
 }

@@ -1,1 +1,2 @@
-export { allMethods } from './methods.js';
+export { serveEtcd } from './serve.js';
+export type { EtcdLimits, EtcdOptions, EtcdServer } from './serve.js';

@@ -5,6 +5,8 @@ import type { Encodable, MessageType } from './wire/message.js';
 export interface EtcdCall {
   /** The time for one operation in milliseconds: the client's deadline, or the server's default. */
   readonly timeoutMs: number;
+  /** How long the current request waited in the server's queue. The node uses it to shed load. */
+  readonly waitedMs?: number;
   /** Aborts when the call ends. It is created on first use and is costly, so avoid it in short calls. */
   readonly signal: AbortSignal;
   /** Throws unless the caller has this role now. A token can be revoked during a call. */
@@ -45,6 +47,10 @@ interface MethodBase<Request, Response> {
   readonly paths: readonly string[];
   /** Checked before the request is read. Undefined if no token is needed. */
   readonly role: ClientRole | undefined;
+  /** The method also works in a cluster that has no leader or cannot enable command version 2. */
+  readonly isDiagnostic?: boolean;
+  /** Its requests go ahead of those in the server's queue. */
+  readonly isUrgent?: boolean;
   readonly request: MessageType<Request>;
   readonly response: MessageType<Response>;
 }

@@ -185,6 +185,7 @@ export type StoreQuery =
       readonly onlyContended?: boolean;
     }
   | { readonly type: 'lease'; readonly id: LogIndex }
+  | { readonly type: 'leaseTime'; readonly id: LogIndex; readonly withKeys: boolean }
   | { readonly type: 'historyBounds' }
   /** Like `changes`, but `visit` gets a {@link DetailedChange} for each key that `needsValue` accepts. */
   | {
@@ -259,6 +260,10 @@ export type StoreAnswer =
   | { readonly type: 'listLeases'; readonly leases: readonly LeaseInfo[]; readonly more: boolean }
   | { readonly type: 'listLocks'; readonly locks: readonly StoredLock[]; readonly more: boolean }
   | { readonly type: 'lease'; readonly lease: LeaseInfo | undefined }
+  | {
+      readonly type: 'leaseTime';
+      readonly lease: { ttlMs: number; remainingMs: number; keyCount: number; keys: Uint8Array[] } | undefined;
+    }
   /** `leases` is undefined if the changes are no longer known, so any lease may be affected. */
   | { readonly type: 'lockChanges'; readonly leases: readonly LogIndex[] | undefined; readonly next: number }
   | {

@@ -12,6 +12,7 @@ export type { Answer, PreparedRequest, Protocol, SeenIndexes } from './client/re
 export { detached } from './detached.js';
 export { HistoryChangedError, resultLost } from './errors.js';
 export { callHandler } from './server/call-handler.js';
+export { queueCalls } from './server/call-queue.js';
 export { clusterRoutes } from './server/cluster-routes.js';
 export { commandRoutes } from './server/commands.js';
 export type { CommandType } from './server/commands.js';

@@ -44,6 +44,8 @@ export interface ServerStatus {
   readonly removed: boolean;
   /** The memory limit of the server's store in bytes, or undefined if the server does not report it. */
   readonly memoryLimitBytes?: number | undefined;
+  /** The URL at which the server serves etcd clients, if it does. */
+  readonly etcdUrl?: string | undefined;
   /** The state of automatic membership. Absent unless the server was started with discovery. */
   readonly autopilot?: NodeStatus['autopilot'];
 }

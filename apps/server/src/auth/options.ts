@@ -127,6 +127,20 @@ export function describeHttpExposure({
   return `ANYONE who can reach --http ${http} can read the cluster status. Add --auth-tokens, or use a loopback address`;
 }
 
+/** Returns a warning if unauthenticated clients can use the etcd port, or undefined. */
+export function describeEtcdExposure(
+  {
+    etcdListen,
+    authTokens,
+    insecure,
+  }: Pick<AuthOptions, 'authTokens' | 'insecure'> & { readonly etcdListen: string | undefined },
+  needsTls: boolean,
+): string | undefined {
+  if (etcdListen === undefined || needsTls || authTokens !== undefined || insecure || isLoopback(etcdListen))
+    return undefined;
+  return `ANYONE who can reach --etcd-listen ${etcdListen} can read and write. Add --auth-tokens or TLS, or use a loopback address`;
+}
+
 function isLoopback(address: string): boolean {
   const host = address.slice(0, address.lastIndexOf(':')).toLowerCase();
   return host === 'localhost' || host === '[::1]' || /^127\.\d+\.\d+\.\d+$/.test(host);

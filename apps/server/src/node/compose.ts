@@ -1,5 +1,6 @@
 import { CommandVersionError, createNode, RaftError, StorageError, TransportError } from '@raft/core';
 import type { Logger, NodeStatus, RaftNode, Storage } from '@raft/core';
+import type { EtcdServer } from '@raft/etcd';
 import { KvMemory, KvStateMachine, kvService, kvUnaryService, learnMemory } from '@raft/kv';
 import type { KvAnswer, KvNode, KvQuery, KvResult } from '@raft/kv';
 import { totalMemoryBytes } from '@raft/kv/internal';
@@ -9,6 +10,7 @@ import type { Autopilot } from '@raft/service/internal';
 import { openTokenFile } from '../auth/token-file.js';
 import { prepareDirectory } from './data-directory.js';
 import type { ServerDiscovery } from './discovery.js';
+import { openEtcd } from './etcd.js';
 import { maxViewers } from './http-connections.js';
 import { openHttpServer } from './http-server.js';
 import type { HttpServer } from './http-server.js';
@@ -23,12 +25,14 @@ import { UsageError } from '../usage-error.js';
 export interface RunningServer {
   /** The address of `/status` with the actual port. */
   readonly http: string | undefined;
+  /** The URL for etcd clients. */
+  readonly etcd: string | undefined;
   status(): NodeStatus;
   /** Logs startup progress and calls `up` when startup completes. See {@link logStartup}. */
   announce(up: (waitsFor: string | undefined) => void): void;
   /** Transfers leadership and, with `--discover`, the vote. Takes at most a few seconds and never rejects. */
   handOver(): Promise<void>;
-  /** Stops the HTTP server, then the node, then the transport. */
+  /** Stops the etcd and HTTP servers, then the node, then the transport. */
   close(): Promise<void>;
 }
 
@@ -75,7 +79,9 @@ export async function startServer(given: ComposeOptions): Promise<RunningServer>
   const tokenFile = options.authTokens === undefined ? undefined : await openTokenFile(options.authTokens, logger);
   const tokens = tokenFile?.tokens;
   const memory = new KvMemory({ limitBytes: memoryLimitOf(options), logger, remedy: '--max-memory MEBIBYTES' });
-  const kv = { maxKeyBytes, maxValueBytes, leaseReads, version, logger, connector, memory, tokens };
+  let etcd: EtcdServer | undefined;
+  const etcdUrl = (): string | undefined => etcd?.url;
+  const kv = { maxKeyBytes, maxValueBytes, leaseReads, version, logger, connector, memory, tokens, etcdUrl };
   const served = lateBoundNode();
   const transport = await options.transport.make({
     nodeId: id,
@@ -129,6 +135,7 @@ export async function startServer(given: ComposeOptions): Promise<RunningServer>
     stopLearningMemory();
     tokenFile?.close();
     stopStartupLog();
+    await etcd?.close();
     await http?.close();
     await node.stop();
     discovery?.close();
@@ -144,6 +151,9 @@ export async function startServer(given: ComposeOptions): Promise<RunningServer>
       const handler = monitor(node, { tokens, hosts, showNames, version, maxViewers: maxViewers(), tls: certificates });
       http = await openHttpServer(options.http, handler);
     }
+    if (options.etcdListen !== undefined) {
+      etcd = await openEtcd(node, { ...kv, ...tls, listen: options.etcdListen, limits: options.limits });
+    }
     await node.start();
     if (connector !== undefined) autopilot = discovery?.start(node, connector);
     const { electionTimeoutMs } = options;
@@ -155,6 +165,7 @@ export async function startServer(given: ComposeOptions): Promise<RunningServer>
   }
   return {
     http: http?.address,
+    etcd: etcd?.url,
     status: () => node.status(),
     announce(up) {
       stopStartupLog = logStartup(node, logger, options.electionTimeoutMs.max, up);

@@ -49,6 +49,7 @@ const network = {
   advertise: text('advertise', 'host:port at which peers reach this node', {
     defaultDescription: 'own address in --peers, or --listen',
   }),
+  etcdListen: text('etcd-listen', 'host:port for etcd v3 clients, over gRPC and JSON'),
 };
 
 const storage = {
@@ -99,7 +100,7 @@ const raft = {
     {
       min: 0,
       max: 1000,
-      defaultDescription: '1, and 2 once a semaphore is used',
+      defaultDescription: '1, and 2 once a semaphore or etcd client is used',
     },
   ),
 };
@@ -170,6 +171,8 @@ export interface ServerOptions extends AuthOptions {
   readonly listen: string;
   /** `host:port` */
   readonly advertise: string;
+  /** `host:port` */
+  readonly etcdListen: string | undefined;
   readonly tls: TlsOptions | undefined;
   readonly heartbeatIntervalMs: number;
   readonly electionTimeoutMs: { readonly min: number; readonly max: number };
@@ -219,7 +222,7 @@ export function readOptions(line: CommandLine): ServerOptions {
   }
   // A transport that does not listen accepts any string as an address.
   if (transport.listens) for (const flag of [network.listen, network.advertise]) checkAddress(line, flag);
-  checkAddress(line, monitoring.http);
+  for (const flag of [monitoring.http, network.etcdListen]) checkAddress(line, flag);
   const options = {
     ...values,
     ...readAuthOptions(line),
@@ -238,6 +241,7 @@ export function readOptions(line: CommandLine): ServerOptions {
   checkReach(options);
   checkStorage(options);
   checkTimes(options);
+  checkEtcd(options);
   return options;
 }
 
@@ -286,10 +290,11 @@ function overridesPeers(line: CommandLine, flag: Flag): boolean {
   return origin !== 'arguments' && (origin !== 'file' || line.origin(flag) !== 'file');
 }
 
-/** Only `--http` may use port 0, because the log names the actual port. Peers must know the other port in advance. */
+/** Peers must know the main port in advance. The others may be 0, because the log names the actual port. */
 function checkAddress(line: CommandLine, flag: Flag<string | undefined>): void {
   const address = line.get(flag);
-  if (address !== undefined) parseAddress(address, line.source(flag), flag === monitoring.http);
+  if (address !== undefined)
+    parseAddress(address, line.source(flag), flag === monitoring.http || flag === network.etcdListen);
 }
 
 /** An in-process transport works only for a cluster of one node. */
@@ -312,6 +317,15 @@ function checkStorage({ storage, storageName, directory, discovery, id }: Server
       ? `--storage ${storageName} requires a data directory; add --data DIR`
       : `--storage ${storageName} would not write anything to ${directory}; use simplefile or level, or remove --data`,
   );
+}
+
+function checkEtcd({ etcdListen, transport, transportName, commandVersion = Infinity }: ServerOptions): void {
+  if (etcdListen === undefined) return;
+  // Such a transport ignores the TLS flags, which would leave the port unprotected.
+  if (!transport.listens)
+    throw new UsageError(`--etcd-listen cannot be combined with --transport ${transportName}; use grpc or tcp`);
+  if (commandVersion < 2)
+    throw new UsageError('--etcd-listen requires command version 2; raise or remove --command-version');
 }
 
 function checkTimes({ heartbeatIntervalMs, electionTimeoutMs: { min, max } }: ServerOptions): void {

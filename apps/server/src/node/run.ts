@@ -1,7 +1,7 @@
 import type { Logger } from '@raft/core';
 import { forceExit } from '@raft/cli/internal';
 import { totalMemoryBytes } from '@raft/kv/internal';
-import { describeExposure, describeHttpExposure } from '../auth/options.js';
+import { describeEtcdExposure, describeExposure, describeHttpExposure } from '../auth/options.js';
 import { withClientFlags } from './client-command.js';
 import { startServer } from './compose.js';
 import type { RunningServer } from './compose.js';
@@ -102,6 +102,7 @@ function announce(server: RunningServer, options: ServerOptions, log: Log): void
     ...(tls === undefined ? {} : { tls: tls.optional ? 'optional' : 'required' }),
     ...(directory === '' ? {} : { data: directory }),
     ...(server.http === undefined ? {} : { http: server.http }),
+    ...(server.etcd === undefined ? {} : { etcd: server.etcd }),
   };
   log.logger('info', `starting, ${where}`, { event: 'starting', ...fields });
   server.announce((waitsFor) => {
@@ -110,7 +111,7 @@ function announce(server: RunningServer, options: ServerOptions, log: Log): void
   });
   const needsTls = tls?.optional === false;
   const exposure = transport.listens ? describeExposure({ ...options, needsTls }) : undefined;
-  for (const warning of [exposure, describeHttpExposure(options)]) {
+  for (const warning of [exposure, describeHttpExposure(options), describeEtcdExposure(options, needsTls)]) {
     if (warning !== undefined) log.logger('warn', warning);
   }
 }

@@ -54,11 +54,18 @@ export class Deadlines implements ExpirationListener {
 
   /** Subtracts the time that ticks prove to have passed since the renewal. Ignores a record that has been replaced. */
   reconcile(record: Expiration): void {
-    const { id, stamp, ttlMs } = record;
-    if (this.#expirations.get(id) !== record) return;
+    if (this.#expirations.get(record.id) === record) this.#set(record, this.#reconciled(record));
+  }
+
+  remainingMs(record: Expiration): number {
+    return Math.max(0, this.#reconciled(record) - this.#clock.now());
+  }
+
+  #reconciled(record: Expiration): number {
+    const { stamp, ttlMs } = record;
     const local = record.deadline?.dueAt ?? this.#restoredAt + ttlMs;
     const replicated = stamp === undefined ? local : this.#tickedAt + (ttlMs - (this.#expirations.clock - stamp));
-    this.#set(record, Math.min(local, replicated));
+    return Math.min(local, replicated);
   }
 
   /** Dequeues the earliest record if its deadline is at most `cutoff`. Pass it to `putBack` afterward. */

@@ -54,6 +54,8 @@ export interface ExpirationListener {
   ticked(): void;
   /** All records and the clock were replaced, without calls to the other methods. */
   restored(): void;
+  /** The time until the record may be expired. It differs between nodes, so only reads may use it. */
+  remainingMs?(record: Expiration): number;
 }
 
 /** The records and the clock at one point in the log. Leases come first, by id, and then keys in byte order. */

@@ -15,6 +15,7 @@ import { noLease, ownTtl } from './arena/record.js';
 import { cloneSpan, compareSpans } from './arena/spans.js';
 import { queryEtcd } from './etcd/evaluation.js';
 import { changeOf, type History } from './history.js';
+import { leaseTime } from './lease-time.js';
 import type { Lease } from './leases.js';
 import { metadataOf, valueOf } from './map.js';
 import { ReadBudget } from './read-budget.js';
@@ -50,6 +51,8 @@ export function runQuery(store: KvStore, query: StoreQuery): StoreAnswer {
       return queryEtcd(store, query);
     case 'lockChanges':
       return store.lockChanges.since(query.from);
+    case 'leaseTime':
+      return leaseTime(store, query);
     case 'lease': {
       const lease = store.leases.usable(query.id);
       return { type: 'lease', lease: lease && leaseInfo(store, lease) };

@@ -7,8 +7,8 @@ import type { TlsIdentity } from './tls-identity.js';
 
 export interface TlsAcceptorOptions {
   readonly identity: TlsIdentity;
-  /** The application protocol to offer through ALPN. */
-  readonly protocol?: string;
+  /** The application protocols to offer through ALPN. */
+  readonly protocol?: string | readonly string[];
   /** Time allowed for the TLS handshake, in milliseconds. */
   readonly handshakeTimeoutMs: number;
   readonly log: ThrottledLog;
@@ -33,7 +33,7 @@ export function tlsAcceptor(options: TlsAcceptorOptions): (socket: Socket) => vo
     requestCert: identity.requiresCertificate,
     rejectUnauthorized: true,
     handshakeTimeout: handshakeTimeoutMs,
-    ...(protocol === undefined ? {} : { ALPNProtocols: [protocol] }),
+    ...(protocol === undefined ? {} : { ALPNProtocols: [protocol].flat() }),
   });
   // Bun 1.3 ignores that event, so every handshake would time out without an explanation.
   if (server.listenerCount('connection') === 0) {

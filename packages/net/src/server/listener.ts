@@ -24,8 +24,8 @@ export interface ListenOptions {
   readonly limits: Limits;
   readonly log: ThrottledLog;
   readonly tls: TlsIdentity | undefined;
-  /** The ALPN protocol. */
-  readonly protocol?: string;
+  /** The ALPN protocols. */
+  readonly protocol?: string | readonly string[];
   readonly admission: Admission;
   /** Connections allowed in addition to `maxClients` and `maxHandshakes`. */
   readonly spareConnections: number;

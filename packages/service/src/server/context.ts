@@ -172,6 +172,7 @@ export class ServiceContext {
       votedFor: rest.votedFor,
       terms: rest.terms,
       autopilot: rest.autopilot,
+      etcdUrl: requireSync(this.options.etcdUrl?.(), 'etcdUrl'),
       sent: requireSync(this.options.sent?.(), 'sent') ?? instruments?.sent(),
     };
   }

@@ -20,6 +20,11 @@ export class NodeRole {
     return this.#isLeader ?? this.#follow();
   }
 
+  get hasLeader(): boolean {
+    if (this.#isLeader === undefined) this.#follow();
+    return this.#hasLeader;
+  }
+
   /** Throws {@link NotLeaderError}. */
   checkLeader(): void {
     if (!this.isLeader) throw this.notLeader();

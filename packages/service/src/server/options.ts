@@ -27,6 +27,8 @@ export interface ServiceOptions {
   readonly writeP99Ms?: (() => number) | undefined;
   /** Returns the counts of sent messages for the status. Default: the node's own counts. */
   readonly sent?: (() => ServerStatus['sent']) | undefined;
+  /** Returns the `url` of `serveEtcd` for the status, from which the other members learn it. Default: none. */
+  readonly etcdUrl?: (() => string | undefined) | undefined;
   /** Receives internal errors of the service or the node. Default: none. */
   readonly logger?: Logger | undefined;
 }
@@ -34,7 +36,7 @@ export interface ServiceOptions {
 /** Throws {@link InvalidArgumentError}. */
 export function checkServiceOptions(options: ServiceOptions): void {
   checkObject('options', options);
-  for (const name of ['tokens', 'logger', 'writeP99Ms', 'sent'] as const) {
+  for (const name of ['tokens', 'logger', 'writeP99Ms', 'sent', 'etcdUrl'] as const) {
     checkOptional(name, options[name] ?? undefined, 'function');
   }
   checkOptional('version', options.version ?? undefined, 'string');

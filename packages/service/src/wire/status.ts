@@ -9,7 +9,16 @@ export function statusToProto(status: ServerStatus): kvV1.StatusResponse.$Proper
   const progress = peers.map((peer) => ({ ...peer, lastContactMs: peer.lastContactMs ?? null }));
   const lists = { peers: progress, terms: [...terms], sent: [...sent] };
   const autopilot = status.autopilot === undefined ? null : autopilotToProto(status.autopilot);
-  return { ...status, ...lists, leaderId, votedFor, membership, memoryLimitBytes, autopilot };
+  return {
+    ...status,
+    ...lists,
+    leaderId,
+    votedFor,
+    membership,
+    memoryLimitBytes,
+    autopilot,
+    etcdUrl: status.etcdUrl ?? null,
+  };
 }
 
 function autopilotToProto({ waitingFor = '', members, ...rest }: AutopilotStatus): kvV1.AutopilotStatus.$Properties {
@@ -45,6 +54,7 @@ export function statusFrom(properties: kvV1.StatusResponse.$Properties): ServerS
     ...(terms.length === 0 ? {} : { terms }),
     ...(sent.length === 0 ? {} : { sent }),
     ...(status.memoryLimitBytes === 0 ? {} : { memoryLimitBytes: status.memoryLimitBytes }),
+    ...(status.etcdUrl === '' ? {} : { etcdUrl: status.etcdUrl }),
     ...(status.autopilot && { autopilot: autopilotFrom(new kvV1.AutopilotStatus(status.autopilot)) }),
   };
 }

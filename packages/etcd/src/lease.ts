@@ -1,0 +1,179 @@
+import { type LogIndex, RaftError, UnknownOutcomeError } from '@raft/core';
+import type { StoreAnswer, StoreResult } from '@raft/kv/internal';
+import { kvV1 } from '@raft/proto';
+import type { EtcdContext } from './context.js';
+import { Code, EtcdError, etcdError } from './errors.js';
+import { type EtcdCall, type EtcdStream, type Method, method, type StreamHandler } from './method.js';
+import type { Id } from './wire/message.js';
+import {
+  EmptyRequest,
+  HeaderResponse,
+  LeaseGrantRequest,
+  LeaseLeasesResponse,
+  LeaseRequest,
+  LeaseResponse,
+  LeaseTimeToLiveRequest,
+  LeaseTimeToLiveResponse,
+} from './wire/schema.js';
+
+/** In seconds. Like etcd, raise a shorter TTL, which would not outlast an election. */
+const minTtl = 2;
+const maxTtl = 9_000_000_000;
+/** The memory that a lease takes in the store. */
+const leaseBytes = 600;
+const maxRenewals = 1000;
+
+/** A lease id is the log index of its grant, so no lease has any other value. */
+const isPossible = (id: Id): id is LogIndex => typeof id === 'number' && id > 0;
+const commandOf = (command: kvV1.Command.$Properties): Uint8Array => kvV1.Command.encode(command).finish();
+/** `KvClient` can grant less than a second, but a TTL of 0 would mean that the lease has expired. */
+const seconds = (ms: number): number => Math.max(1, Math.floor(ms / 1000));
+
+export function leaseMethods(context: EtcdContext): Method[] {
+  return [
+    method({
+      name: 'Lease/LeaseGrant',
+      paths: ['lease/grant'],
+      role: 'write',
+      request: LeaseGrantRequest,
+      response: LeaseResponse,
+      async handle(request, call) {
+        if (request.id !== 0)
+          throw new EtcdError(Code.unimplemented, 'cannot choose a lease ID; send 0 to be assigned one');
+        if (request.ttl > maxTtl) throw etcdError('leaseTtlTooLarge');
+        const ttl = Math.max(minTtl, request.ttl);
+        const result = await context.propose(commandOf({ grantLease: { ttlMs: ttl * 1000 } }), leaseBytes, call);
+        return { header: await headerAfterWrite(context, call), id: resultOf(result, 'grantLease').id, ttl };
+      },
+    }),
+    method({
+      name: 'Lease/LeaseRevoke',
+      paths: ['lease/revoke', 'kv/lease/revoke'],
+      role: 'write',
+      request: LeaseRequest,
+      response: HeaderResponse,
+      async handle({ id }, call) {
+        const result = isPossible(id) && (await context.propose(commandOf({ revokeLease: { id } }), 0, call));
+        if (!result || !resultOf(result, 'revokeLease').existed) throw etcdError('leaseNotFound');
+        return { header: await headerAfterWrite(context, call) };
+      },
+    }),
+    method({
+      name: 'Lease/LeaseKeepAlive',
+      paths: ['lease/keepalive'],
+      role: 'write',
+      isUrgent: true,
+      request: LeaseRequest,
+      response: LeaseResponse,
+      open: (stream) => keepAlive(context, stream),
+    }),
+    method({
+      name: 'Lease/LeaseTimeToLive',
+      paths: ['lease/timetolive', 'kv/lease/timetolive'],
+      role: 'read',
+      request: LeaseTimeToLiveRequest,
+      response: LeaseTimeToLiveResponse,
+      async handle({ id, keys: withKeys }, call) {
+        let lease = await readLease(context, id, 'linearizable', call);
+        if (lease !== undefined && withKeys) {
+          await call.whenRoom(lease.keyCount * 64);
+          lease = await readLease(context, id, 'local', call, true);
+        }
+        const header = await context.localHeader(call);
+        if (lease === undefined) return { header, id, ttl: -1 };
+        return {
+          header,
+          id,
+          ttl: Math.floor(lease.remainingMs / 1000),
+          grantedTtl: seconds(lease.ttlMs),
+          keys: lease.keys,
+        };
+      },
+    }),
+    method({
+      name: 'Lease/LeaseLeases',
+      paths: ['lease/leases', 'kv/lease/leases'],
+      role: 'read',
+      request: EmptyRequest,
+      response: LeaseLeasesResponse,
+      async handle(_, call) {
+        const leases: { id: LogIndex }[] = [];
+        for (let more = true; more;) {
+          const after = leases.at(-1)?.id ?? 0;
+          const answer = await context.read(
+            { type: 'listLeases', after },
+            after === 0 ? 'linearizable' : 'local',
+            call,
+          );
+          const page = answer as StoreAnswer & { type: 'listLeases' };
+          for (const { id } of page.leases) leases.push({ id });
+          more = page.more;
+          await call.whenRoom(leases.length * 64);
+        }
+        return { header: await context.localHeader(call), leases };
+      },
+    }),
+  ];
+}
+
+/** Requests that arrive while a renewal is being committed share the next command. */
+function keepAlive(context: EtcdContext, stream: EtcdStream<LeaseResponse>): StreamHandler<LeaseRequest> {
+  const pending: Id[] = [];
+  let renewing: Promise<void> | undefined;
+
+  async function renew(batch: readonly Id[]): Promise<void> {
+    const ids = batch.filter(isPossible);
+    const result = ids.length > 0 && (await context.propose(commandOf({ renewLeases: { ids } }), 0, stream, false));
+    const missing = new Set<Id>(result ? resultOf(result, 'renewLeases').missing : []);
+    const header = await context.localHeader(stream);
+    const leases = await Promise.all(
+      batch.map(async (id) => (missing.has(id) ? undefined : readLease(context, id, 'local', stream))),
+    );
+    for (const [at, lease] of leases.entries())
+      stream.send({ header, id: batch[at]!, ttl: lease ? seconds(lease.ttlMs) : 0 });
+  }
+
+  async function renewAll(): Promise<void> {
+    try {
+      while (pending.length > 0) await renew(pending.splice(0, maxRenewals));
+    } catch (error) {
+      // Renewing twice does no harm, so clients should retry after an unknown outcome.
+      stream.end(error instanceof RaftError && error.maybeDone ? etcdError('timeout') : error);
+    }
+    renewing = undefined;
+  }
+
+  return {
+    onRequest({ id }) {
+      pending.push(id);
+      renewing ??= renewAll();
+      return pending.length >= maxRenewals ? renewing : undefined;
+    },
+    onRequestsEnd: () => void Promise.resolve(renewing).then(() => stream.end()),
+    onClose: () => void pending.splice(0),
+  };
+}
+
+async function readLease(
+  context: EtcdContext,
+  id: Id,
+  level: 'local' | 'linearizable',
+  call: EtcdCall,
+  withKeys = false,
+) {
+  if (!isPossible(id)) return undefined;
+  const answer = await context.read({ type: 'leaseTime', id, withKeys }, level, call);
+  return (answer as StoreAnswer & { type: 'leaseTime' }).lease;
+}
+
+/** The write has been applied, so an error from here on must not look like a failure that is safe to retry. */
+async function headerAfterWrite(context: EtcdContext, call: EtcdCall) {
+  return context.localHeader(call).catch((error: unknown) => {
+    throw new UnknownOutcomeError('cannot read the revision', { cause: error });
+  });
+}
+
+function resultOf<Type extends StoreResult['type']>(result: StoreResult, type: Type): StoreResult & { type: Type } {
+  if (result.type !== type) throw new Error(`expected a ${type} result, got ${result.type}`);
+  return result as StoreResult & { type: Type };
+}

@@ -1,0 +1,125 @@
+import type { Socket } from 'node:net';
+import type { ConnectionLimits } from '@raft/net';
+import { maxStrangerBytes, remoteName } from '@raft/net/internal';
+import { etcdError } from '../errors.js';
+
+export type PortLimits = Required<ConnectionLimits> & { readonly maxClientReplyBytes: number };
+
+/** What a connection needs from its calls. */
+export interface OpenCall {
+  /** Continues after the connection has regained capacity. */
+  wake(): void;
+  /** Called about once per second. */
+  check(now: number): void;
+  /** Ends the call because the server is stopping. Unless `isForced`, a request that has started may finish. */
+  stop(isForced: boolean): void;
+  closed(): void;
+}
+
+/** A call that waits for capacity can buffer a flow-control window of 64 KiB. */
+const maxWaiting = 1024;
+
+/** Tracks the calls and the memory of one client connection. */
+export class Connection {
+  readonly socket: Socket;
+  readonly name: string;
+  readonly calls: Set<OpenCall> = new Set();
+  /** False until the client has made a request with a valid token, if tokens are required. */
+  isAdmitted = false;
+  /** When a call was last seen open. */
+  activeAt: number;
+  /** Tells the client to start no more calls, and closes the connection after the current ones. */
+  drain: () => void = () => this.socket.destroySoon();
+  readonly #limits: PortLimits;
+  readonly #waitingToRead = new Set<OpenCall>();
+  readonly #waitingToWrite = new Set<OpenCall>();
+  #requestBytes = 0;
+  #replyBytes = 0;
+  #fullSince: number | undefined;
+  #isWaking = false;
+
+  constructor(socket: Socket, limits: PortLimits, now: number) {
+    this.socket = socket;
+    this.name = remoteName(socket);
+    this.#limits = limits;
+    this.activeAt = now;
+    socket.once('close', () => {
+      for (const call of this.calls) call.closed();
+    });
+  }
+
+  /** Reserves memory for a request, or returns false and wakes the call later. Throws if too many calls are waiting. */
+  reserve(call: OpenCall, bytes: number): boolean {
+    const waiting = this.#waitingToRead;
+    const isNext = waiting.size === 0 || waiting.values().next().value === call;
+    if (isNext && this.#canRead) {
+      waiting.delete(call);
+      this.#requestBytes += bytes;
+      return true;
+    }
+    if (!waiting.has(call) && (waiting.size >= maxWaiting || !this.isAdmitted)) throw etcdError('tooManyRequests');
+    waiting.add(call);
+    return false;
+  }
+
+  release(bytes: number): void {
+    this.#requestBytes -= bytes;
+    this.#wakeSoon();
+  }
+
+  /** Returns whether the call may produce a response now. If not, wakes it later. */
+  mayWrite(call: OpenCall): boolean {
+    if (!this.#canWrite) this.#waitingToWrite.add(call);
+    return this.#canWrite;
+  }
+
+  /** Counts response bytes that are being built or that the client has not read. */
+  addReplyBytes(change: number): void {
+    this.#replyBytes += change;
+    if (change >= 0) return;
+    this.#fullSince = undefined;
+    this.#wakeSoon();
+  }
+
+  remove(call: OpenCall): void {
+    this.calls.delete(call);
+    this.#waitingToRead.delete(call);
+    this.#waitingToWrite.delete(call);
+    this.#wakeSoon();
+  }
+
+  check(now: number): void {
+    if (this.calls.size > 0) this.activeAt = now;
+    for (const call of this.calls) call.check(now);
+    if (!this.#canWrite && now - (this.#fullSince ??= now) >= this.#limits.frameTimeoutMs) this.socket.destroy();
+  }
+
+  get #canWrite(): boolean {
+    return this.#replyBytes < this.#limits.maxClientReplyBytes;
+  }
+
+  get #canRead(): boolean {
+    return (
+      this.#canWrite && this.#requestBytes < (this.isAdmitted ? this.#limits.maxClientRequestBytes : maxStrangerBytes)
+    );
+  }
+
+  /** Deferred, so that a call is never reentered from its own change to the counters. */
+  #wakeSoon(): void {
+    if (this.#isWaking || this.#waitingToRead.size + this.#waitingToWrite.size === 0) return;
+    this.#isWaking = true;
+    queueMicrotask(() => {
+      this.#isWaking = false;
+      for (const call of this.#waitingToWrite) {
+        if (!this.#canWrite) break;
+        this.#waitingToWrite.delete(call);
+        call.wake();
+      }
+      for (const call of this.#waitingToRead) {
+        if (!this.#canRead) break;
+        call.wake();
+        this.#waitingToRead.delete(call);
+      }
+    });
+  }
+}

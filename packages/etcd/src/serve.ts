@@ -1,0 +1,86 @@
+import { InvalidArgumentError, TransportError } from '@raft/core';
+import { checkObject, checkType } from '@raft/core/internal';
+import type { KvNode, KvServiceOptions } from '@raft/kv';
+import type { StoreNode } from '@raft/kv/internal';
+import { type ConnectionLimits, formatAddress, parseAddress, type TlsConfig } from '@raft/net';
+import { resolveLimits, TlsIdentity } from '@raft/net/internal';
+import { clusterMethods } from './cluster.js';
+import { EtcdContext } from './context.js';
+import { kvMethods } from './kv/methods.js';
+import { leaseMethods } from './lease.js';
+import { openListener } from './port/listener.js';
+import { watchMethods } from './watch/methods.js';
+
+/** Pass the same options as to `kvService`, and the same `tls` as to the transport. */
+export interface EtcdOptions extends KvServiceOptions {
+  /** `host:port`. Port 0 chooses a free one. */
+  readonly listen: string;
+  /** Default: no TLS. */
+  readonly tls?: TlsConfig | undefined;
+  /** These apply to this port separately from the transport's. */
+  readonly limits?: EtcdLimits | undefined;
+}
+
+export interface EtcdLimits extends ConnectionLimits {
+  /** A client with this many unread response bytes is not served until it reads some. Default 64 MiB. */
+  readonly maxClientReplyBytes?: number;
+  /** Maximum size of a request's headers. Default 65,535. */
+  readonly maxHeaderBytes?: number;
+}
+
+export interface EtcdServer {
+  /** `host:port` with the actual port. */
+  readonly address: string;
+  /** The client URL in MemberList. If the port listens on all interfaces, it has the host of the node's address. */
+  readonly url: string;
+  /** Gives running requests a second to finish, and closes all connections. Call it before stopping the node. */
+  close(): Promise<void>;
+}
+
+/**
+ * Serves a node's key-value store to etcd v3 clients. Rejects with {@link InvalidArgumentError} for invalid options, and
+ * with {@link TransportError} if it cannot listen.
+ */
+export async function serveEtcd(node: KvNode, options: EtcdOptions): Promise<EtcdServer> {
+  checkObject('options', options);
+  checkType('listen', options.listen, 'string');
+  const { host } = parseAddress(options.listen);
+  for (const name of ['tls', 'limits'] as const) if (options[name] !== undefined) checkObject(name, options[name]);
+  const limits = resolveLimits(
+    { maxClientReplyBytes: 64 * 1024 * 1024, maxHeaderBytes: 65_535, ...options.limits },
+    'maxClientReplyBytes',
+  );
+  const context = new EtcdContext(node as StoreNode, options);
+  const tls = options.tls && new TlsIdentity(options.tls, context.service.logger);
+  if (tls?.requiresCertificate === false && options.tokens === undefined) {
+    throw new InvalidArgumentError('tls.clientAuth "token" requires tokens, or anyone could read and write');
+  }
+  const methods = [
+    ...kvMethods(context),
+    ...watchMethods(context),
+    ...leaseMethods(context),
+    ...clusterMethods(context, url),
+  ];
+  const listener = await openListener(options.listen, context, methods, limits, tls).catch((error: unknown) => {
+    const { code, message } = error as NodeJS.ErrnoException;
+    const ownCode = code === 'EADDRINUSE' ? 'RAFT_ADDRESS_IN_USE' : 'RAFT_TRANSPORT';
+    throw new TransportError(ownCode, `cannot listen on ${options.listen}: ${message}`, { cause: error });
+  });
+
+  function url(): string {
+    const { id, membership } = node.status();
+    const ownHost = /^\[?(.+?)\]?:\d+$/.exec(membership.addresses[id] ?? '')?.[1];
+    const isWildcard = host === '0.0.0.0' || host === '::';
+    const { port } = parseAddress(listener.address);
+    return `${tls ? 'https' : 'http'}://${formatAddress({ host: isWildcard ? (ownHost ?? host) : host, port })}`;
+  }
+
+  let closing: Promise<void> | undefined;
+  return {
+    address: listener.address,
+    get url() {
+      return url();
+    },
+    close: async () => (closing ??= listener.close()),
+  };
+}
