@@ -173,7 +173,7 @@ async function* sweep(target, { oneClient, separateClients = [], inProcess, cold
  * @param {Load} load
  * @returns {Promise<Measurement>}
  */
-async function measure(target, load) {
+export async function measure(target, load) {
   const cpuTimes = () => [sum(target.processes.map(cpuMs)), cpuMs('children')];
   const before = cpuTimes();
   const { perSecond, p50Ms, p99Ms } = await target.load(load);

@@ -28,6 +28,7 @@ import { clientProgram, freeAddresses, kill, root, runNode, start, waitFor, work
  * @property {string} [storage]
  * @property {string} [checkout] The built checkout whose servers and client library run.
  * @property {boolean} [tls] Use mutual TLS.
+ * @property {boolean} [etcd] Also serve etcd's API.
  * @property {(string | number)[]} [serverFlags]
  * @property {(string | number)[]} [clientFlags]
  */
@@ -42,8 +43,8 @@ const size = 3;
  */
 export async function startCluster(options) {
   const { directory, transport, storage = 'inmemory', checkout = root, serverFlags = [], clientFlags = [] } = options;
-  const free = await freeAddresses(2 * size);
-  const [addresses, httpAddresses] = [free.slice(0, size), free.slice(size)];
+  const free = await freeAddresses(3 * size);
+  const [addresses, httpAddresses, etcdAddresses] = [0, size, 2 * size].map((at) => free.slice(at, at + size));
   const peers = addresses.map((address, index) => `${index + 1}=${address}`).join(',');
 
   const certificates = join(directory, 'certs');
@@ -61,6 +62,7 @@ export async function startCluster(options) {
     const id = String(index + 1);
     const args = toArguments({ id, peers, http, transport, storage, 'log-level': 'error' });
     if (storage !== 'inmemory') args.push('--data', join(directory, id));
+    if (options.etcd) args.push('--etcd-listen', etcdAddresses[index]);
     args.push('--stop-on-stdin-end', ...tlsFlags(`node-${id}`));
     return start(process.execPath, [serverProgram(checkout), ...args, ...serverFlags]);
   });
@@ -106,6 +108,8 @@ export async function startCluster(options) {
       };
       return JSON.parse(await runNode([workerProgram('kv-load'), JSON.stringify({ load, ...target })]));
     },
+    /** @param {Load} load */
+    etcdLoad: async (load) => runEtcdLoad(`http://${etcdAddresses[addresses.indexOf(await leader())]}`, load),
     /**
      * Runs writes or reads through `raft-client bench`, which counts failed requests and continues.
      * @type {(load: Load) => Promise<LoadResult>}
@@ -125,9 +129,9 @@ export async function startCluster(options) {
 }
 
 /** Call this before measuring anything, so that a missing etcd does not waste a run. */
-export function requireEtcd() {
+export function requireEtcd(neededBy = '--etcd') {
   if (spawnSync('etcd', ['--version']).error !== undefined)
-    throw new UsageError('--etcd requires etcd on the PATH (Debian package etcd-server)');
+    throw new UsageError(`${neededBy} requires etcd on the PATH (Debian package etcd-server)`);
 }
 
 /**
@@ -162,8 +166,8 @@ export async function startEtcd(directory) {
   return {
     processes,
     leaderUrl: leader,
-    /** @type {(load: Load) => Promise<LoadResult>} */
-    load: async (load) => JSON.parse(await runNode([workerProgram('etcd-load'), leader, JSON.stringify(load)])),
+    /** @param {Load} load */
+    load: (load) => runEtcdLoad(leader, load),
     async stop() {
       await kill(processes);
       rmSync(directory, { recursive: true, force: true });
@@ -206,6 +210,10 @@ export async function startEmbedded(directory, checkout = root) {
     },
   };
 }
+
+/** @type {(url: string, load: Load) => Promise<LoadResult>} */
+const runEtcdLoad = async (url, load) =>
+  JSON.parse(await runNode([workerProgram('etcd-load'), url, JSON.stringify(load)]));
 
 /** @param {string} checkout */
 const serverProgram = (checkout) => join(checkout, 'apps/server/dist/main.js');
