@@ -1,4 +1,4 @@
-// One table of invalid calls for the public functions of core, service, kv, embedded and monitor.
+// One table of invalid calls for the public functions of core, service, kv, embedded, monitor and etcd.
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { runInNewContext } from 'node:vm';
 import * as core from '@raft/core';
 import * as embedded from '@raft/embedded';
+import * as etcd from '@raft/etcd';
 import * as kvPackage from '@raft/kv';
 import * as monitorPackage from '@raft/monitor';
 import * as service from '@raft/service';
@@ -34,7 +35,7 @@ const offline = new kvPackage.KvClient(clientOptions);
 const client = service.connect({ ...clientOptions, stateMachine: {} });
 afterAll(() => [offline, client].forEach((each) => each.close()));
 
-const functions = { ...core, ...service, ...kvPackage, ...embedded, ...monitorPackage };
+const functions = { ...core, ...service, ...kvPackage, ...embedded, ...monitorPackage, ...etcd };
 const objects = { kv: offline, client, node, session, cluster, lease, mirror, observer: new core.Observer() };
 
 const secret = 'hunter2-hunter2-hunter2';
@@ -428,6 +429,16 @@ const table: Record<string, Row[]> = {
   'cluster.ready': [...callRows(), ...unknownRows([], { timeout: 1 })],
   'cluster.close': [['invalid leave: must be a boolean, got a string', { leave: 'false' }]],
 
+  serveEtcd: [
+    ['invalid options', node, null],
+    ['invalid listen', node, {}],
+    ['invalid address', node, { listen: 'nowhere' }],
+    ['invalid node.status', cluster, { listen: '127.0.0.1:0' }],
+    ['invalid tls', node, { listen: '127.0.0.1:0', tls: true }],
+    ['invalid tokens', node, { listen: '127.0.0.1:0', tokens: [secret] }],
+    ['unknown option "token"', node, { listen: '127.0.0.1:0', token: secret }],
+    ['maxClients must be a positive number', node, { listen: '127.0.0.1:0', limits: { maxClients: 0 } }],
+  ],
   monitor: [
     ['cannot monitor this object', cluster],
     ['invalid options', node, null],

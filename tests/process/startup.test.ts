@@ -26,6 +26,7 @@ it.each([
   expect(loaded.length).toBeLessThanOrEqual(files);
   expect(loaded.reduce((sum, file) => sum + statSync(file).size, 0)).toBeLessThan(bytes);
   expect(loaded.filter((file) => /\/(transport|storage|config-text)-/.test(file))).toEqual([]);
+  expect(loaded.filter((file) => readFileSync(file, 'utf8').includes('etcdserverpb'))).toEqual([]);
   // A single non-ASCII character doubles the memory that Node.js uses for a file's source.
   expect(loaded.filter((file) => statSync(file).size !== readFileSync(file, 'utf8').length)).toEqual([]);
 });

@@ -4,7 +4,7 @@ import { nearest } from './nearest.js';
 /** Environment variables of raft-client, raft-server and raft-cluster, without their prefix `RAFT_`. */
 export const variables: readonly string[] = [
   ...['PEERS', 'TRANSPORT', 'TIMEOUT', 'OUTPUT', 'ENCODING', 'TOKEN', 'TOKEN_FILE', 'FENCING_TOKEN'],
-  ...['CONFIG', 'PRINT_CONFIG', 'ID', 'JOIN', 'STORAGE', 'DATA', 'LISTEN'],
+  ...['CONFIG', 'PRINT_CONFIG', 'ID', 'JOIN', 'STORAGE', 'DATA', 'LISTEN', 'ETCD_LISTEN'],
   ...['DISCOVER', 'VOTERS', 'BOOTSTRAP_EXPECT', 'REMOVE_AFTER'],
   ...['ADVERTISE', 'CLUSTER_ID', 'HTTP', 'HTTP_SHOW_NAMES', 'LOG_FORMAT', 'LOG_LEVEL', 'STOP_ON_STDIN_END'],
   ...['HEARTBEAT_INTERVAL', 'ELECTION_TIMEOUT', 'PRIORITY', 'LEASE_READS', 'MAX_CLOCK_DRIFT', 'SESSION_TIMEOUT'],

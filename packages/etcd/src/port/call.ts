@@ -1,4 +1,5 @@
 import { type Caller, AbortedError } from '@raft/core';
+import { realTime } from '@raft/core/internal';
 import { DecodeError } from '@raft/proto';
 import type { ClientRole } from '@raft/service';
 import type { EtcdContext } from '../context.js';
@@ -24,7 +25,8 @@ export interface CallHost {
 
 export interface CallMetadata {
   readonly caller: Caller | undefined;
-  readonly timeoutMs: number;
+  /** The time that the client allows in milliseconds, or 0 if it has no deadline. */
+  readonly clientTimeoutMs: number;
   readonly requiresLeader: boolean;
 }
 
@@ -36,9 +38,10 @@ const maxLeaderlessMs = 2500;
 
 /** Runs one method for a client: reads its requests one at a time, and sends the responses with backpressure. */
 export class Call implements EtcdStream<unknown>, OpenCall {
-  readonly timeoutMs: number;
-  readonly requiresLeader: boolean;
+  timeoutMs: number;
   waitedMs = 0;
+  readonly #deadline: number;
+  readonly #requiresLeader: boolean;
   readonly #host: CallHost;
   readonly #connection: Connection;
   readonly #protocol: Protocol;
@@ -67,8 +70,11 @@ export class Call implements EtcdStream<unknown>, OpenCall {
     this.#protocol = protocol;
     this.#method = method;
     this.#caller = metadata.caller;
-    this.timeoutMs = metadata.timeoutMs;
-    this.requiresLeader = metadata.requiresLeader;
+    // Respond before the client's deadline. Some clients retry a write when that passes, although it may be applied.
+    const allowedMs = Math.ceil(0.9 * metadata.clientTimeoutMs);
+    this.timeoutMs = host.context.service.timeout(allowedMs);
+    this.#deadline = allowedMs === 0 ? Infinity : realTime.now() + allowedMs;
+    this.#requiresLeader = metadata.requiresLeader;
     connection.calls.add(this);
     protocol.output.on('close', () => this.closed());
     protocol.input.on('data', (chunk: Buffer) => {
@@ -131,6 +137,7 @@ export class Call implements EtcdStream<unknown>, OpenCall {
   /** Handles a request that has left the server's queue. `message` is undefined for an empty request body. */
   start({ message }: QueuedRequest, waitedMs: number): void {
     this.waitedMs = waitedMs;
+    if (this.#lacksLeader && 'handle' in this.#method) return this.reject(etcdError('noLeader'));
     const enabling = this.#isEnded ? undefined : this.#host.context.enable(this.#method);
     if (enabling === undefined) return this.#handle(message);
     enabling.then(
@@ -158,7 +165,7 @@ export class Call implements EtcdStream<unknown>, OpenCall {
   check(now: number): void {
     if (this.#isEnded || (this.#handler !== undefined && !this.#checkRole())) return;
     // A client that asks for a leader wants to leave a partitioned member, but not because of a normal election.
-    const needsLeader = this.requiresLeader && 'open' in this.#method && !this.#host.context.service.role.hasLeader;
+    const needsLeader = this.#lacksLeader && 'open' in this.#method;
     this.#leaderlessSince = needsLeader ? (this.#leaderlessSince ?? now) : undefined;
     if (now - (this.#leaderlessSince ?? now) >= maxLeaderlessMs) return this.end(etcdError('noLeader'));
     const expectsInput = this.#requestBytes > 0 || 'handle' in this.#method;
@@ -225,7 +232,8 @@ export class Call implements EtcdStream<unknown>, OpenCall {
     try {
       const request = message ? this.#protocol.decode(method.request, message) : method.request.create();
       if ('handle' in method) {
-        if (this.requiresLeader) this.#host.context.service.role.checkHasLeader('linearizable');
+        this.timeoutMs = Math.min(this.timeoutMs, Math.ceil(this.#deadline - realTime.now()));
+        if (this.timeoutMs <= 0) throw etcdError('timeout');
         this.#hasStarted = true;
         method.handle(request, this).then((response) => this.#respond(response), fail);
       } else {
@@ -285,6 +293,10 @@ export class Call implements EtcdStream<unknown>, OpenCall {
     } catch (error) {
       this.end(error);
     }
+  }
+
+  get #lacksLeader(): boolean {
+    return this.#requiresLeader && !this.#host.context.service.role.hasLeader;
   }
 
   /** A transaction needs only the read role until it is known to write. */

@@ -15,8 +15,9 @@ import type { Protocol } from './protocol.js';
 
 /** etcd's default request limit. */
 const minRequestBytes = 1536 * 1024;
-/** The limit for a method that needs no token. */
+/** Limits for Authenticate, which needs no token. */
 const anonymousRequestBytes = 4096;
+const maxAnonymousCalls = 64;
 
 /** Finds the method of each request, checks that the client may call it, and starts the call. */
 export class Router implements CallHost {
@@ -62,7 +63,6 @@ export class Router implements CallHost {
   gateway(connection: Connection, exchange: Exchange, verb: string, url: string, headers: IncomingHttpHeaders): void {
     const path = url.split('?', 1)[0]!;
     if (verb === 'GET' && (path === '/version' || path === '/health')) {
-      exchange.input.resume();
       if (path === '/version') return sendJson(exchange, 200, { etcdserver: etcdVersion, etcdcluster: '3.5.0' });
       const reason = problemsOf(this.context.node.status()).join('; ');
       return sendJson(exchange, reason === '' ? 200 : 503, { health: String(reason === ''), reason });
@@ -70,7 +70,6 @@ export class Router implements CallHost {
     const name = /^\/v3(?:beta)?\/(.*)/.exec(path)?.[1];
     const method = this.#byGatewayPath.get(name ?? '');
     if (name === undefined || verb !== 'POST') {
-      exchange.input.resume();
       const message = 'send POST /v3/..., GET /version or GET /health';
       const [status, code] = name === undefined ? [404, Code.notFound] : [405, Code.unimplemented];
       return sendJson(exchange, status, { error: message, message, code });
@@ -101,15 +100,14 @@ export class Router implements CallHost {
         this.context.authorize(method.role, caller);
         if (!connection.isAdmitted) this.#admit(connection);
       }
-      if (connection.calls.size >= this.limits.maxClientRequests) throw etcdError('tooManyRequests');
-      // Respond before the client's deadline. Some clients retry a write when that passes, although it may be applied.
-      const timeoutMs = this.context.service.timeout(Math.ceil(0.9 * parseTimeout(headers['grpc-timeout'])));
+      const maxCalls = connection.isAdmitted ? this.limits.maxClientRequests : maxAnonymousCalls;
+      if (connection.calls.size >= maxCalls) throw etcdError('tooManyRequests');
+      const clientTimeoutMs = parseTimeout(headers['grpc-timeout']);
       const requiresLeader = (headers['hasleader'] ?? headers['grpc-metadata-hasleader']) === 'true';
-      void new Call(this, connection, protocol, method, { caller, timeoutMs, requiresLeader });
+      void new Call(this, connection, protocol, method, { caller, clientTimeoutMs, requiresLeader });
     } catch (error) {
       const status = toEtcdError(error);
       if (status === undefined) this.context.service.logger('error', 'internal error in an etcd request', { error });
-      protocol.input.resume();
       protocol.end(status ?? new EtcdError(Code.internal, 'internal server error; see the server log'));
     }
   }

@@ -1,0 +1,64 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { post } from '../../../packages/etcd/test/port-support.js';
+import { run, start } from '../../../tests/process/support/programs.js';
+import { makeAuthority } from '../../../tests/support/certificates.js';
+import { freeBasePort } from '../../../tests/support/ports.js';
+import { tokenLine } from '../src/auth/tokens.js';
+
+it("protects the etcd port with the main port's certificates and tokens, and lists every member's URL", async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'raft-etcd-'));
+  onTestFinished(async () => rm(directory, { recursive: true }));
+  const file = async (name: string, text: string): Promise<string> => {
+    await writeFile(join(directory, name), text, { mode: 0o600 });
+    return join(directory, name);
+  };
+  const port = await freeBasePort();
+  const authority = makeAuthority('ca');
+  const token = 'a-token-that-is-long-enough-for-the-server';
+  const shared = [
+    ...['--peers', `1=127.0.0.1:${port},2=127.0.0.1:${port + 1}`, '--transport', 'tcp'],
+    ...[
+      '--auth-tokens',
+      await file('tokens', tokenLine('app', 'write', token)),
+      '--tls-ca',
+      await file('ca', authority.ca),
+    ],
+    ...['--config', await file('config.json', JSON.stringify({ 'etcd-listen': '127.0.0.1:0' }))],
+  ];
+  const servers = await Promise.all(
+    ['1', '2'].map(async (id) => {
+      const { cert, key } = authority.issue(id);
+      const own = ['--id', id, '--tls-cert', await file(`${id}.crt`, cert), '--tls-key', await file(`${id}.key`, key)];
+      return start('server', [...shared, ...own]);
+    }),
+  );
+  onTestFinished(() => servers.forEach((server) => server.kill('SIGKILL')));
+  await Promise.all(servers.map(async (server) => server.says(/"event":"ready"/)));
+  const urls = servers.map((server) => /"etcd":"(https:[^"]+)"/.exec(server.output())![1]!);
+
+  const certificate = authority.issue('client');
+  const headers = { authorization: token };
+  for (const url of urls) {
+    const put = async (options: object) => post({ url }, '/v3/kv/put', { key: 'aw==' }, options);
+    expect(await put({ ...certificate, headers })).toMatchObject({ status: 200 });
+    expect(await put(certificate)).toMatchObject({ status: 400 });
+    await expect(put({ ca: authority.ca, headers })).rejects.toThrow(/certificate required|hang up|ECONNRESET/);
+    const { body } = await post({ url }, '/v3/cluster/member/list', {}, { ...certificate, headers });
+    expect(body['members']).toMatchObject(urls.map((each, at) => ({ name: `${at + 1}`, clientURLs: [each] })));
+  }
+
+  const taken = urls[0]!.replace('https://', '');
+  const other = await run('server', ['--id', '1', '--peers', `1=127.0.0.1:${port + 2}`, '--etcd-listen', taken]);
+  expect(other).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining(`--etcd-listen ${taken} is already in use`) as string,
+  });
+
+  for (const server of servers) {
+    server.kill('SIGTERM');
+    expect(await server.ended).toMatchObject({ code: 0 });
+  }
+});
