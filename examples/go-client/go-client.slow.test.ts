@@ -1,45 +1,37 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { copyFile, mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { makeToken } from '../../apps/server/src/auth/tokens.js';
+import { startEtcdServers } from '../../tests/process/support/etcd.js';
 import { launch } from '../../tests/process/support/programs.js';
-import { startServers } from '../../tests/support/examples.js';
 
-const sources = '/usr/share/gocode';
-/** The Debian packages needed to build the client, each with a file that it installs. */
-const needed = {
-  'protobuf-compiler': '/usr/bin/protoc',
-  'protoc-gen-go': '/usr/bin/protoc-gen-go',
-  'protoc-gen-go-grpc': '/usr/bin/protoc-gen-go-grpc',
-  'golang-google-grpc-dev': `${sources}/src/google.golang.org/grpc`,
-  'golang-google-protobuf-dev': `${sources}/src/google.golang.org/protobuf`,
-  'golang-github-golang-protobuf-1-5-dev': `${sources}/src/github.com/golang/protobuf/proto/buffer.go`,
-};
-const missing = Object.entries(needed).flatMap(([name, path]) => (existsSync(path) ? [] : [name]));
-if (spawnSync('go', ['version']).status !== 0) missing.push('go');
+// Debian's packages form a GOPATH, so nothing is downloaded.
+const sources = [...(process.env['GOPATH']?.split(delimiter) ?? []), '/usr/share/gocode'].find((path) =>
+  existsSync(join(path, 'src/go.etcd.io/etcd/clientv3')),
+);
 
-test('the Go client writes and reads, even with one server down', { timeout: 600_000 }, async (context) => {
-  if (missing.length > 0) return context.skip(`needs ${missing.join(', ')}`);
-  // Debian's packages form a GOPATH, so nothing is downloaded.
-  const path = await mkdtemp(join(tmpdir(), 'raft-go-'));
-  onTestFinished(() => rm(path, { recursive: true }));
-  const cwd = join(path, 'src/raft-go-client');
-  await mkdir(cwd, { recursive: true });
-  await copyFile(join(import.meta.dirname, 'main.go'), join(cwd, 'main.go'));
-  const env = { GO111MODULE: 'off', GOPATH: `${path}:${sources}`, GOFLAGS: '-p=1' };
-  const run = (file: string, ...args: string[]) => launch(file, args, { cwd, env }).ended;
-  const place = 'Mkv/v1/kv.proto=./kv';
-  const flags = ['--go_out=.', '--go-grpc_out=.', `--go_opt=${place}`, `--go-grpc_opt=${place}`];
-  const proto = join(import.meta.dirname, '../../proto');
-  expect(await run('protoc', '-I', proto, ...flags, 'kv/v1/kv.proto')).toMatchObject({ code: 0 });
-  expect(await run('go', 'build', '-o', 'client', '.')).toEqual({ code: 0, stdout: '', stderr: '' });
+test('Go clients take turns with a lock, even with one server down', { timeout: 600_000 }, async (context) => {
+  if (sources === undefined || spawnSync('go', ['version']).status !== 0)
+    return context.skip('needs golang-go and golang-etcd-server-dev');
+  const directory = await mkdtemp(join(tmpdir(), 'raft-go-'));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const program = join(directory, 'client');
+  const build = { cwd: import.meta.dirname, env: { GO111MODULE: 'off', GOPATH: sources } };
+  const built = await launch('go', ['build', '-p=1', '-o', program, 'main.go'], build).ended;
+  expect(built).toEqual({ code: 0, stdout: '', stderr: '' });
 
-  const { cluster, token } = await startServers();
-  const client = () => launch('./client', cluster.addresses, { cwd, env: { RAFT_TOKEN: token } }).ended;
-  const greeted = { code: 0, stdout: 'greeting: "hello from Go", true\nnothing: "", false\n', stderr: '' };
-  expect(await client()).toEqual(greeted);
-  await cluster.kill('1');
-  expect(await client()).toEqual(greeted);
+  const token = makeToken();
+  const servers = await startEtcdServers({ token });
+  onTestFinished(async () => servers.close());
+  const visit = async (): Promise<string> => {
+    const { code, stdout, stderr } = await launch(program, servers.endpoints, { env: { RAFT_TOKEN: token } }).ended;
+    return code === 0 ? stdout : stderr;
+  };
+  const together = await Promise.all([visit(), visit(), visit()]);
+  expect(together.toSorted()).toEqual(['visits: 1\n', 'visits: 2\n', 'visits: 3\n']);
+  await servers.cluster.kill((await servers.cluster.leader()) === '1' ? '2' : '1');
+  expect(await visit()).toBe('visits: 4\n');
 });

@@ -1,69 +1,25 @@
-"""Writes a key to the key-value store and reads it back, using only code generated from the .proto file."""
+"""Registers a service instance in the key-value store and watches the registry, using an etcd client."""
 
-import os
 import sys
-import time
 
-import grpc
-from kv.v1 import kv_pb2 as kv
+import etcd3
 
-# The server is down, has no leader, or is overloaded, so a retry may succeed.
-TRY_AGAIN = {
-    grpc.StatusCode.UNAVAILABLE,
-    grpc.StatusCode.UNKNOWN,
-    grpc.StatusCode.ABORTED,
-    grpc.StatusCode.DEADLINE_EXCEEDED,
-    grpc.StatusCode.RESOURCE_EXHAUSTED,
-}
+host, port = sys.argv[1].rsplit(":", 1)
 
-# Servers that use tokens require one on every request.
-TOKEN = os.environ.get("RAFT_TOKEN")
-METADATA = [("authorization", "Bearer " + TOKEN)] if TOKEN else []
+# The client is not closed, because its watch thread would then fail while it tries to reconnect.
+client = etcd3.client(host, int(port), timeout=10)
 
+# The key is deleted with its lease. A real service calls lease.refresh() every few seconds.
+lease = client.lease(30)
+registered = client.put("services/web/1", "10.0.0.1:8080", lease=lease)
 
-class Client:
-    """Tries each server in turn. Writes carry a session and a sequence number, so each is applied exactly once."""
+for value, metadata in client.get_prefix("services/web/"):
+    print("found", metadata.key.decode(), value.decode())
 
-    def __init__(self, addresses):
-        self.channels = [grpc.insecure_channel(address) for address in addresses]
-        self.session = self.call("OpenSession", kv.OpenSessionRequest()).id
-        self.sequence = 0
-
-    def call(self, method, request, timeout=10.0):
-        response = getattr(kv, method + "Response")
-        deadline = time.monotonic() + timeout
-        while True:
-            # Any server accepts any request and forwards it to the leader if needed.
-            send = self.channels[0].unary_unary(
-                "/kv.v1.KV/" + method, type(request).SerializeToString, response.FromString
-            )
-            try:
-                return send(request, timeout=2.0, metadata=METADATA)
-            except grpc.RpcError as error:
-                if error.code() not in TRY_AGAIN or time.monotonic() > deadline:
-                    raise
-                self.channels.append(self.channels.pop(0))
-                time.sleep(0.05)
-
-    def set(self, key, value):
-        self.sequence += 1
-        # All earlier responses have arrived, so the servers can discard their cached results.
-        session = kv.Session(id=self.session, sequence=self.sequence, first_unacknowledged=self.sequence)
-        return self.call("Set", kv.SetRequest(key=key, value=value, session=session)).revision
-
-    def get(self, key):
-        found = self.call("Get", kv.GetRequest(key=key))
-        return found.value if found.found else None
-
-    def close(self):
-        self.call("CloseSession", kv.CloseSessionRequest(id=self.session))
-        for channel in self.channels:
-            channel.close()
-
-
-if __name__ == "__main__":
-    client = Client(sys.argv[1:] or ["127.0.0.1:7601", "127.0.0.1:7602", "127.0.0.1:7603"])
-    client.set(b"greeting", "hello from Python".encode())
-    print(client.get(b"greeting").decode())
-    print(client.get(b"nothing"))
-    client.close()
+# Starting at a known revision means that no change is missed.
+events, cancel = client.watch_prefix("services/web/", start_revision=registered.header.revision + 1)
+lease.revoke()
+for event in events:
+    if isinstance(event, etcd3.events.DeleteEvent):
+        print("gone", event.key.decode())
+        cancel()

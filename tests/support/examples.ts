@@ -1,11 +1,9 @@
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { onTestFinished } from 'vitest';
-import { makeToken, tokenLine } from '../../apps/server/src/auth/tokens.js';
-import { ServerCluster } from '../process/support/cluster.js';
 import { launch } from '../process/support/programs.js';
 import type { RunningProgram } from '../process/support/programs.js';
 import { root } from '../repo/files.js';
@@ -45,30 +43,4 @@ export async function prepareExample(entry: string): Promise<Example> {
     return program;
   };
   return { port, launch: launchProgram, start: (...args) => launchProgram(basename(name), args) };
-}
-
-export interface ExampleServers {
-  readonly cluster: ServerCluster;
-  /** A token with read and write access. */
-  readonly token: string;
-}
-
-/**
- * Starts a three-node key-value cluster with token authentication, for the clients written in other languages, and
- * waits for a leader. The servers are killed when the test ends.
- */
-export async function startServers(): Promise<ExampleServers> {
-  const directory = await mkdtemp(join(tmpdir(), 'raft-servers-'));
-  const token = makeToken();
-  await writeFile(join(directory, 'tokens'), tokenLine('example', 'write', token));
-  const flags = ['--auth-tokens', join(directory, 'tokens')];
-  const options = { transport: 'grpc', storage: 'inmemory', directory: '', flags, token } as const;
-  const cluster = new ServerCluster({ ...options, basePort: await freeBasePort() });
-  onTestFinished(async () => {
-    await cluster.killAll();
-    await rm(directory, { recursive: true });
-  });
-  cluster.startAll();
-  await cluster.leader(60_000);
-  return { cluster, token };
 }
