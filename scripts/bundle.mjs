@@ -32,17 +32,24 @@ const { output } = await bundle.generate({
   // Merge these small modules, or each set of binaries that shares some would get its own chunk. YAML loads on demand.
   codeSplitting: {
     groups: [
-      // token.ts is one small function, which would otherwise get its own chunk.
+      // token.ts and decode-message.ts are one small function each, which would otherwise get its own chunk.
       {
         name: 'generated',
-        test: matches(/\/proto\/src\/(generated\/protos\.js|token\.ts)$|\/node_modules\/yargs\//),
+        test: matches(/\/proto\/src\/(generated\/protos\.js|token\.ts|decode-message\.ts)$|\/node_modules\/yargs\//),
         priority: 1,
       },
-      { name: 'pino', test: matches(/\/node_modules\/pino\//) },
+      { name: 'libraries', test: matches(/\/node_modules\/(pino|sorted-btree)\//) },
       {
         name: 'program',
         test: matches(
-          /\/(cli\/src\/|core\/src\/(abort|callbacks|check-options|clock|logger|types)\.ts$|server\/src\/(flags\/(?!config-(text|yaml))|node\/http-connections))/,
+          /\/(cli\/src\/|core\/src\/(abort|callbacks|check-options|clock|logger|types)\.ts$|server\/src\/(flags\/(?!config-(text|yaml))|node\/(http-connections|listen-error)))/,
+        ),
+      },
+      // The server shares these with the etcd and HTTP ports, which load on demand.
+      {
+        name: 'requests',
+        test: matches(
+          /\/(service\/src\/(wire\/(request|response)|server\/(context|call-queue))|kv\/src\/(limits|wire\/command|server\/watch-scans)|core\/src\/version-pairs|monitor\/src\/(access|readiness))\.ts$/,
         ),
       },
     ],
@@ -58,10 +65,10 @@ await bundle.close();
 const files = new Map(
   output.map((file) => [file.fileName, file.type === 'chunk' ? escapeNonAscii(file.code) : String(file.source)]),
 );
-// The generated message codecs, yargs and pino are much of what the binaries load at startup, so minify them. Our own
+// The generated message codecs, yargs, pino and sorted-btree are much of what the binaries load at startup, so minify them. Our own
 // code stays readable in stack traces.
 for (const file of output) {
-  if (file.type !== 'chunk' || !['generated', 'pino'].includes(file.name)) continue;
+  if (file.type !== 'chunk' || !['generated', 'libraries'].includes(file.name)) continue;
   const { code, errors } = minifySync(file.fileName, file.code, { module: true });
   if (errors.length > 0) throw new Error(`cannot minify ${file.fileName}: ${errors[0]?.message}`);
   files.set(file.fileName, escapeNonAscii(code));

@@ -4,7 +4,6 @@ import type { EtcdServer } from '@raft/etcd';
 import { KvMemory, KvStateMachine, kvService, kvUnaryService, learnMemory } from '@raft/kv';
 import type { KvAnswer, KvNode, KvQuery, KvResult } from '@raft/kv';
 import { totalMemoryBytes } from '@raft/kv/internal';
-import { monitor } from '@raft/monitor';
 import { hostOf, Readiness } from '@raft/monitor/internal';
 import type { Autopilot } from '@raft/service/internal';
 import { openTokenFile } from '../auth/token-file.js';
@@ -12,7 +11,6 @@ import { prepareDirectory } from './data-directory.js';
 import type { ServerDiscovery } from './discovery.js';
 import { openEtcd } from './etcd.js';
 import { maxViewers } from './http-connections.js';
-import { openHttpServer } from './http-server.js';
 import type { HttpServer } from './http-server.js';
 import { logClientLimit } from './limit-options.js';
 import { listenError } from './listen-error.js';
@@ -148,6 +146,11 @@ export async function startServer(given: ComposeOptions): Promise<RunningServer>
     if (options.http !== undefined) {
       const hosts = [...[options.http, listen, advertise, peers?.get(id) ?? ''].map(hostOf), ...options.httpHosts];
       const showNames = options.httpShowNames;
+      // Loaded on demand to keep startup short.
+      const [{ monitor }, { openHttpServer }] = await Promise.all([
+        import('@raft/monitor'),
+        import('./http-server.js'),
+      ]);
       const handler = monitor(node, { tokens, hosts, showNames, version, maxViewers: maxViewers(), tls: certificates });
       http = await openHttpServer(options.http, handler);
     }
