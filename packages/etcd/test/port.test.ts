@@ -208,6 +208,7 @@ describe('access', () => {
     const headers = { authorization: (await authenticate('writer')).body['token'] as string };
     expect(await post(server, '/v3/kv/put', { key: k }, { headers })).toMatchObject({ status: 200 });
     expect(await post(server, '/v3/kv/put', { key: k })).toMatchObject({ status: 400 });
+    expect(await new Client(server).put(undefined, { token: ['writer', 'writer'] })).toEqual(ok);
   });
 
   it('sends no more events once a token is revoked', async () => {

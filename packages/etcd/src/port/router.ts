@@ -114,8 +114,9 @@ export class Router implements CallHost {
 
   #callerOf(connection: Connection, headers: IncomingHttpHeaders): ConnectedCaller | undefined {
     if (this.context.options.tokens === undefined) return undefined;
-    const sent = headers['token'] ?? headers.authorization;
-    const token = typeof sent === 'string' && sent !== '' ? (bearerToken(sent) ?? sent) : undefined;
+    // python-etcd3 sends the header twice over TLS, and Node.js joins the values.
+    const sent = (headers['token'] as string | undefined)?.split(', ', 1)[0] ?? headers.authorization;
+    const token = sent ? (bearerToken(sent) ?? sent) : undefined;
     let caller = this.#callers.get(connection);
     if (caller === undefined || caller.token !== token) {
       caller = new ConnectedCaller({ log: this.#log, remote: connection.name, token });
