@@ -20,10 +20,15 @@ for (const session of sessions) session.close();
 function call(key, caller) {
   return new Promise((resolve, reject) => {
     const stream = sessions[caller % sessions.length].request(headers);
-    let succeeded = false;
-    stream.on('trailers', (trailers) => (succeeded = trailers['grpc-status'] === '0'));
+    /** @type {import('node:http2').IncomingHttpHeaders} */
+    let status = {};
+    // A failed call may have its status in the headers.
+    stream.on('response', (fields) => (status = fields)).on('trailers', (fields) => (status = fields));
     stream.on('error', reject);
-    stream.on('end', () => (succeeded ? resolve() : reject(new Error(`etcd failed a request for ${key}`))));
+    stream.on('end', () => {
+      if (status['grpc-status'] === '0') resolve();
+      else reject(new Error(`the request for ${key} failed: ${String(status['grpc-message'])}`));
+    });
     stream.resume().end(grpcMessage(Buffer.concat([field(1, Buffer.from(key)), valueField])));
   });
 }

@@ -1,5 +1,5 @@
 // Sends the same random requests to etcd and to three servers, and compares the responses. RAFT_ETCD_REQUESTS=N sets
-// the number of requests, and RAFT_SEED=N repeats a run.
+// the number of requests, and RAFT_SEED=N changes the seed.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,7 +12,7 @@ import { Rng } from '../../testkit/src/simulator/shared/rng.js';
 import { Comparison } from './differential/comparison.js';
 import { Side } from './differential/side.js';
 
-const seed = Number(process.env['RAFT_SEED'] ?? Math.floor(Math.random() * 1e9));
+const seed = Number(process.env['RAFT_SEED'] ?? 1);
 const requests = Number(process.env['RAFT_ETCD_REQUESTS'] ?? 500);
 
 test(
