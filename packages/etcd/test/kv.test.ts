@@ -195,6 +195,18 @@ describe('writes', () => {
     });
   });
 
+  it.each([
+    ['Txn', { success: [put('a')], failure: [nested([{ requestRange: all }])] }],
+    ['Put', { key: numbered(0), prevKv: true }],
+    ['DeleteRange', { ...all, prevKv: true }],
+  ])('waits for capacity before a %s only if its result may be large', async (name, request) => {
+    for (const bytes of [100, 100_000]) {
+      const member = new Member().fill(1, 'v'.repeat(bytes));
+      await member.call(name, request);
+      expect(member.log.at(-2)).toBe(bytes === 100 ? 'local' : 'wait');
+    }
+  });
+
   it('bounds the keys that one command examines', async () => {
     const member = new Member().fill(1000);
     const compare = Array.from({ length: 101 }, () => ({ ...all, version: 1 }));

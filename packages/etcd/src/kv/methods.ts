@@ -32,6 +32,9 @@ const recordBytes = 256;
 /** The size of a large read is not known in advance. This estimate allows one per event-loop iteration. */
 const largeReadBytes = 256 * 1024;
 
+/** The store's limit on the result of a command. */
+const largeWriteBytes = 4 * 1024 * 1024;
+
 /** etcd's KV service. */
 export function kvMethods(context: EtcdContext): Method[] {
   /**
@@ -41,14 +44,21 @@ export function kvMethods(context: EtcdContext): Method[] {
   async function read(operation: EtcdOperation, isLocal: boolean, call: EtcdCall): Promise<StoreAnswer> {
     const level = isLocal ? 'local' : 'linearizable';
     const answer = await context.read({ type: 'etcd', operation, onlyIfSmall: true }, level, call);
-    if (answer.type !== 'etcdFailure' || (answer.reason !== 'tooManyKeys' && answer.reason !== 'responseTooLarge')) {
-      return answer;
-    }
+    if (!isOverLimit(answer)) return answer;
     await call.whenRoom(largeReadBytes);
     return context.read({ type: 'etcd', operation }, 'local', call);
   }
 
-  function write(operation: EtcdOperation, puts: number, call: EtcdCall): Promise<StoreResult> {
+  /**
+   * A result cannot wait for capacity once its command is in the log. So estimate its size from the local state, and
+   * reserve space first if it is large.
+   */
+  async function write(operation: EtcdOperation, { puts, returned }: Validator, call: EtcdCall): Promise<StoreResult> {
+    if (returned.length > 0) {
+      const probe = { txn: { compare: [], success: returned, failure: [] } };
+      const answer = await context.read({ type: 'etcd', operation: probe, onlyIfSmall: true }, 'local', call);
+      if (isOverLimit(answer)) await call.whenRoom(largeWriteBytes);
+    }
     const command = encodeEtcd(operation);
     return context.propose(command, puts === 0 ? 0 : command.length + puts * recordBytes, call);
   }
@@ -77,9 +87,10 @@ export function kvMethods(context: EtcdContext): Method[] {
       request: PutRequest,
       response: PutResponse,
       async handle(request, call) {
-        const operation = validator().put(request);
+        const checked = validator();
+        const operation = checked.put(request);
         if (request.lease !== 0 || request.prevKv || request.ignoreValue || request.ignoreLease) {
-          return respond(await write(operation, 1, call));
+          return respond(await write(operation, checked, call));
         }
         // Replicas apply a plain set without decoding it.
         const command = encodeSet(request.key, request.value);
@@ -92,7 +103,10 @@ export function kvMethods(context: EtcdContext): Method[] {
       role: 'write',
       request: DeleteRangeRequest,
       response: DeleteRangeResponse,
-      handle: async (request, call) => respond(await write(validator().deleteRange(request), 0, call)),
+      async handle(request, call) {
+        const checked = validator();
+        return respond(await write(checked.deleteRange(request), checked, call));
+      },
     }),
     method({
       name: 'KV/Txn',
@@ -105,7 +119,7 @@ export function kvMethods(context: EtcdContext): Method[] {
         const operation = checked.txn(request);
         if (!checked.writes) return respond(await read(operation, isSerializable(request), call));
         call.authorize('write');
-        return respond(await write(operation, checked.puts, call));
+        return respond(await write(operation, checked, call));
       },
     }),
     method({
@@ -121,6 +135,10 @@ export function kvMethods(context: EtcdContext): Method[] {
       },
     }),
   ];
+}
+
+function isOverLimit(answer: StoreAnswer): boolean {
+  return answer.type === 'etcdFailure' && (answer.reason === 'tooManyKeys' || answer.reason === 'responseTooLarge');
 }
 
 /** A transaction may read stale data only if it consists of ranges that all ask for that. */

@@ -12,7 +12,14 @@ import {
   toBinary,
 } from '@raft/kv/internal';
 import { Code, EtcdError, etcdError } from '../errors.js';
-import type { Compare, DeleteRangeRequest, PutRequest, RangeRequest, RequestOp, TxnRequest } from '../wire/schema.js';
+import {
+  type Compare,
+  type DeleteRangeRequest,
+  type PutRequest,
+  RangeRequest,
+  type RequestOp,
+  type TxnRequest,
+} from '../wire/schema.js';
 
 /** etcd's default limit on each list of a transaction. A nested transaction gets what its parent's longest list leaves. */
 const maxListItems = 128;
@@ -27,6 +34,8 @@ export class Validator {
   writes = false;
   /** The number of puts in all branches. */
   puts = 0;
+  /** Ranges that select the records which any branch may return. */
+  readonly returned: EtcdOperation[] = [];
   readonly #limits: KvLimits;
   #readsRevision = false;
   #items = 0;
@@ -41,6 +50,7 @@ export class Validator {
       throw etcdError('invalidSortOption');
     }
     this.#readsRevision ||= range.revision > 0;
+    this.returned.push({ range });
     return { range };
   }
 
@@ -52,12 +62,14 @@ export class Validator {
     checkValueBytes(put.value.length, this.#limits);
     this.writes = true;
     this.puts++;
+    if (put.prevKv) this.#returns(put.key, noBytes);
     return { put };
   }
 
   deleteRange(deleteRange: DeleteRangeRequest): EtcdOperation {
     this.#checkKeys(deleteRange);
     this.writes = true;
+    if (deleteRange.prevKv) this.#returns(deleteRange.key, deleteRange.rangeEnd);
     return { deleteRange };
   }
 
@@ -91,6 +103,10 @@ export class Validator {
         failure: failure.map(convert),
       },
     };
+  }
+
+  #returns(key: Uint8Array, rangeEnd: Uint8Array): void {
+    this.returned.push({ range: { ...RangeRequest.create(), key, rangeEnd } });
   }
 
   #compare(compare: Compare): EtcdCompare {
