@@ -121,9 +121,12 @@ export function clusterMethods(context: EtcdContext, ownUrl: () => string): Meth
       request: AuthenticateRequest,
       response: AuthenticateResponse,
       // The password is returned as the token, so it works on every member and stops working when it is revoked.
-      async handle({ password }) {
+      async handle({ password }, call) {
         if (options.tokens === undefined) throw etcdError('authNotEnabled');
-        if (options.tokens(password)?.role === undefined) throw etcdError('authFailed');
+        if (options.tokens(password)?.role === undefined) {
+          call.logRejection?.('the etcd password is not a known token');
+          throw etcdError('authFailed');
+        }
         return { header: context.header(0), token: password };
       },
     }),

@@ -22,6 +22,8 @@ const maxTtl = 9_000_000_000;
 /** The memory that a lease takes in the store. */
 const leaseBytes = 600;
 const maxRenewals = 1000;
+/** LeaseTimeToLive copies a lease's keys in one step. At the default key size limit, this many take 40 MiB. */
+const maxListedKeys = 10_000;
 
 /** A lease id is the log index of its grant, so no lease has any other value. */
 const isPossible = (id: Id): id is LogIndex => typeof id === 'number' && id > 0;
@@ -76,6 +78,12 @@ export function leaseMethods(context: EtcdContext): Method[] {
       async handle({ id, keys: withKeys }, call) {
         let lease = await readLease(context, id, 'linearizable', call);
         if (lease !== undefined && withKeys) {
+          if (lease.keyCount > maxListedKeys) {
+            throw new EtcdError(
+              Code.invalidArgument,
+              `the lease has too many keys to list (the limit is ${maxListedKeys})`,
+            );
+          }
           await call.whenRoom(lease.keyCount * 64);
           lease = await readLease(context, id, 'local', call, true);
         }

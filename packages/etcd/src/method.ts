@@ -11,6 +11,8 @@ export interface EtcdCall {
   readonly signal: AbortSignal;
   /** Throws unless the caller has this role now. A token can be revoked during a call. */
   authorize(role: ClientRole): void;
+  /** Logs a failed authentication with the client's address. */
+  logRejection?(reason: string): void;
   /**
    * Resolves when the connection and this event-loop iteration have capacity for a response of about `bytes` bytes.
    * Await it before building a large response. Rejects if the call ends first.

@@ -3,7 +3,7 @@ import { request } from 'node:http';
 import { connect } from 'node:net';
 import { createInterface } from 'node:readline';
 import { json } from 'node:stream/consumers';
-import { OverloadedError, UnknownOutcomeError } from '@raft/core';
+import { type Logger, OverloadedError, UnknownOutcomeError } from '@raft/core';
 import { KvMemory, type KvNode, type KvRole } from '@raft/kv';
 import { Etcd3 } from 'etcd3';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -202,9 +202,11 @@ describe('access', () => {
   });
 
   it('accepts a token as the password', async () => {
-    const server = await serve(tokenTable());
+    const logger = vi.fn<Logger>();
+    const server = await serve({ ...tokenTable(), logger });
     const authenticate = async (password: string) => post(server, '/v3/auth/authenticate', { name: 'any', password });
     expect(await authenticate('wrong')).toMatchObject({ status: 400 });
+    expect(logger.mock.lastCall?.[1]).toMatch(/from 127\.0\.0\.1:\d+: the etcd password/);
     const headers = { authorization: (await authenticate('writer')).body['token'] as string };
     expect(await post(server, '/v3/kv/put', { key: k }, { headers })).toMatchObject({ status: 200 });
     expect(await post(server, '/v3/kv/put', { key: k })).toMatchObject({ status: 400 });
@@ -340,6 +342,32 @@ describe('limits', () => {
     expect(copies.length).toBeLessThanOrEqual(4);
     for (const { stream } of calls) stream.resume();
     expect(await Promise.all(calls.map(async ({ outcome }) => outcome))).toEqual(calls.map(() => ok));
+  });
+
+  it('holds back responses that are much larger than estimated', async () => {
+    const { node, client } = await serveWithSpy({ limits: { maxClientReplyBytes: 8_000_000 } });
+    for (let n = 0; n < 4; n++)
+      await client.call('KV/Put', frame(PutRequest, { key: Buffer.from(`k${n}`), value: Buffer.alloc(1_000_000) }));
+    const read = vi.spyOn(node, 'read');
+    const calls = Array.from({ length: 16 }, () => client.open('KV/Range'));
+    for (const { stream } of calls) stream.end(frame(RangeRequest, { key, rangeEnd: Buffer.from('l') }));
+    for (let round = 0; round < 40; round++) await client.sync();
+    const copies = read.mock.calls.filter(([, options]) => options?.level === 'local');
+    expect(copies.length).toBeGreaterThan(0);
+    expect(copies.length).toBeLessThanOrEqual(4);
+    for (const { stream } of calls) stream.resume();
+    expect(await Promise.all(calls.map(async ({ outcome }) => outcome))).toEqual(calls.map(() => ok));
+  });
+
+  it('does not list the keys of a very large lease', async () => {
+    const server = await serve();
+    const { ID } = (await post(server, '/v3/lease/grant', { TTL: 100 })).body;
+    for (let n = 0; n < 80; n++) {
+      const success = Array.from({ length: 128 }, (_, at) => ({ request_put: { key: btoa(`${n}/${at}`), lease: ID } }));
+      await post(server, '/v3/kv/txn', { success });
+    }
+    expect((await post(server, '/v3/lease/timetolive', { ID, keys: true })).body['message']).toContain('too many keys');
+    expect(await post(server, '/v3/lease/timetolive', { ID })).toMatchObject({ status: 200 });
   });
 
   it('resumes a watch without a gap after its client was slow', async () => {

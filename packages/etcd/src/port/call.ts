@@ -105,14 +105,21 @@ export class Call implements EtcdStream<unknown>, OpenCall {
     this.#host.context.authorize(role, this.#caller);
   }
 
+  logRejection(reason: string): void {
+    this.#caller?.logRejection(reason);
+  }
+
   async whenRoom(bytes: number): Promise<void> {
-    this.#reserveReply(0);
-    while (!this.#isEnded && !this.#connection.mayWrite(this)) {
-      await new Promise<void>((resolve) => (this.#waitingForRoom ??= []).push(resolve));
-    }
-    if (this.#isEnded) throw new AbortedError('the call has ended');
-    this.#reserveReply(bytes);
-    await new Promise<void>((resolve) => this.#host.context.service.answers.schedule(undefined, bytes, resolve));
+    // `bytes` is an estimate, so the responses that were built during the wait may have used up the capacity.
+    do {
+      this.#reserveReply(0);
+      while (!this.#isEnded && !this.#connection.mayWrite(this)) {
+        await new Promise<void>((resolve) => (this.#waitingForRoom ??= []).push(resolve));
+      }
+      if (this.#isEnded) throw new AbortedError('the call has ended');
+      this.#reserveReply(bytes);
+      await new Promise<void>((resolve) => this.#host.context.service.answers.schedule(undefined, bytes, resolve));
+    } while (this.#isEnded || this.#connection.isBacklogged);
   }
 
   send(response: unknown): void {
@@ -319,6 +326,7 @@ export class Call implements EtcdStream<unknown>, OpenCall {
 
   #reserveReply(bytes: number): void {
     this.#connection.addReplyBytes(bytes - this.#reservedBytes);
+    this.#connection.estimatedBytes += bytes - this.#reservedBytes;
     this.#reservedBytes = bytes;
   }
 

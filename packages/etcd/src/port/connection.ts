@@ -30,6 +30,8 @@ export class Connection {
   activeAt: number;
   /** Tells the client to start no more calls, and closes the connection after the current ones. */
   drain: () => void = () => this.socket.destroySoon();
+  /** The estimated size of the responses that are not built yet. `addReplyBytes` counts them too. */
+  estimatedBytes = 0;
   readonly #limits: PortLimits;
   readonly #waitingToRead = new Set<OpenCall>();
   readonly #waitingToWrite = new Set<OpenCall>();
@@ -71,6 +73,11 @@ export class Connection {
   mayWrite(call: OpenCall): boolean {
     if (!this.#canWrite) this.#waitingToWrite.add(call);
     return this.#canWrite;
+  }
+
+  /** Whether the responses that the client has not read reach the limit on their own. */
+  get isBacklogged(): boolean {
+    return this.#replyBytes - this.estimatedBytes >= this.#limits.maxClientReplyBytes;
   }
 
   /** Counts response bytes that are being built or that the client has not read. */
