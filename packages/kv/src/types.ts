@@ -25,7 +25,7 @@ export interface PastRecord {
 
 /** A change at command version 2. The metadata is the key's after the change, and all 0 for a deletion. */
 export interface DetailedChange extends Omit<StoredChange, 'ephemeral'>, Omit<PastRecord, 'value'> {
-  /** Undefined if the change created the key. */
+  /** Undefined if the change created the key, or is part of a deletion whose values did not fit in the history. */
   readonly previous: PastRecord | undefined;
 }
 

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { encodeDelete, encodeSet, KvMemory, KvStateMachine, type KvStateMachineOptions } from '../src/index.js';
+import { encodeEtcd, type EtcdOperation } from '../src/internal.js';
 import type { KvQuery, StoredChange } from '../src/types.js';
 import { chunksOf, collect } from './support/machine.js';
 import { startCluster } from './support/restartable-cluster.js';
@@ -83,6 +84,31 @@ it('counts a restored history toward the memory limit, and drops it in a recover
   const again = await restored(copy.snapshot());
   expect(changesOf(again, 200, 'changes')).toBe(1001);
   expect(changesOf(again, 1001)).toHaveLength(1);
+});
+
+// The store deletes more than 256 keys on another path.
+it.each([20, 400])('keeps a deletion of %i keys whose values exceed the history', async (count) => {
+  const machine = machineAt(2, { maxHistoryBytes: 200_000 });
+  const keys = Array.from({ length: count }, (_, n) => `k${1000 + n}`);
+  for (const [at, key] of keys.entries()) {
+    machine.apply([{ index: at + 1, term: 1, command: encodeSet(Buffer.from(key), Buffer.alloc(15_000)) }]);
+  }
+  const deleteRange = { key: Buffer.from('k'), rangeEnd: Buffer.from('l'), prevKv: false };
+  machine.apply([{ index: count + 1, term: 1, command: encodeEtcd({ deleteRange }) }]);
+  for (const one of [machine, await restored(machine.snapshot())]) {
+    const deletions = keys.map((key) => ({ key, value: undefined }));
+    expect(changesOf(one, count + 1, 'changes')).toMatchObject(deletions);
+    const previous = { value: '\0'.repeat(15_000) };
+    expect(changesOf(one, count + 1)).toMatchObject(
+      keys.map((key, at) => ({ key, previous: at < 6 ? previous : undefined })),
+    );
+    const countBefore = (key: string): unknown => {
+      const range = { key: Buffer.from(key), rangeEnd: Buffer.alloc(0), revision: count, countOnly: true };
+      return one.query({ type: 'etcd', operation: { range } as unknown as EtcdOperation } as unknown as KvQuery);
+    };
+    expect(countBefore(keys[0]!)).toMatchObject({ response: { count: 1 } });
+    expect(countBefore(keys.at(-1)!)).toEqual({ type: 'etcdFailure', reason: 'compacted' });
+  }
 });
 
 it('lets a watch resume after a restart, in a cluster whose history limits differ and whose check passes', async () => {

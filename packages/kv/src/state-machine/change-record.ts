@@ -10,7 +10,8 @@ import type { ByteQueue } from './byte-queue.js';
 //              uint32 bytes of the previous value | uint32 1 for a deletion | float64 lease | previous
 //   previous   float64 revision, or 0 if the key was absent | float64 create revision | float64 version | float64 lease
 //
-// The key's new create revision and version follow from the previous ones.
+// The key's new create revision and version follow from the previous ones. A deletion without a previous record
+// had one that was too large to keep.
 
 const Offset = { key: 8, value: 12, previousValue: 16, deletion: 20, lease: 24, previous: 32 } as const;
 export const changeHeaderBytes = 64;
@@ -29,27 +30,26 @@ export interface ChangeSummary {
   readonly lease: LogIndex;
 }
 
-/** `pair` is undefined for a deletion, and `previous` for a new key. */
-export function changeBytesOf(pair: Pair | undefined, previous: Stored | undefined): number {
-  if (pair === undefined) return changeHeaderBytes + previous!.keyBytes + previous!.valueBytes;
-  return (
-    changeHeaderBytes + pair.keyEnd - pair.keyStart + pair.valueEnd - pair.valueStart + (previous?.valueBytes ?? 0)
-  );
+/** A deletion uses only the key of `pair`. */
+export function changeBytesOf(pair: Pair, isDeletion: boolean, previous: Stored | undefined): number {
+  const valueBytes = isDeletion ? 0 : pair.valueEnd - pair.valueStart;
+  return changeHeaderBytes + pair.keyEnd - pair.keyStart + valueBytes + (previous?.valueBytes ?? 0);
 }
 
 export function appendChange(
   out: ByteQueue,
   revision: LogIndex,
-  pair: Pair | undefined,
+  pair: Pair,
+  isDeletion: boolean,
   lease: LogIndex,
   previous: Stored | undefined,
 ): void {
-  const { bytes, keyStart, keyEnd } = pair ?? previous!;
+  const { bytes, keyStart, keyEnd } = pair;
   view.setFloat64(0, revision, true);
   view.setUint32(Offset.key, keyEnd - keyStart, true);
-  view.setUint32(Offset.value, pair === undefined ? 0 : pair.valueEnd - pair.valueStart, true);
+  view.setUint32(Offset.value, isDeletion ? 0 : pair.valueEnd - pair.valueStart, true);
   view.setUint32(Offset.previousValue, previous?.valueBytes ?? 0, true);
-  view.setUint32(Offset.deletion, pair === undefined ? 1 : 0, true);
+  view.setUint32(Offset.deletion, isDeletion ? 1 : 0, true);
   view.setFloat64(Offset.lease, lease, true);
   view.setFloat64(Offset.previous, previous?.revision ?? 0, true);
   view.setFloat64(Offset.previous + 8, previous?.createRevision ?? 0, true);
@@ -57,7 +57,7 @@ export function appendChange(
   view.setFloat64(Offset.previous + 24, previous?.lease ?? noLease, true);
   out.append(header, 0, changeHeaderBytes);
   out.append(bytes, keyStart, keyEnd);
-  if (pair !== undefined) out.append(bytes, pair.valueStart, pair.valueEnd);
+  if (!isDeletion) out.append(bytes, pair.valueStart, pair.valueEnd);
   if (previous !== undefined) out.append(previous.bytes, previous.valueStart, previous.valueEnd);
 }
 

@@ -61,6 +61,8 @@ export class History {
   #count = 0;
   #droppedTo: LogIndex;
   #latest: LogIndex;
+  /** The bytes of the detailed changes in the latest revision. */
+  #latestBytes = 0;
   /** The changes after this revision are detailed. */
   #detailedAfter: LogIndex = Infinity;
 
@@ -120,10 +122,17 @@ export class History {
 
   /** Call this before the map changes. `pair` is undefined for a deletion, and `previous` for a new key. */
   addDetailed(revision: LogIndex, pair: Pair | undefined, lease: LogIndex, previous: Stored | undefined): void {
-    if (!this.#admit(revision, 1, changeBytesOf(pair, previous))) return;
-    const { keyStart, keyEnd } = pair ?? previous!;
-    this.#push(revision, keyEnd - keyStart, kindOf(pair === undefined, lease !== noLease));
-    appendChange(this.#data, revision, pair, lease, previous);
+    const subject = pair ?? previous!;
+    const isDeletion = pair === undefined;
+    if (revision !== this.#latest) this.#latestBytes = 0;
+    // A small command can delete any amount of data, and a revision that does not fit would end every watch.
+    const isTooLarge = isDeletion && this.#latestBytes + previous!.valueBytes > this.#limits.maxBytes / 2;
+    const kept = isTooLarge ? undefined : previous;
+    const bytes = changeBytesOf(subject, isDeletion, kept);
+    this.#latestBytes += bytes;
+    if (!this.#admit(revision, 1, bytes)) return;
+    this.#push(revision, subject.keyEnd - subject.keyStart, kindOf(isDeletion, lease !== noLease));
+    appendChange(this.#data, revision, subject, isDeletion, lease, kept);
   }
 
   /** Adds a detailed change from a snapshot, whose writer may have had higher limits. */
@@ -185,7 +194,8 @@ export class History {
 
   /**
    * Yields the selected changes after `revision`, which must be at least `oldestDetailed - 1`. The `previous` of a key's
-   * first change is its record at `revision`. The history must not change during the iteration.
+   * first change is its record at `revision`, unless a large deletion has omitted it. The history must not change during
+   * the iteration.
    */
   *after(revision: LogIndex, isSelected: (key: string) => boolean): Generator<DetailedChange, void, void> {
     for (let nth = this.#find(revision + 1); nth < this.#count; nth++) {

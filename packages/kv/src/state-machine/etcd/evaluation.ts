@@ -128,8 +128,9 @@ class Evaluation {
       this.#budget.visit(1 / 8, key.length);
       return range !== undefined && contains(range, key) && !view.isOverridden(key);
     };
-    for (const { key, value = '', previous } of store.history.after(revision, isNeeded)) {
-      this.#budget.visit(0, value.length + (previous?.value.length ?? 0));
+    for (const { key, value, previous } of store.history.after(revision, isNeeded)) {
+      if (value === undefined && previous === undefined) throw Abort.for('compacted');
+      this.#budget.visit(0, (value?.length ?? 0) + (previous?.value.length ?? 0));
       view.set(key, previous && { ...previous, ...pairOf(key, previous.value) });
     }
     return view;
