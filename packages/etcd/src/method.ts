@@ -72,5 +72,5 @@ export type Method = UnaryMethod<unknown, unknown> | StreamMethod<unknown, unkno
 export function method<Request, Response>(
   definition: UnaryMethod<Request, Response> | StreamMethod<Request, Response>,
 ): Method {
-  return definition as Method;
+  return definition;
 }

@@ -1,7 +1,6 @@
 import { InvalidArgumentError, TransportError } from '@raft/core';
 import { checkObject, checkType } from '@raft/core/internal';
 import type { KvNode, KvServiceOptions } from '@raft/kv';
-import type { StoreNode } from '@raft/kv/internal';
 import { type ConnectionLimits, formatAddress, parseAddress, type TlsConfig } from '@raft/net';
 import { resolveLimits, TlsIdentity } from '@raft/net/internal';
 import { clusterMethods } from './cluster.js';
@@ -50,7 +49,7 @@ export async function serveEtcd(node: KvNode, options: EtcdOptions): Promise<Etc
     { maxClientReplyBytes: 64 * 1024 * 1024, maxHeaderBytes: 65_535, ...options.limits },
     'maxClientReplyBytes',
   );
-  const context = new EtcdContext(node as StoreNode, options);
+  const context = new EtcdContext(node, options);
   const tls = options.tls && new TlsIdentity(options.tls, context.service.logger);
   if (tls?.requiresCertificate === false && options.tokens === undefined) {
     throw new InvalidArgumentError('tls.clientAuth "token" requires tokens, or anyone could read and write');

@@ -195,7 +195,7 @@ describe('access', () => {
     for (const name of writes)
       expect(await client.call(name, undefined, { token: 'reader' })).toMatchObject({ code: 7 });
     const requestPut = { ...PutRequest.create(), key };
-    const txn = frame(TxnRequest, { failure: [{ requestPut }] as TxnRequest['failure'] });
+    const txn = frame(TxnRequest, { failure: [{ requestPut }] as unknown as TxnRequest['failure'] });
     expect(await client.call('KV/Txn', txn, { token: 'reader' })).toMatchObject({ code: 7 });
     expect(await client.call('KV/Txn', txn, { token: 'writer' })).toEqual(ok);
     expect(await client.put()).toMatchObject({ code: 3 });

@@ -245,7 +245,7 @@ describe('a response', () => {
       expect(hexified(decodeResponse(bytes))).toEqual(hexified(result));
       // Decoding and re-encoding with the generated code gives the same bytes.
       expect(hex(kvV1.Response.encode(kvV1.Response.decode(bytes)).finish())).toBe(hex(bytes));
-      expect(kvV1.Response.decode(bytes)[result.type]).toBeTruthy();
+      expect(Reflect.get(kvV1.Response.decode(bytes), result.type)).toBeTruthy();
     });
     fc.assert(property, runs);
   });

@@ -6,7 +6,7 @@ import { WatchHub } from './hub.js';
 import { WatchStream } from './stream.js';
 
 export function watchMethods(context: EtcdContext): Method[] {
-  const hub = new WatchHub(context.node, Number(context.options.maxWatches ?? defaultMaxWatches));
+  const hub = new WatchHub(context.node, context.options.maxWatches ?? defaultMaxWatches);
   return [
     method({
       name: 'Watch/Watch',

@@ -4,7 +4,7 @@ import { type Encodable, type Id, message, type MessageType } from './message.js
 const repeated = true;
 const oneof = true;
 
-export type EmptyRequest = Record<never, never>;
+export type EmptyRequest = object;
 export const EmptyRequest: MessageType<EmptyRequest> = message<EmptyRequest>({});
 
 export interface ResponseHeader {
