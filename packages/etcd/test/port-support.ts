@@ -21,14 +21,16 @@ import { PutRequest } from '../src/wire/schema.js';
 
 /** Starts node 1. With more than one voter, it never finds a leader. */
 export async function startStore(voters = ['1']): Promise<KvNode> {
+  const standalone = voters.length === 1;
   const node = await startNode({
     id: '1',
     bootstrap: Object.fromEntries(voters.map((id) => [id, id])),
     storage: memoryStorage(),
-    transport: memoryNetwork().transport({ nodeId: '1' }),
+    transport: Object.assign(memoryNetwork().transport({ nodeId: '1' }), { standalone }),
     stateMachine: new KvStateMachine(),
     heartbeatIntervalMs: 10,
-    electionTimeoutMs: { min: 20, max: 40 },
+    // A leader steps down when its event loop stalls for an election timeout, which must not happen on a busy machine.
+    electionTimeoutMs: standalone ? { min: 10_000, max: 20_000 } : { min: 20, max: 40 },
     logger: () => {},
   });
   onTestFinished(async () => node.stop());

@@ -133,6 +133,7 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
     // Release the old state first, since two may not fit in memory. The node does not read until the restore succeeds.
     this.#store.replaceWith(emptyContents());
     this.#store.replaceWith(await readSnapshot(chunks, (partial) => this.#hold(partial), this.#store.historyLimits));
+    this.#hold(this.#store);
   }
 
   /**
