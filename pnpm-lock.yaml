@@ -47,6 +47,9 @@ importers:
       '@vitest/coverage-v8':
         specifier: 4.1.12
         version: 4.1.12(vitest@4.1.12)
+      croner:
+        specifier: 11.0.0
+        version: 11.0.0
       etcd3:
         specifier: 1.1.2
         version: 1.1.2

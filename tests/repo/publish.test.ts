@@ -60,10 +60,11 @@ interface Manifest {
 
 const manifest = (path: string): Manifest => JSON.parse(read(path));
 
-test('the root package.json includes the dependencies needed to bundle the apps', () => {
+test('the root package.json includes the dependencies needed to bundle the apps and libraries', () => {
   const { dependencies, devDependencies } = manifest('package.json');
-  const programs = ['apps/client/package.json', 'apps/server/package.json'].map(manifest);
-  const needed = programs.flatMap((program) => Object.entries(program.devDependencies ?? {}));
+  const needed = repositoryFiles()
+    .filter((path) => /^(packages\/[^/]+|apps\/(client|server))\/package\.json$/.test(path))
+    .flatMap((path) => Object.entries(manifest(path).devDependencies ?? {}));
   expect({ ...dependencies, ...devDependencies }).toMatchObject(
     Object.fromEntries(needed.filter(([, version]) => !version.startsWith('workspace:'))),
   );
