@@ -35,16 +35,17 @@ const coreTag = /^tag:yaml\.org,2002:(str|int|float|bool|null|seq|map)$/;
 export function readYaml(text: string, source: string): YamlValue {
   checkSize(text, source);
   // Duplicate keys are checked later, by spelling: the parser would consider 007 and 7 the same key.
-  const document = parseDocument(text, { merge: true, uniqueKeys: false, logLevel: 'error' });
+  // Pretty errors would each copy their line, which takes quadratic time for a long line with many errors.
+  const document = parseDocument(text, { merge: true, uniqueKeys: false, logLevel: 'error', prettyErrors: false });
   const [error] = [...document.errors, ...document.warnings.filter(({ code }) => code === 'TAG_RESOLVE_FAILED')];
   if (error === undefined) return new Resolver(document, source).resolve(document.contents);
-  const line = `line ${error.linePos?.[0].line ?? 1}`;
+  const line = `line ${text.slice(0, Math.max(0, error.pos[0])).split('\n').length}`;
   if (error.code === 'MULTIPLE_DOCS') {
     throw new UsageError(`${source} has a second YAML document at ${line}; merge the documents into one`);
   }
   if (error.code === 'TAG_RESOLVE_FAILED') throw new UsageError(`${source}: ${line} has ${unsupportedTag}`);
   // The rest of the parser's message quotes the file, which may contain a secret.
-  const [reason] = error.message.split(/: | at line |\n/, 1);
+  const [reason] = error.message.split(/: |\n/, 1);
   throw new UsageError(`${source} is not valid YAML: ${reason?.slice(0, 200)} at ${line}`);
 }
 
