@@ -14,13 +14,16 @@ const stateMachine: StateMachine<Uint8Array, undefined, undefined, undefined> = 
   async restore() {},
 };
 const network = memoryNetwork();
-const transport = network.transport({ nodeId: '1' });
+const transport = Object.assign(network.transport({ nodeId: '1' }), { standalone: true });
 const node = createNode({
   id: '1',
   transport,
   storage: memoryStorage(),
   stateMachine,
   bootstrap: { 1: '1' },
+  // Running promtool blocks the event loop, and a leader that stalls for an election timeout steps down.
+  electionTimeoutMs: { min: 30_000, max: 60_000 },
+  heartbeatIntervalMs: 50,
 });
 let metrics: Metrics;
 let text = '';
