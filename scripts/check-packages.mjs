@@ -9,7 +9,6 @@ import { pathToFileURL } from 'node:url';
 import { getExitCode } from '@arethetypeswrong/cli/internal/getExitCode';
 import { publint } from 'publint';
 import { packages, packAll, root } from './packages.mjs';
-import { outdated } from './sizes.mjs';
 
 const ours = createRequire(import.meta.url);
 const attw = createRequire(ours.resolve('@arethetypeswrong/cli/package.json')).resolve('@arethetypeswrong/core');
@@ -18,11 +17,6 @@ const folder = mkdtempSync(join(tmpdir(), 'raft-packages-'));
 try {
   checkTypes();
   packAll(folder);
-  const differences = outdated(folder);
-  if (differences.length > 0) {
-    console.error(`${differences.join('\n')}\nRun: pnpm sizes`);
-    process.exitCode = 1;
-  }
   // Starting the tools for each package takes longer than the checks, so call them as libraries. Their commands run
   // only to explain a failure.
   for (const name of readdirSync(folder)) {

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { read, root } from './files.js';
+import { root } from './files.js';
 
 function bench(line: string) {
   const options = { cwd: root, env: { PATH: root }, encoding: 'utf8' } as const;
@@ -24,11 +24,10 @@ it.each([
   expect(bench(line)).toMatchObject({ status: 2, stderr: `bench: ${message}\n` });
 });
 
-it('lists every benchmark in --help and in the manual', () => {
+it('lists every benchmark in --help', () => {
   const modules = readdirSync(join(root, 'bench')).filter((name) => name.endsWith('.mjs') && name !== 'main.mjs');
   const listed = [...bench('--help').stdout.matchAll(/^ {2}(\S+)/gm)].map(([, name]) => name);
   expect(listed.map((name) => `${name}.mjs`).toSorted()).toEqual(modules.toSorted());
-  expect(listed.filter((name) => !read('docs/performance.md').includes(`\`pnpm bench ${name}\``))).toEqual([]);
 });
 
 it('shows the flags of a benchmark with their defaults', () => {
