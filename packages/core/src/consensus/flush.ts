@@ -21,8 +21,24 @@ const nothingRare: RareEffects = {};
 const nothingUnwritten: Unwritten = { resetTo: undefined, truncateFrom: undefined, entries: none };
 
 /**
- * Batches all changes since the last flush into one write and at most a few messages per peer. `README.md` lists the
- * output that each flag produces.
+ * Batches all changes since the last flush into one write and at most a few messages per peer.
+ * Event handlers leave this state for it:
+ *
+ * - `hardStateDirty`: a write of the term, the vote, the stored promise and the commit index;
+ * - `log.hasUnwritten`: a write of entries, a truncation or a reset;
+ * - `messagesNow`: messages that are sent immediately;
+ * - `messagesAfterHardState`: messages that are sent once the term and the vote are durable;
+ * - `follower.mustReply`, or newly durable entries: an AppendEntriesResponse;
+ * - `follower.installedReplies`: an InstallSnapshotResponse, once the log is durable up to the snapshot's end;
+ * - `needsSnapshot`: a response that requests the leader's snapshot;
+ * - `readRequests`: a follower's ReadIndex;
+ * - a follower's `nextIndex` at or before the last entry: AppendEntries with entries;
+ * - a new `leader.round`, or a commit notification that is due: AppendEntries without entries;
+ * - `leader.waitingReads`: a heartbeat round that confirms leadership;
+ * - `leader.mustRecord`, or a command version that all members support: a configuration entry;
+ * - `leader.mustStepDown`: the final messages of a removed leader;
+ * - `transfer`: TimeoutNow, once the target has all entries and no leader-only job is running;
+ * - `rare`: the other effects in `effects.ts`.
  */
 export function flush(state: RaftState): Effects {
   if (state.isLeader()) flushLeader(state);

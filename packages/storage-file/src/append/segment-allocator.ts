@@ -47,7 +47,8 @@ export interface SegmentAllocatorOptions {
 
 /**
  * Preallocates segments by filling them with zeros. Appends then overwrite existing blocks, so the space is already
- * reserved and fsync has no metadata to write.
+ * reserved and fsync has no metadata to write. The zeros also distinguish a torn write from corruption, which is why
+ * segments are not reused.
  */
 export class SegmentAllocator {
   readonly #options: SegmentAllocatorOptions;
