@@ -8,8 +8,9 @@ spec:
   # Changing this number does not change the membership. Follow "Scale" in docs/kubernetes.md.
   replicas: 3
   # Start the pods in parallel, because a new cluster bootstraps only when all of its nodes are up.
+  # A rollout still replaces one pod at a time. It needs no minReadySeconds, which Kubernetes can ignore with Parallel:
+  # a pod is ready only once it has caught up with the leader and its vote counts.
   podManagementPolicy: Parallel
-  minReadySeconds: 10
   selector:
     matchLabels: { app: raft }
   template:
