@@ -1,4 +1,6 @@
 // Builds the packages that have changed, in dependency order.
+// oxlint-disable-next-line import/no-unassigned-import -- it must run before the other modules load
+import './node-version.mjs';
 import { spawnSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';

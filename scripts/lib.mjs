@@ -1,6 +1,8 @@
 // Copies the compiled output of all packages into lib/ and rewrites the imports between them to relative paths. This
 // makes the repository installable as one package, `raft-for-typescript`. npm and pnpm run this as the `prepare` script
 // when they install from a Git URL.
+// oxlint-disable-next-line import/no-unassigned-import -- it must run before the other modules load
+import './node-version.mjs';
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
