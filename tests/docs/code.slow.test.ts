@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { root } from '../repo/files.js';
-import { blocksOf, manual, namesInTables } from './documents.js';
+import { blocksOf, manual, namesInTables, withPackageImports } from './documents.js';
 
 /** Variables that code fragments may use without declaring them. */
 const given = `
@@ -69,7 +69,8 @@ beforeAll(async () => {
   await save('package.json', '{ "type": "module" }');
   await save('tsconfig.json', JSON.stringify({ compilerOptions }));
   await save('given.ts', given);
-  for (const { path, line, file = `line-${line}.ts`, text } of blocks) await save(join(path, file), text);
+  for (const { path, line, file = `line-${line}.ts`, text } of blocks)
+    await save(join(path, file), withPackageImports(text));
   for (const [path, heading, from, type] of tables) {
     const names = type.match(/\b(?!Exclude)[A-Z]\w+/g)?.join(', ');
     const rows = namesInTables(path, heading).map((name) => `${name}: true`);

@@ -28,6 +28,9 @@ export function blocksOf(path: string, text: string = read(path)): Block[] {
   }));
 }
 
+/** The README imports from a Git installation. The workspace and the tarballs have the same modules under `@raft/`. */
+export const withPackageImports = (code: string): string => code.replaceAll("'raft-for-typescript/", "'@raft/");
+
 /** Returns the code-formatted name in the first column of every table under a heading, including its subheadings. */
 export function namesInTables(path: string, heading: string): string[] {
   const [, section, ...more] = `\n${read(path)}`.split(`\n${heading}\n`);

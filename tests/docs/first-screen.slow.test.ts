@@ -7,8 +7,7 @@ import { freeBasePort } from '../support/ports.js';
 import { lockIsTaken, lockUsualPorts } from '../support/usual-ports.js';
 import { blocksOf } from './documents.js';
 
-// Skips the run-once example, the test command and the state machine example.
-const [, start, , , output, ...rest] = blocksOf('README.md');
+const blockWith = (part: string): string => blocksOf('README.md').find(({ text }) => text.includes(part))?.text ?? '';
 const pnpm = 'npx -y pnpm@10.34.9';
 
 let cwd: string;
@@ -47,8 +46,8 @@ function shape(text: string): string[] {
 }
 
 it("the README's first commands produce the documented output", { timeout: 120_000 }, async () => {
-  expect(shape(await type(start?.text ?? ''))).toEqual(shape(output?.text ?? 'nothing'));
-  const commands = rest[0]?.text.trim().split('\n') ?? [];
+  expect(shape(await type(blockWith('cluster --detach')))).toEqual(shape(blockWith('stop with:')));
+  const commands = blockWith('# hello raft').trim().split('\n');
   const answers = commands.map((line) => /# (.*)/.exec(line)?.[1]);
   expect(answers).toContain('hello raft');
   // If another test had servers on the default ports, the client would print a note about them.

@@ -1,5 +1,5 @@
 // node apps/dashboard/scripts/picture.mjs [LINK]
-// Writes docs/page.svg, the README's screenshot, by converting Chromium's layout of the built page to SVG.
+// Writes docs/page.svg, the manual's screenshot, by converting Chromium's layout of the built page to SVG.
 import { existsSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { chromium } from 'playwright-core';
