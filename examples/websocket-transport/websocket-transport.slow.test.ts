@@ -1,11 +1,14 @@
 import { once } from 'node:events';
+import { createServer as createHttpServer } from 'node:http';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
+import { defineStateMachine, startNode } from '@raft/core';
 import type { Transport } from '@raft/core';
+import { memoryStorage } from '@raft/storage-memory';
 import { transportSuite } from '@raft/testkit';
 import type { NodeOptions } from '@raft/testkit';
 import { testSuite } from '@raft/testkit/vitest';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { silencer } from '../../tests/support/silenceable.js';
 import { webSocketTransport } from './transport.ts';
 
@@ -47,4 +50,26 @@ test('does not throw for a malformed peer address', async () => {
   for (const address of ['', 'no port', 'a#b:1', 'x:99999', 'ws://a:1'])
     expect(() => transport.setPeers('g', new Map([['2', address]]))).not.toThrow();
   await world.dispose();
+});
+
+test('shares the port of an HTTP server', { timeout: 60_000 }, async () => {
+  const servers = [1, 2].map(() => createHttpServer((_, response) => response.end('hello')).listen(0, '127.0.0.1'));
+  onTestFinished(() => servers.forEach((server) => server.close()));
+  await Promise.all(servers.map((server) => once(server, 'listening')));
+  const addresses = servers.map((server) => `127.0.0.1:${(server.address() as AddressInfo).port}`);
+  const counter = defineStateMachine({ initial: { count: 0 }, commands: { increment: (state) => ++state.count } });
+  const nodes = await Promise.all(
+    servers.map((server, index) =>
+      startNode({
+        id: `${index}`,
+        bootstrap: Object.fromEntries(addresses.entries()),
+        transport: (options) => webSocketTransport({ ...options, server }),
+        storage: memoryStorage(),
+        stateMachine: counter(),
+      }),
+    ),
+  );
+  for (const node of nodes) onTestFinished(() => node.stop());
+  expect(await nodes[0]!.propose(['increment'], { timeoutMs: 30_000 })).toBe(1);
+  expect(await (await fetch(`http://${addresses[0]}`)).text()).toBe('hello');
 });
