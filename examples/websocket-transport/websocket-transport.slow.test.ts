@@ -57,7 +57,11 @@ test('shares the port of an HTTP server', { timeout: 60_000 }, async () => {
   onTestFinished(() => servers.forEach((server) => server.close()));
   await Promise.all(servers.map((server) => once(server, 'listening')));
   const addresses = servers.map((server) => `127.0.0.1:${(server.address() as AddressInfo).port}`);
-  const counter = defineStateMachine({ initial: { count: 0 }, commands: { increment: (state) => ++state.count } });
+  const counter = defineStateMachine({
+    initial: { count: 0 },
+    commands: { increment: (state) => ++state.count },
+    queries: {},
+  });
   const nodes = await Promise.all(
     servers.map((server, index) =>
       startNode({
