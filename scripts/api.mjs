@@ -258,8 +258,20 @@ export function presentApi(top = root) {
   ]);
 }
 
+/** A deprecated entry point only re-exports another one, so it is checked against that one's record. */
+const sharedRecords = new Map([
+  ['kv-program.txt', 'cli-compat.txt'],
+  ['proto-storage.txt', 'storage-common.txt'],
+  ['proto-transport.txt', 'net-compat.txt'],
+]);
+
 export function recordedApi() {
-  return new Map(readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), 'utf8')]));
+  const records = new Map(readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), 'utf8')]));
+  for (const [name, other] of sharedRecords) {
+    const text = records.get(other);
+    if (text !== undefined) records.set(name, text);
+  }
+  return records;
 }
 
 /**
@@ -342,5 +354,5 @@ if (resolve(process.argv[1] ?? '') === import.meta.filename) {
     );
     process.exit(1);
   }
-  for (const [name, text] of present) writeFileSync(join(folder, name), text);
+  for (const [name, text] of present) if (!sharedRecords.has(name)) writeFileSync(join(folder, name), text);
 }

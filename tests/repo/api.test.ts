@@ -8,6 +8,10 @@ describe('the public API', () => {
     expect(missing(recordedApi(), present)).toEqual([]);
   });
 
+  it('has a record for every entry point, including those that share one', () => {
+    expect([...recordedApi().keys()].toSorted()).toEqual([...present.keys()].toSorted());
+  });
+
   it('check detects removed exports, narrowed parameters and widened results, but allows additions', () => {
     const change = (name: string, from: string, to: string): [string, string] => {
       const text = present.get(name) ?? '';
