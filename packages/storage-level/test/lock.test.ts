@@ -28,9 +28,9 @@ describe('storage-level: directory lock', { timeout: 60_000 }, () => {
     await other.kill();
     const storage = levelStorage({ directory });
     await storage.open(identity);
-    await assert.rejects(other.start(2), /in use by this or another process/);
+    await assert.rejects(new WriterProcess(directory).start(2), /in use by this or another process/);
     await storage.close();
-    await other.verify('after the second one was refused').catch(() => undefined);
+    await other.verify('after the second one was refused');
   });
 
   test('is held by an inspector, which excludes other processes', async () => {
