@@ -5,6 +5,7 @@ export type { HistogramCounts, Instruments, MachineMetric } from './observe/inst
 export { describeMembers } from './observe/members.js';
 export type { LeaderContacts, MemberReport } from './observe/members.js';
 export { newUuid } from './consensus/extensions/uuid.js';
+export { Heap } from './heap.js';
 export { realTime } from './real-time.js';
 export { shellWord } from './shell-word.js';
 export {

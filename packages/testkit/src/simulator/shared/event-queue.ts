@@ -1,3 +1,4 @@
+import { Heap } from '@raft/core/internal';
 import { must } from './violation.js';
 
 /**
@@ -21,9 +22,9 @@ function cancel(this: Planned): void {
   this.task = undefined;
 }
 
-/** The event queue of the simulation (a binary heap) and its virtual clock, in milliseconds. */
+/** The event queue of the simulation and its virtual clock, in milliseconds. */
 export class EventQueue {
-  readonly #heap: Planned[] = [];
+  readonly #heap = new Heap(isBefore);
   #order = 0;
   now = 0;
   /** Number of events that have run. */
@@ -35,27 +36,20 @@ export class EventQueue {
 
   at(time: number, task: () => void): ScheduledEvent {
     const planned: Planned = { at: Math.max(time, this.now), order: this.#order++, task, cancel };
-    let position = this.#heap.push(planned) - 1;
-    while (position > 0) {
-      const parent = (position - 1) >> 1;
-      if (!isBefore(planned, this.#heap[parent] as Planned)) break;
-      this.#heap[position] = this.#heap[parent] as Planned;
-      position = parent;
-    }
-    this.#heap[position] = planned;
+    this.#heap.add(planned);
     return planned;
   }
 
   /** Whether an event is scheduled up to the time `limit`. */
   isDue(limit: number): boolean {
-    while (this.#heap[0]?.task === undefined && this.#heap.length > 0) this.#removeFirst();
-    return (this.#heap[0]?.at ?? Number.POSITIVE_INFINITY) <= limit;
+    while (this.#heap.size > 0 && this.#heap.first?.task === undefined) this.#heap.remove(0);
+    return (this.#heap.first?.at ?? Number.POSITIVE_INFINITY) <= limit;
   }
 
   /** Advances the clock to the next event and runs it. The queue must not be empty. */
   runNext(): void {
-    const first = this.#heap[0] as Planned;
-    this.#removeFirst();
+    const first = this.#heap.first as Planned;
+    this.#heap.remove(0);
     this.now = first.at;
     this.steps++;
     first.task?.();
@@ -70,22 +64,6 @@ export class EventQueue {
       must(simultaneous < MAX_SIMULTANEOUS, () => `the clock is stuck at ${this.now} ms: a node wakes up endlessly`);
     }
     this.now = time;
-  }
-
-  #removeFirst(): void {
-    const heap = this.#heap;
-    const last = heap.pop() as Planned;
-    if (heap.length === 0) return;
-    let position = 0;
-    for (;;) {
-      let child = 2 * position + 1;
-      if (child >= heap.length) break;
-      if (child + 1 < heap.length && isBefore(heap[child + 1] as Planned, heap[child] as Planned)) child++;
-      if (!isBefore(heap[child] as Planned, last)) break;
-      heap[position] = heap[child] as Planned;
-      position = child;
-    }
-    heap[position] = last;
   }
 }
 
