@@ -1,7 +1,7 @@
-import { createHash, timingSafeEqual } from 'node:crypto';
 import { InvalidArgumentError } from '@raft/core';
 import { isToken } from '@raft/proto';
 import type { ClientRole, Grant, Tokens } from '@raft/service';
+import { findToken, hashToken } from '@raft/service/internal';
 
 /** The tokens of remote clients, by role. List several for a role to rotate them. */
 export type ClientTokens = { readonly [Role in ClientRole]?: string | readonly string[] };
@@ -28,7 +28,7 @@ export function tokenLookup(given: ClientTokens, localToken: string): Tokens {
     throw new InvalidArgumentError('invalid clientTokens: must be an object such as { admin: token }');
   }
   const entries: { readonly hash: Buffer; readonly grant: Grant }[] = [
-    { hash: hashOf(localToken), grant: { name: 'local', role: 'admin' } },
+    { hash: hashToken(localToken), grant: { name: 'local', role: 'admin' } },
   ];
   for (const [name, tokens] of Object.entries(given)) {
     const role = roles.find((known) => known === name);
@@ -37,20 +37,12 @@ export function tokenLookup(given: ClientTokens, localToken: string): Tokens {
       throw new InvalidArgumentError(`invalid clientTokens: the keys must be roles (${roles.join(', ')})`);
     }
     for (const token of parseTokens(`clientTokens.${role}`, tokens)) {
-      const hash = hashOf(token);
+      const hash = hashToken(token);
       if (entries.some((entry) => entry.hash.equals(hash))) {
         throw new InvalidArgumentError(`invalid clientTokens.${role}: a token is listed twice`);
       }
       entries.push({ hash, grant: { name: `clientTokens.${role}`, role } });
     }
   }
-  return (token) => {
-    const hash = hashOf(token);
-    return entries.find((entry) => timingSafeEqual(entry.hash, hash))?.grant;
-  };
-}
-
-/** Hashes have equal lengths, so they can be compared in constant time. */
-function hashOf(token: string): Buffer {
-  return createHash('sha256').update(token).digest();
+  return (token) => findToken(entries, token)?.grant;
 }

@@ -20,6 +20,7 @@ export { ServiceContext } from './server/context.js';
 export type { Route, RouteOptions, Routes } from './server/route.js';
 export { proposeType, readRoute } from './server/state-machine-routes.js';
 export { ResponseThrottle, TaskThrottle, whenRoom } from './server/throttle.js';
+export { findToken, hashToken } from './server/token-hash.js';
 export { nextIteration } from './event-loop.js';
 export { batchElementBytes, decodeBatchResponse, encodeBatch, maxBatchBytes, maxBatchCommands } from './wire/batch.js';
 export { withMessage } from './wire/errors.js';

@@ -1,6 +1,7 @@
-import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
-import type { KvGrant, KvRole, KvTokens } from '@raft/kv';
+import { randomBytes } from 'node:crypto';
+import type { KvRole, KvTokens } from '@raft/kv';
 import { startCommand } from '@raft/cli/internal';
+import { findToken, hashToken } from '@raft/service/internal';
 import { UsageError } from '../usage-error.js';
 
 export const roles: readonly KvRole[] = ['read', 'write', 'admin'];
@@ -18,7 +19,7 @@ export function makeToken(): string {
  * passwords, and 192 random bits cannot be guessed.
  */
 export function tokenLine(name: string, role: KvRole, token: string): string {
-  return `${name} ${role} ${hashOf(token).toString('hex')}`;
+  return `${name} ${role} ${hashToken(token).toString('hex')}`;
 }
 
 interface Entry {
@@ -61,15 +62,5 @@ export class TokenTable {
     for (const { grant } of before) if (!kept.has(grant)) grant.role = undefined;
   }
 
-  /** Compares with every token, each in constant time. */
-  readonly find: KvTokens = (token) => {
-    const hash = hashOf(token);
-    let found: KvGrant | undefined;
-    for (const one of this.#grants) if (timingSafeEqual(one.hash, hash)) found = one.grant;
-    return found;
-  };
-}
-
-function hashOf(token: string): Buffer {
-  return createHash('sha256').update(token).digest();
+  readonly find: KvTokens = (token) => findToken(this.#grants, token)?.grant;
 }

@@ -1,7 +1,8 @@
-import { createHash, timingSafeEqual } from 'node:crypto';
+import { timingSafeEqual } from 'node:crypto';
 import { RaftError } from '@raft/core';
 import type { Call, Caller, Channel, JobContext, Logger, NodeId, Timer } from '@raft/core';
 import { realTime } from '@raft/core/internal';
+import { hashToken } from '@raft/service/internal';
 import { serveSocket } from '@raft/transport-tcp/internal';
 import type { SocketServer } from '@raft/transport-tcp/internal';
 import { LocalChannel } from '../local-channel.js';
@@ -178,7 +179,7 @@ export class Host implements Role {
     let kind = this.#callers.get(caller);
     if (kind !== undefined) return kind;
     const { localToken } = this.#member;
-    const presents = (token: string): boolean => timingSafeEqual(hashOf(token), hashOf(caller.token ?? ''));
+    const presents = (token: string): boolean => timingSafeEqual(hashToken(token), hashToken(caller.token ?? ''));
     kind = presents(localToken) ? 'client' : presents(controlToken(localToken)) ? 'control' : 'unauthenticated';
     this.#callers.set(caller, kind);
     return kind;
@@ -212,8 +213,4 @@ export class Host implements Role {
       else call.fail(String(error));
     }
   }
-}
-
-function hashOf(token: string): Buffer {
-  return createHash('sha256').update(token).digest();
 }
