@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { startNode, StorageError, TransportError } from '@raft/core';
-import type { CallHandler, Logger, RaftError, RaftNode } from '@raft/core';
+import type { CallHandler, RaftError, RaftNode } from '@raft/core';
 import { KvMemory, kvService, KvStateMachine, learnMemory } from '@raft/kv';
 import type { KvAnswer, KvQuery, KvResult } from '@raft/kv';
 import { totalMemoryBytes } from '@raft/kv/internal';
 import { createDiscovery } from '@raft/net/internal';
-import { loadAutopilot } from '@raft/service/internal';
+import { loadAutopilot, transferBeforeStop } from '@raft/service/internal';
 import type { Autopilot } from '@raft/service/internal';
 import { memoryStorage } from '@raft/storage-memory';
 import { caughtUp } from './caught-up.js';
@@ -116,7 +116,12 @@ export async function startMember(options: JoinOptions, given: ResolvedOptions):
   node.on('fatal', endBackgroundWork);
   const stop = async ({ leave, restarting }: StopOptions = {}): Promise<void> => {
     if (autopilot !== undefined && restarting !== true) await autopilot.handOver({ leave });
-    else await transferLeadership(node, logger);
+    else if (node.status().membership.voters.length > 1) {
+      await transferBeforeStop(node, maxTransferMs).catch((error: unknown) => {
+        // This is expected when all instances stop together. Any that remain elect a leader.
+        logger('info', 'leadership transfer failed', { event: 'transfer_failed', error });
+      });
+    }
     // Stop the node first, so that the autopilot does not report the canceled lookup.
     const stopping = node.stop();
     endBackgroundWork();
@@ -142,16 +147,4 @@ function explainStartError(error: unknown): never {
     `A directory that was created without peers belongs to cluster ${singleNodeClusterId} and cannot be used with ` +
     "peers or discover, and a member's directory cannot be used without peers or discover. The data was not changed";
   throw new StorageError(error.code, `${error.message}. ${advice}`, { cause: error });
-}
-
-/** Spares the other members an election timeout without a leader. */
-async function transferLeadership(node: EmbeddedNode, logger: Logger): Promise<void> {
-  const { role, membership } = node.status();
-  if (role !== 'leader' || membership.voters.length < 2) return;
-  try {
-    await node.transferLeadership(undefined, { timeoutMs: maxTransferMs });
-  } catch (error) {
-    // This is expected when all instances stop together. Any that remain elect a leader.
-    logger('info', 'leadership transfer failed', { event: 'transfer_failed', error });
-  }
 }

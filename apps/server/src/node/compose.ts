@@ -1,10 +1,11 @@
 import { CommandVersionError, createNode, RaftError, StorageError, TransportError } from '@raft/core';
-import type { Logger, NodeStatus, RaftNode, Storage } from '@raft/core';
+import type { Logger, NodeStatus, Storage } from '@raft/core';
 import type { EtcdServer } from '@raft/etcd';
 import { KvMemory, KvStateMachine, kvService, kvUnaryService, learnMemory } from '@raft/kv';
-import type { KvAnswer, KvNode, KvQuery, KvResult } from '@raft/kv';
+import type { KvNode } from '@raft/kv';
 import { totalMemoryBytes } from '@raft/kv/internal';
 import { hostOf, Readiness } from '@raft/monitor/internal';
+import { transferBeforeStop } from '@raft/service/internal';
 import type { Autopilot } from '@raft/service/internal';
 import { openTokenFile } from '../auth/token-file.js';
 import { prepareDirectory } from './data-directory.js';
@@ -33,8 +34,6 @@ export interface RunningServer {
   /** Stops the etcd and HTTP servers, then the node, then the transport. */
   close(): Promise<void>;
 }
-
-type Server = RaftNode<Uint8Array, KvResult, KvQuery, KvAnswer>;
 
 export interface ComposeOptions extends ServerOptions {
   readonly version: string;
@@ -175,7 +174,10 @@ export async function startServer(given: ComposeOptions): Promise<RunningServer>
     },
     handOver: async () =>
       autopilot?.handOver({ timeoutMs: maxHandoverMs }) ??
-      transferLeadership(node, options.electionTimeoutMs.max, logger),
+      transferBeforeStop(node, Math.min(2 * options.electionTimeoutMs.max, maxTransferMs)).catch((error: unknown) => {
+        // The server stops anyway, and the others elect a leader.
+        logger('warn', 'leadership transfer failed', { error });
+      }),
     close,
   };
 }
@@ -204,18 +206,6 @@ function memoryLimitOf({ maxMemoryMiB, storage }: ServerOptions): number | undef
 const maxTransferMs = 3000;
 /** Leaves two seconds of the shutdown's time limit for stopping the node. */
 const maxHandoverMs = 6000;
-
-/** Transfers leadership before shutdown, so that failover does not have to wait for an election timeout. */
-async function transferLeadership(node: Server, electionTimeoutMs: number, logger: Logger): Promise<void> {
-  const { role, membership } = node.status();
-  if (role !== 'leader' || membership.voters.every((id) => id === node.id)) return;
-  try {
-    await node.transferLeadership(undefined, { timeoutMs: Math.min(2 * electionTimeoutMs, maxTransferMs) });
-  } catch (error) {
-    // The server stops anyway, and the others elect a leader.
-    logger('warn', 'leadership transfer failed', { error });
-  }
-}
 
 /**
  * The transport needs the service and the node needs the transport, so the service gets a node that is bound later,
