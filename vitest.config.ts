@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { configDefaults, defineConfig } from 'vitest/config';
+import { extended } from './tests/support/extended.js';
 
 // Resolve workspace packages to their sources, so that tests do not need a build.
 const conditions = ['@raft/source', 'module', 'node', 'development|production'];
@@ -31,18 +32,19 @@ export default defineConfig({
       reporter: ['text-summary', 'html', 'lcovonly'],
       reportOnFailure: true,
     },
-    // `pnpm test` runs the quick project: everything except `*.slow.test.ts` and tests/process.
+    // `pnpm test` runs the quick project: everything except the extended list, `*.slow.test.ts` and tests/process.
     projects: [
       {
         extends: true,
         test: {
           name: 'quick',
           include: tests,
-          exclude: [...configDefaults.exclude, slow, alone],
+          exclude: [...configDefaults.exclude, slow, alone, ...extended],
           // Reloading the sources for each file would take longer than running most of the files.
           isolate: false,
         },
       },
+      { extends: true, test: { name: 'quick-extended', include: extended, isolate: false } },
       {
         extends: true,
         test: {

@@ -156,7 +156,7 @@ function runTests(paths, project) {
   const { status } = run('vitest', [
     'run',
     '--project',
-    // The slow tests are in two projects.
+    // The quick and the slow tests are each in two projects.
     `${project}*`,
     '--passWithNoTests',
     '--bail=1',
