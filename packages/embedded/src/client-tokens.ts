@@ -27,7 +27,7 @@ export function tokenLookup(given: ClientTokens, localToken: string): Tokens {
   if (typeof given !== 'object' || given === null || Array.isArray(given)) {
     throw new InvalidArgumentError('invalid clientTokens: must be an object such as { admin: token }');
   }
-  const entries: { readonly hash: Buffer; readonly grant: Grant }[] = [
+  const entries: { readonly hash: Uint8Array; readonly grant: Grant }[] = [
     { hash: hashToken(localToken), grant: { name: 'local', role: 'admin' } },
   ];
   for (const [name, tokens] of Object.entries(given)) {
@@ -37,11 +37,10 @@ export function tokenLookup(given: ClientTokens, localToken: string): Tokens {
       throw new InvalidArgumentError(`invalid clientTokens: the keys must be roles (${roles.join(', ')})`);
     }
     for (const token of parseTokens(`clientTokens.${role}`, tokens)) {
-      const hash = hashToken(token);
-      if (entries.some((entry) => entry.hash.equals(hash))) {
+      if (findToken(entries, token) !== undefined) {
         throw new InvalidArgumentError(`invalid clientTokens.${role}: a token is listed twice`);
       }
-      entries.push({ hash, grant: { name: `clientTokens.${role}`, role } });
+      entries.push({ hash: hashToken(token), grant: { name: `clientTokens.${role}`, role } });
     }
   }
   return (token) => findToken(entries, token)?.grant;

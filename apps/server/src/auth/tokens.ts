@@ -19,7 +19,7 @@ export function makeToken(): string {
  * passwords, and 192 random bits cannot be guessed.
  */
 export function tokenLine(name: string, role: KvRole, token: string): string {
-  return `${name} ${role} ${hashToken(token).toString('hex')}`;
+  return `${name} ${role} ${Buffer.from(hashToken(token)).toString('hex')}`;
 }
 
 interface Entry {
