@@ -33,7 +33,12 @@ const plainReads: Code[] = [
   ({ frozen }) => [Object.keys(frozen.prices), frozen.prices.length, frozen.prices[1]],
   ({ frozen, sealed }) => [Object.isFrozen(frozen), Object.isSealed(sealed), Object.freeze(frozen) === frozen],
   ({ pinned, sealed, first }) => [pinned.first === first, sealed.first === first],
-  ({ list }) => [inspect(list), isDeepStrictEqual(list, [{ n: 3 }, { n: 1 }]), Array.isArray(list)],
+  // Node.js 26 labels proxies in its output.
+  ({ list }) => [
+    inspect(list).replace(/^Proxy\((.*)\)$/, '$1'),
+    isDeepStrictEqual(list, [{ n: 3 }, { n: 1 }]),
+    Array.isArray(list),
+  ],
 ];
 
 const structuredReads: Code[] = [
