@@ -127,8 +127,17 @@ test('every case of the transport suite has a faulty transport, and every faulty
   expect(Object.keys(broken).filter((name) => !used.has(name))).toEqual([]);
 });
 
+// This case measures the memory of the whole process, which a concurrent case could free in the meantime.
+const measuresMemory = 'the send queue of an unreachable peer is bounded';
+
+describe(measuresMemory, () => {
+  test.for(breakers[measuresMemory] ?? [])('fails for a transport that %s', async (fault, { onTestFinished }) => {
+    expect(await failureOf(measuresMemory, broken[fault]!, onTestFinished)).toBeDefined();
+  });
+});
+
 // The cases run concurrently, because most of their time is spent waiting for messages that never arrive.
-describe.concurrent.each(Object.entries(breakers))('%s', (name, faults) => {
+describe.concurrent.each(Object.entries(breakers).filter(([name]) => name !== measuresMemory))('%s', (name, faults) => {
   test.for(faults)('fails for a transport that %s', async (fault, { onTestFinished }) => {
     expect(await failureOf(name, broken[fault]!, onTestFinished)).toBeDefined();
   });
