@@ -10,7 +10,7 @@ import { read, root } from '../repo/files.js';
 
 const page = 'docs/testing-applications.md';
 
-/** Rejects unless the command exits by itself with code 0. */
+/** Rejects unless the command exits with code 0 without being killed. */
 async function shell(cwd: string, command: string): Promise<string> {
   const options = { cwd, env: { ...environment, NO_COLOR: '1' }, timeout: 120_000 };
   const { stdout, stderr } = await promisify(execFile)('/bin/sh', ['-c', command], options);

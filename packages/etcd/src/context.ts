@@ -59,6 +59,7 @@ export class EtcdContext {
     this.#isEnabled = commandVersion >= 2 && appliedIndex >= commitIndex;
     if (this.#isEnabled || (isDiagnostic === true && !this.service.role.hasLeader)) return undefined;
     this.#enabling ??= this.#switchVersion();
+    // Diagnostics must work while the switch is blocked. Every other request reports why it failed.
     return isDiagnostic === true ? this.#enabling.catch(() => {}) : this.#enabling;
   }
 

@@ -32,7 +32,7 @@ export interface EtcdServer {
   readonly address: string;
   /** The client URL in MemberList. If the port listens on all interfaces, it has the host of the node's address. */
   readonly url: string;
-  /** Gives running requests a second to finish, and closes all connections. Call it before stopping the node. */
+  /** Gives running requests one second to finish, and closes all connections. Call it before stopping the node. */
   close(): Promise<void>;
 }
 

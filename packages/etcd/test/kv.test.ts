@@ -76,7 +76,7 @@ class Member {
     return pairsOf(await this.call('Range', { ...all, ...request }));
   }
 
-  /** Sets each `key=value` in a revision of its own. */
+  /** Sets each `key=value` in a separate revision. */
   set(...pairs: string[]): this {
     for (const pair of pairs) this.apply(encodeSet(...(pair.split('=') as [string, string])));
     return this;

@@ -162,7 +162,7 @@ function messageOf(response: EtcdResponse, header: object): object {
   }
 }
 
-/** As in etcd, an inner header has only the revision, and that of a nested transaction is empty. */
+/** As in etcd, an inner header has only the revision, and a nested transaction's header is empty. */
 function responseOpOf(response: EtcdResponse): Partial<ResponseOp> {
   if (response.type === 'txn') return { responseTxn: messageOf(response, {}) };
   const message = messageOf(response, { revision: response.revision });

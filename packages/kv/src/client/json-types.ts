@@ -49,7 +49,7 @@ export interface JsonMirror<Value> extends Omit<KvMirror, 'get' | typeof Symbol.
   get(key: string): JsonItem<Value> | undefined;
 }
 
-/** The JSON values under a prefix. Keys are relative to the prefix, and options are those of the client's methods. */
+/** The JSON values under a prefix. Keys are relative to the prefix, and methods take the client's options. */
 export interface JsonStore<Value, Input = Value> {
   /** Rejects with {@link InvalidValueError} if the stored value is invalid. */
   get(key: string, options?: ReadOptions): Promise<JsonItem<Value> | undefined>;

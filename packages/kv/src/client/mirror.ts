@@ -42,7 +42,7 @@ export interface KvMirror extends Iterable<MirrorItem> {
   /** Takes the whole key, including the prefix. */
   get(key: Bytes): MirrorItem | undefined;
   /**
-   * Resolves once the mirror includes every change up to `revision`, such as that of a write. Rejects with
+   * Resolves once the mirror includes every change up to `revision`, such as a write's revision. Rejects with
    * `RAFT_TIMEOUT` after `timeoutMs`, by default the client's, with `RAFT_ABORTED` if the mirror has stopped, and with
    * `RAFT_HISTORY_CHANGED` for a revision that this cluster has not issued.
    */

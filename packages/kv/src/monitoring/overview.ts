@@ -78,7 +78,7 @@ function cronRow(record: CronRecord, now: number): JobOverview {
   };
 }
 
-/** Lists stuck locks first. Those of cron jobs are left out, because idle instances wait for them by design. */
+/** Lists stuck locks first. Cron locks are left out, because idle instances wait for them by design. */
 function lockRows(store: KvStore): LockRow[] {
   const rows = new Map<string, LockRow>();
   let scanned = 0;

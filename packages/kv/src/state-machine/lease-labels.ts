@@ -43,7 +43,7 @@ export class LeaseLabels {
   #tickedAt = 0;
   #unblockedAt = Number.NEGATIVE_INFINITY;
 
-  /** Time stands still until the first call, and continues from its current value. */
+  /** The clock is paused until the first call, and then continues from its current value. */
   useClock(clock: { now(): number }): void {
     const offset = this.#now() - clock.now();
     this.#now = () => clock.now() + offset;

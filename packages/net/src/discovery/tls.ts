@@ -10,7 +10,7 @@ import type { Discover } from './source.js';
  */
 export function tlsForDiscovery<Tls extends TlsConfig>(tls: Tls, source: Discover): Tls {
   const entries = tls.serverName === undefined ? parseDiscover(source) : [];
-  // Even an empty list marks the settings as those of discovery, which rejects client-only certificates as members.
+  // Even an empty list enables discovery mode, which rejects client-only certificates as members.
   const names = entries.flatMap(({ host }) => (isIP(host) === 0 ? host : []));
   const named: Tls & NamedTls = {
     ...tls,

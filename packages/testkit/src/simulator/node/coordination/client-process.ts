@@ -42,7 +42,7 @@ export class ClientProcess {
   #onKilled!: () => void;
   #names = 0;
 
-  /** `wallNow` replaces the wall clock of the process, which is otherwise unrelated to that of any other. */
+  /** `wallNow` replaces the process's wall clock, which is otherwise independent of all other clocks. */
   constructor(name: string, rng: Rng, scene: CoordinationScene, wallNow?: () => number) {
     const { clockDrift, turnDelayMs, features, load, node, voters } = scene.profile;
     this.name = name;
