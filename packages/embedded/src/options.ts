@@ -14,7 +14,7 @@ import {
 } from '@raft/core/internal';
 import { parseAddress } from '@raft/net';
 import type { Discover } from '@raft/net';
-import { defaultListen, isReachable, parseDiscover, tlsForDiscovery } from '@raft/net/internal';
+import { defaultListen, isReachable, parseDiscover, tlsForDiscovery, tryParseAddress } from '@raft/net/internal';
 import { generateNodeId, resolveAutopilotSettings } from '@raft/service/internal';
 import type { TcpTransportOptions } from '@raft/transport-tcp';
 import type { AppStateMachine } from './app/types.js';
@@ -268,8 +268,7 @@ function checkShape(options: JoinOptions): void {
 }
 
 function isAddress(address: unknown): address is Address {
-  const [, port] = (typeof address === 'string' && /^(?:\[[^\][\s/]+\]|[^:[\]\s/]+):(\d{1,5})$/.exec(address)) || [];
-  return Number(port) <= 65_535;
+  return typeof address === 'string' && tryParseAddress(address) !== undefined;
 }
 
 export function parsePeers(given: NonNullable<JoinOptions['peers']>): Record<NodeId, Address> {

@@ -8,7 +8,7 @@ export { tlsForDiscovery } from './discovery/tls.js';
 export { FramedTransport } from './framed-transport.js';
 export { callOverheadBytes, resolveLimits, targetEnvelopeBytes } from './limits.js';
 export type { Limits } from './limits.js';
-export { isReachable } from './link/address.js';
+export { isReachable, tryParseAddress } from './link/address.js';
 export { ownBytes } from './link/bytes.js';
 export { checksPerTimeout } from './link/liveness.js';
 export { lookupHost } from './link/lookup.js';

@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from '@raft/core';
 import type { Address } from '@raft/core';
 import { wrongType } from '@raft/core/internal';
-import { parseAddress } from '../link/address.js';
+import { tryParseAddress } from '../link/address.js';
 import type { HostPort } from '../link/address.js';
 
 /**
@@ -38,12 +38,8 @@ export function parseEntries(name: string, list: unknown): readonly HostPort[] {
     // The message omits the URL, which may contain a password.
     if (/:\/\/|@/.test(entry)) throw invalid('an address must be host:port, not a URL');
     if (entry.includes('=')) throw invalid(`${JSON.stringify(entry)} has an id; list only host:port`);
-    try {
-      const address = parseAddress(entry.trim());
-      if (address.port > 0) return address;
-    } catch {
-      // Reported below, with the name of the option.
-    }
+    const address = tryParseAddress(entry.trim());
+    if (address !== undefined && address.port > 0) return address;
     throw invalid(`${JSON.stringify(entry)} is not host:port or [ipv6]:port`);
   });
 }

@@ -8,13 +8,17 @@ export interface HostPort {
 
 /** Parses `host:port` or `[ipv6]:port`. Throws {@link InvalidArgumentError}. */
 export function parseAddress(address: Address): HostPort {
+  const parsed = tryParseAddress(address);
+  if (parsed !== undefined) return parsed;
+  throw new InvalidArgumentError(`invalid address ${JSON.stringify(address)}: expected host:port or [ipv6]:port`);
+}
+
+/** Like {@link parseAddress}, for callers whose error names an option. */
+export function tryParseAddress(address: Address): HostPort | undefined {
   const [, ipv6, name, digits] = /^(?:\[([^\][\s/]+)\]|([^:[\]\s/]+)):(\d{1,5})$/.exec(address) ?? [];
   const host = ipv6 ?? name;
   const port = Number(digits);
-  if (host === undefined || port > 65_535) {
-    throw new InvalidArgumentError(`invalid address ${JSON.stringify(address)}: expected host:port or [ipv6]:port`);
-  }
-  return { host, port };
+  return host === undefined || port > 65_535 ? undefined : { host, port };
 }
 
 export function formatAddress({ host, port }: HostPort): Address {
