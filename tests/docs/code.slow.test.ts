@@ -10,7 +10,7 @@ import { blocksOf, manual, namesInTables, withPackageImports } from './documents
 /** Variables that code fragments may use without declaring them. */
 const given = `
 import type * as core from '@raft/core';
-import type * as kv from '@raft/kv';
+import type { KvClient } from '@raft/kv';
 declare global {
   const node: core.RaftNode<any, any, any, any>;
   const transport: core.Transport;
@@ -18,7 +18,8 @@ declare global {
   const logger: core.Logger;
   const signal: AbortSignal;
   const command: Uint8Array;
-  const client: kv.KvClient;
+  const client: KvClient;
+  const kv: KvClient;
 }
 `;
 
