@@ -111,6 +111,13 @@ describe('a mirror', () => {
     }
     const { revision } = await writer.set('p/k', 'unseen');
     await expect(held.waitFor(revision, { timeoutMs: 100 })).rejects.toMatchObject({ code: 'RAFT_TIMEOUT' });
+  });
+
+  it('rejects a wait for a revision that the cluster has not issued', async () => {
+    // Only a leader can tell. A follower waits until the attempt times out, which would make this test slow.
+    const client = (await startCluster(['1'])).connect();
+    const mirror = await client.mirror('p/');
+    const { revision } = await client.set('p/k', '');
     await expect(mirror.waitFor(revision + 1000)).rejects.toMatchObject({ code: 'RAFT_HISTORY_CHANGED' });
   });
 

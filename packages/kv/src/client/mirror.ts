@@ -44,7 +44,7 @@ export interface KvMirror extends Iterable<MirrorItem> {
   /**
    * Resolves once the mirror includes every change up to `revision`, such as a write's revision. Rejects with
    * `RAFT_TIMEOUT` after `timeoutMs`, by default the client's, with `RAFT_ABORTED` if the mirror has stopped, and with
-   * `RAFT_HISTORY_CHANGED` for a revision that this cluster has not issued.
+   * `RAFT_HISTORY_CHANGED` if the leader reports that this cluster has not issued the revision.
    */
   waitFor(revision: LogIndex, options?: CallOptions): Promise<void>;
   /** Stops updating. The contents remain readable. */
