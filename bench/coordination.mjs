@@ -7,6 +7,7 @@ import { requireEtcd, startCluster, startEtcd } from './harness/cluster.mjs';
 import { etcdClient } from './harness/etcd-client.mjs';
 import { count, counts, oneOf, positive, storageFlag, toggle, transportFlag } from './harness/flags.mjs';
 import { cpuMs, residentMiB, waitFor } from './harness/processes.mjs';
+import { requireRedis, startRedis } from './harness/redis.mjs';
 import { failuresOf, median, sum } from './harness/report.mjs';
 
 /** @import { ChildProcess } from 'node:child_process' */
@@ -26,6 +27,7 @@ import { failuresOf, median, sum } from './harness/report.mjs';
  */
 
 /** @typedef {{ client: CoordinationClient, processes: ChildProcess[], stop(): Promise<void> }} Target */
+/** @typedef {{ client: Pick<CoordinationClient, 'contender'>, stop(): Promise<void> }} LockTarget */
 
 const maxLateMs = 200;
 const minHandoffRatio = 1.5;
@@ -40,10 +42,11 @@ memory are per server and require /proc. CPU time is averaged over a third of th
 after a quarter of its TTL, and the etcd client after a third.
 
 Fails if two contenders hold the lock together, a lease is lost, or a key expires early or over ${maxLateMs} ms late.
-With --etcd, it also fails if lock handoffs are under ${minHandoffRatio} times as frequent as etcd's.`;
+With --etcd and several contenders, it also fails if lock handoffs are under ${minHandoffRatio} times as frequent as etcd's.`;
 
 export const flags = {
   etcd: toggle('compare with the etcd on the PATH'),
+  redis: toggle('compare locks with one redis-server from the PATH, whose contenders poll'),
   transport: transportFlag,
   storage: storageFlag,
   contenders: count(50, 'concurrent contenders for one lock'),
@@ -63,14 +66,17 @@ export const flags = {
  */
 export async function run(values, directory) {
   if (values.etcd) requireEtcd();
+  if (values.redis) requireRedis();
   const clusters = values.etcd ? ['this', 'etcd'] : ['this'];
   /** @param {string} cluster */
   const start = (cluster) => (cluster === 'etcd' ? startWithEtcd : startWithRaft)(join(directory, cluster), values);
-  const locks = await compareLocks(clusters, start, values);
+  /** @param {string} cluster */
+  const startForLocks = (cluster) => (cluster === 'Redis' ? startRedis(join(directory, cluster)) : start(cluster));
+  const locks = await compareLocks(values.redis ? [...clusters, 'Redis'] : clusters, startForLocks, values);
   const lockFailures = failuresOf({
     'two contenders held the lock together': locks[0].overlaps > 0,
     [`lock handoffs were under ${minHandoffRatio} times as frequent as etcd's`]:
-      (locks[0]['ratio to etcd'] ?? Infinity) < minHandoffRatio,
+      values.contenders > 1 && (locks[0]['ratio to etcd'] ?? Infinity) < minHandoffRatio,
   });
   if (values.only === 'handoffs') return { results: locks, tables: [locks], failures: lockFailures };
 
@@ -174,7 +180,7 @@ async function rateOf(operations, seconds, warmUp = 0) {
 /**
  * Keeps all clusters running and alternates between them, so that changes in the speed of the machine cancel out.
  * @param {string[]} clusters
- * @param {(cluster: string) => Promise<Target>} start
+ * @param {(cluster: string) => Promise<LockTarget>} start
  * @param {Values} values
  */
 async function compareLocks(clusters, start, { contenders, rounds, seconds, 'warm-up': warmUp }) {
@@ -193,7 +199,7 @@ async function compareLocks(clusters, start, { contenders, rounds, seconds, 'war
     for (const { operations, rates } of subjects) rates.push(await rateOf(operations, seconds));
   }
   for (const { target } of subjects) await target.stop();
-  const etcd = subjects.at(1)?.rates;
+  const etcd = subjects.find(({ cluster }) => cluster === 'etcd')?.rates;
   return subjects.map(({ cluster, cold, rates, overlaps }) => ({
     cluster,
     [`lock handoffs/s, first ${coldSeconds} s`]: cold,
@@ -204,7 +210,7 @@ async function compareLocks(clusters, start, { contenders, rounds, seconds, 'war
 }
 
 /**
- * @param {CoordinationClient} client
+ * @param {LockTarget['client']} client
  * @param {number} contenders
  */
 async function lockLoad(client, contenders) {

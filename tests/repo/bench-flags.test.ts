@@ -15,6 +15,7 @@ it.each([
   ['table --callers 1,,4', 'invalid --callers "1,,4": must be positive integers separated by commas'],
   ['table --transport udp', 'invalid --transport "udp": must be one of tcp, grpc'],
   ['table --etcd', '--etcd requires etcd on the PATH (Debian package etcd-server)'],
+  ['coordination --redis', '--redis requires redis-server on the PATH (Debian package redis-server)'],
   ['table --against nothing', 'commit nothing is not in this clone'],
   ['table --quik', "Unknown option '--quik'; see --help"],
   ['overload --seconds x', 'invalid --seconds "x": must be a positive number'],
