@@ -224,6 +224,20 @@ describe('writes', () => {
       expect(member.apply(command)).toEqual({ type: 'etcdFailure', reason: 'malformed' });
     }
   });
+
+  it.each([
+    [0.5, 1],
+    [1.5, 2],
+    [-0.5, 3],
+    [Number.NaN, 3],
+    [Infinity, 3],
+  ])('applies an unvalidated command with limit %d', (limit, length) => {
+    const member = new Member().set('a=1', 'b=1', 'c=1');
+    const range = { ...RangeRequest.create(), key: Buffer.from('a'), rangeEnd: Buffer.from('z'), limit };
+    expect(member.apply(encodeEtcd({ range }))).toMatchObject({
+      response: { kvs: Array.from({ length }, () => ({})) },
+    });
+  });
 });
 
 describe('Txn', () => {

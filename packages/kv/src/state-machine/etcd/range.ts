@@ -40,7 +40,8 @@ export function countOf(view: KeyView, keys: EtcdKeys): number {
 export function readRange(view: KeyView, request: EtcdRange, budget: Budget, revision: LogIndex): EtcdResponse {
   if (request.countOnly) return { type: 'range', revision, kvs: [], more: false, count: countOf(view, request) };
   const { sortOrder, sortTarget } = request;
-  const limit = request.limit > 0 ? request.limit : Infinity;
+  // The limit is a double, and a command that did not pass through the etcd port can have a fractional one.
+  const limit = request.limit > 0 ? Math.ceil(request.limit) : Infinity;
   const isFiltered =
     request.minModRevision !== 0 ||
     request.maxModRevision !== 0 ||
