@@ -153,7 +153,9 @@ function contentsOf(store: Store): object {
 /** Returns valid JSON in which some values have a wrong type or an extreme size. */
 function withOddValue(request: Message, rng: Rng): Buffer {
   const odd = [null, true, [], [null], {}, '', '=', -1, 0.5, 7, 2 ** 53, -(2 ** 63), 1e300, '9223372036854775807'];
-  return Buffer.from(JSON.stringify(request, (_, value: unknown) => (rng.chance(0.05) ? rng.pick(odd) : value)));
+  // The replacer also visits the values that it returns. Without a copy, `[null]` could become its own element.
+  const replace = (_: string, value: unknown): unknown => (rng.chance(0.05) ? structuredClone(rng.pick(odd)) : value);
+  return Buffer.from(JSON.stringify(request, replace));
 }
 
 function nested(txn: Message, depth: number): Message {
