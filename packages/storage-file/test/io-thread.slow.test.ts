@@ -83,12 +83,21 @@ describe('with a saturated thread pool', () => {
     },
   );
 
-  test('under the permission model, it uses the pool instead and warns', () => {
+  test('under the permission model, it uses the pool and warns, or does not open if fsync is denied', () => {
     const flag = process.allowedNodeEnvironmentFlags.has('--permission') ? '--permission' : '--experimental-permission';
     const allowed = ['--allow-fs-read=*', '--allow-fs-write=*', '--allow-child-process', '--allow-worker'];
     if (process.allowedNodeEnvironmentFlags.has('--allow-net')) allowed.push('--allow-net');
-    const output = run(process.execPath, [flag, ...allowed, '--no-warnings', script], { SATURATE: 'no' });
-    expect(output.split(/(?<=\n)/)).toEqual([expect.stringMatching(/^warn: .*permission model/), printed(false)]);
+    const flags = [flag, ...allowed, '--no-warnings'];
+    // Node.js 26 denies fsync whatever is allowed.
+    const probe = `fs.promises.open('.').then((file) => file.sync()).then(() => 'ok', (error) => error.code).then(console.log)`;
+    const isDenied = run(process.execPath, [...flags, '-e', probe]) === 'ERR_ACCESS_DENIED\n';
+    const source = `process.on('unhandledRejection', (error) => console.log(error.code, error.message)); import('${url.href}')`;
+    const output = run(process.execPath, [...flags, '-e', source], { SATURATE: 'no' });
+    expect(output.split(/(?<=\n)/)).toEqual(
+      isDenied
+        ? [expect.stringMatching(/^RAFT_STORAGE_IO cannot create .*Permission Model/)]
+        : [expect.stringMatching(/^warn: .*permission model/), printed(false)],
+    );
   });
 });
 
