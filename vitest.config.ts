@@ -2,14 +2,19 @@ import { availableParallelism } from 'node:os';
 import { configDefaults, defineConfig } from 'vitest/config';
 import { extended } from './tests/support/extended.js';
 
-// Resolve workspace packages to their sources, so that tests do not need a build.
-const conditions = ['@raft/source', 'module', 'node', 'development|production'];
+const conditions = ['module', 'node', 'development|production'];
+// Resolves workspace packages to their sources, so that tests do not need a build.
+const source = { resolve: { conditions: ['@raft/source'] } };
+const fromSource = { ...source, ssr: source };
+// Tests of the built commands import the built packages too. Loading the sources would take over a second per file.
+const built = { server: { deps: { external: [/\/dist\//] } } };
 
 const tests = ['{packages,apps}/*/test/**/*.test.ts', '{proto/test,tests,examples}/**/*.test.ts'];
 const slow = '**/*.slow.test.ts';
 const alone = 'tests/process/**/*.test.ts';
 // Slow tests that run clusters inside the test process. They must leave no mocks or other global state behind.
 const inProcess = [`tests/cluster/${slow}`, `packages/testkit/test/${slow}`];
+const ofCommands = [`{apps/client,apps/server,examples}/${slow}`, `tests/{docs,platforms,process}/${slow}`];
 // Slow tests mostly wait for disks, elections and child processes, so use more workers than CPUs.
 const slowGroup = { sequence: { groupOrder: 1 }, maxWorkers: availableParallelism() + 1 };
 
@@ -36,6 +41,7 @@ export default defineConfig({
     projects: [
       {
         extends: true,
+        ...fromSource,
         test: {
           name: 'quick',
           include: tests,
@@ -44,13 +50,15 @@ export default defineConfig({
           isolate: false,
         },
       },
-      { extends: true, test: { name: 'quick-extended', include: extended, isolate: false } },
+      { extends: true, ...fromSource, test: { name: 'quick-extended', include: extended, isolate: false } },
+      { extends: true, test: { name: 'slow-built', include: ofCommands, ...built, ...slowGroup } },
       {
         extends: true,
+        ...fromSource,
         test: {
           name: 'slow',
           include: [slow],
-          exclude: [...configDefaults.exclude, ...inProcess],
+          exclude: [...configDefaults.exclude, ...inProcess, ...ofCommands],
           ...slowGroup,
         },
       },
@@ -58,6 +66,7 @@ export default defineConfig({
         // These files share workers, so that the sources are loaded and optimized once per worker. The other slow tests
         // do not, because spawning a process takes longer from a worker with a large heap.
         extends: true,
+        ...fromSource,
         test: { name: 'slow-shared', include: inProcess, isolate: false, ...slowGroup },
       },
       {
@@ -68,6 +77,7 @@ export default defineConfig({
           name: 'process',
           include: [alone],
           exclude: [...configDefaults.exclude, slow],
+          ...built,
           fileParallelism: false,
           sequence: { groupOrder: 2 },
         },

@@ -156,7 +156,7 @@ function runTests(paths, project) {
   const { status } = run('vitest', [
     'run',
     '--project',
-    // The quick and the slow tests are each in two projects.
+    // The quick and the slow tests are each in several projects.
     `${project}*`,
     '--passWithNoTests',
     '--bail=1',
