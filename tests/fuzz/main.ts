@@ -123,6 +123,8 @@ async function thread(job: Job, report: (finding: Finding) => void): Promise<str
 
 async function work({ names, seed, inputs, cursor }: Job): Promise<void> {
   const send = (finding: Finding): void => parentPort?.postMessage(finding, []);
+  // The first stack trace loads the source map, whose 20 MiB would otherwise count as a parser's leak.
+  void new Error('warm-up').stack;
   for (; cursor[0]! < names.length; cursor.set([cursor[0]! + 1, 0])) {
     const name = names[cursor[0]!]!;
     const parser = parserOf(name);

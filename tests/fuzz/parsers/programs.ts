@@ -103,7 +103,11 @@ function yamlOf(text: string, isList: boolean): string {
 const config: Parser<ReadonlyMap<string, string>> = {
   name: 'program config',
   make: (rng) => new Map(list(rng, 4, () => [rng.pick(flagNames), rng.pick(['007', 'one,two', '1=a,2=b', name(rng)])])),
-  write: (value) => encode([...value].map(([flag, text]) => `${flag}: ${yamlOf(text, flag === 'peers')}\n`).join('')),
+  write(value) {
+    const file = [...value].map(([flag, text]) => `${flag}: ${yamlOf(text, flag === 'peers')}\n`).join('');
+    // Escaping can make a value that was just within the size limit exceed it.
+    return file.length > 65_536 ? undefined : encode(file);
+  },
   read: (input) => parseConfig(decode(input), 'FILE', configFlags),
   isDocumented,
 };
