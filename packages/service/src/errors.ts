@@ -11,7 +11,7 @@ export class HistoryChangedError extends RaftError {
   constructor(historyId: number) {
     super(
       'RAFT_HISTORY_CHANGED',
-      'the request refers to another history of the cluster, which was restored or restarted empty; earlier writes may be lost, so read the current state again',
+      "the request does not match the cluster's history; after a restore or a restart with empty storage, earlier writes may be lost, so read the current state again",
     );
     this.historyId = historyId;
   }

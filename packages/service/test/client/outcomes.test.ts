@@ -11,6 +11,7 @@ import {
   UnknownOutcomeError,
 } from '@raft/core';
 import { describe, expect, it } from 'vitest';
+import { HistoryChangedError } from '../../src/errors.js';
 import {
   type Asked,
   inSequence,
@@ -431,5 +432,21 @@ describe.each(worlds)('an error for a request that may have taken effect (%s)', 
     const { servers, client } = world({ peers: ['a:1'] });
     servers.on('a:1', garbage);
     await expect(client.configure('a:1', { maxPending: 5 })).rejects.toMatchObject({ maybeDone: true });
+  });
+});
+
+describe.each(worlds)('a timeout (%s)', (_client, world) => {
+  it('does not blame a restore when the response that names the history arrives too late', async () => {
+    const { servers, client, clock } = world();
+    servers.on('a', (asked) => {
+      // A busy process handles the response after the deadline, but before the timer.
+      Object.assign(clock, { now: () => 2000 });
+      asked.error(new HistoryChangedError(7));
+    });
+    await expect(client.read('k', { timeoutMs: 1000 })).rejects.toMatchObject({
+      code: 'RAFT_TIMEOUT',
+      message: 'timed out after 1000 ms: the first exchange with a left no time for the request',
+      cause: { code: 'RAFT_TIMEOUT' },
+    });
   });
 });

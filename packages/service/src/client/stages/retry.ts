@@ -88,7 +88,10 @@ export class RetryStage implements Stage {
     if (call.size > 1 && isRefusedRequest(error)) return this.#splitRefused(call, error);
     if (request.type === 'propose' && appliedCodes.has(error.code)) return this.#links.respond(call, failure(error));
     if (request.kind !== 'read') call.isUncertain ||= isMaybeDone(error, maybeDone);
-    call.lastError = error;
+    // A new client learns the history id from a rejection. Nothing has changed, so a timeout must not report a change.
+    if (error instanceof HistoryChangedError && call.historyId === 0)
+      call.lastError ??= new TimeoutError(`the first exchange with ${call.address} left no time for the request`);
+    else call.lastError = error;
     if (error instanceof HistoryChangedError) {
       call.historyRejections++;
       return this.#links.respond(call, response);
