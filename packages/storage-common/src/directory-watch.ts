@@ -18,7 +18,7 @@ export interface DirectoryWatchOptions {
   readonly files: () => RequiredFiles | Promise<RequiredFiles>;
   /** Called at most once, with `RAFT_STORAGE_IO`. */
   readonly onLost: (error: StorageError) => void;
-  readonly warn: (message: string) => void;
+  readonly warn: (message: string, error?: unknown) => void;
   /** Replaces `fs.stat`, which uses the thread pool. */
   readonly stat?: (path: string) => Promise<{ readonly dev: bigint; readonly ino: bigint }>;
 }
@@ -77,7 +77,7 @@ class Watch implements DirectoryWatch {
       this.#hasWarned = false;
     } catch (error) {
       // An error such as EMFILE says nothing about the files, so the storage keeps running.
-      if (!this.#hasWarned && !this.#isClosed) warn(`cannot check the files in ${directory}: ${String(error)}`);
+      if (!this.#hasWarned && !this.#isClosed) warn(`cannot check the files in ${directory}: ${String(error)}`, error);
       this.#hasWarned = true;
     }
     if (this.#isClosed) return;

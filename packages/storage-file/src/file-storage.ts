@@ -94,7 +94,8 @@ class FileStorage implements Storage {
     if (this.#open)
       throw new StorageError('RAFT_STORAGE_IN_USE', `the storage in ${directory} is already open; close it first`);
     await withContext(`create ${directory}`, () => this.#fileSystem.makeDirectory(directory));
-    const warn = (message: string): void => this.#logger('warn', message);
+    const warn = (message: string, error?: Error): void =>
+      this.#logger('warn', message, { event: 'storage_degraded', ...(error && { error }) });
     const release = await withContext(`lock ${directory}`, () => this.#fileSystem.lock(directory, warn));
     let opened: OpenedDirectory | undefined;
     try {
@@ -116,7 +117,7 @@ class FileStorage implements Storage {
     const { identity, frameKey } = superblock;
     const fileSystem = this.#fileSystem;
     const salt = saltOf(frameKey);
-    const failure = new FailStop((error) => this.#logger('error', error.message));
+    const failure = new FailStop((error) => this.#logger('error', error.message, { event: 'storage_failed', error }));
     const latest = await findLatestSnapshot(fileSystem, directory, names, superblock);
     const ids = idsOf(names, 'log');
     const recovered = await recoverLog({ fileSystem, directory, ids, salt, durable, isMarkCorrupt, segmentBytes });
@@ -164,7 +165,7 @@ class FileStorage implements Storage {
         const first = failure.fail(error);
         if (onFailure !== undefined) guard(onFailure, logFailure(this.#logger, 'onFailure'))(first);
       },
-      warn: (message) => this.#logger('warn', message),
+      warn: (message, error) => this.#logger('warn', message, { event: 'storage_check_failed', error }),
     });
     this.#open = open;
     return {

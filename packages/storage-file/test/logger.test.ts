@@ -1,11 +1,23 @@
 import assert from 'node:assert/strict';
 import { describe, onTestFinished, test, vi } from 'vitest';
 import { seededRandom } from '@raft/core';
-import type { Storage } from '@raft/core';
+import type { Logger, Storage } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
 import type { FileSystem } from '@raft/storage-file';
 import { entry, identity } from './support/model.js';
 import { SimulatedDisk } from './support/simulated-disk.js';
+
+test('storage-file: logs a failure with an event name and the error', async () => {
+  const disk = new SimulatedDisk(seededRandom(1));
+  const logger = vi.fn<Logger>();
+  const storage = fileStorage({ directory: '/data', segmentBytes: 128 * 1024, fileSystem: disk.fileSystem(), logger });
+  await storage.open(identity);
+  await storage.append({ entries: [entry(1, 1)] });
+  disk.failAt(1, 'EIO once');
+  const error = await storage.append({ entries: [entry(2, 1)] }).catch((cause: Error) => cause);
+  assert.deepEqual(logger.mock.calls, [['error', error?.message, { event: 'storage_failed', error }]]);
+  await storage.close();
+});
 
 describe('storage-file: a logger that throws', () => {
   const make = (fileSystem: FileSystem): Storage =>

@@ -72,7 +72,7 @@ export class Database {
     this.records = records;
     this.repairs = repairs;
     this.logger = options.logger;
-    const failure = new FailStop((error) => options.logger('error', error.message));
+    const failure = new FailStop((error) => options.logger('error', error.message, { event: 'storage_failed', error }));
     const space = new Space({ ...options, directory: path });
     const writeQueue = new WriteQueue(failure);
     this.failure = failure;
@@ -101,7 +101,7 @@ export class Database {
       directory: this.path,
       files: requiredFiles(this.path),
       onLost: (error) => onLost(this.failure.fail(error)),
-      warn: (message) => this.logger('warn', message),
+      warn: (message, error) => this.logger('warn', message, { event: 'storage_check_failed', error }),
     });
   }
 

@@ -39,7 +39,9 @@ export class GroupStorage {
   private constructor(database: Database, group: Group, snapshotId: number) {
     this.#database = database;
     this.#group = group;
-    this.#corruption = new FailStop((error) => database.logger('error', error.message));
+    this.#corruption = new FailStop((error) =>
+      database.logger('error', error.message, { event: 'storage_failed', error }),
+    );
     this.#snapshotId = snapshotId;
   }
 

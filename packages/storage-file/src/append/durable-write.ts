@@ -1,4 +1,5 @@
 import type { StorageError } from '@raft/core';
+import { writeWhole } from '../disk/file-system.js';
 import { diskFull, storageError, withContext } from '../errors.js';
 import type { ActiveSegment } from './segment-allocator.js';
 
@@ -15,10 +16,7 @@ export async function writeDurably({ file, path, tail }: ActiveSegment, bytes: B
     error = storageError(failure, `write ${path} at offset ${tail}`);
   }
   if (error.code !== 'RAFT_STORAGE_FULL') throw error;
-  const erase = async (): Promise<void> => {
-    const erased = await file.write(Buffer.alloc(bytes.length), tail);
-    if (erased !== bytes.length) throw new Error(`only ${erased} of ${bytes.length} bytes were written`);
-  };
+  const erase = (): Promise<void> => writeWhole(file, Buffer.alloc(bytes.length), tail);
   await withContext(`roll back a partial write to ${path} at offset ${tail} after the disk filled up`, erase, 'broken');
   throw error;
 }

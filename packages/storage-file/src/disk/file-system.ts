@@ -25,7 +25,7 @@ export interface FileSystem {
    * lock cannot exclude all other processes. Throws {@link StorageError} `RAFT_STORAGE_IN_USE` if another storage
    * instance, in any process, holds the lock.
    */
-  lock(directory: string, warn: (message: string) => void): Promise<() => Promise<void>>;
+  lock(directory: string, warn: (message: string, error?: Error) => void): Promise<() => Promise<void>>;
   /** Reports files that are deleted or replaced while the storage is open. Without it, that goes undetected. */
   watch?(options: DirectoryWatchOptions): Promise<DirectoryWatch>;
 }

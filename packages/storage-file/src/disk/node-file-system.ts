@@ -89,7 +89,7 @@ export function createNodeFileSystem(startThread: () => Promise<IoThread>): File
       const release = await lockDirectory(directory, warn);
       const thread = await starting;
       if (!(thread instanceof IoThread)) {
-        warn(`cannot start the I/O thread, so a busy thread pool will delay log writes: ${thread.message}`);
+        warn(`cannot start the I/O thread, so a busy thread pool will delay log writes: ${thread.message}`, thread);
       }
       return release;
     },

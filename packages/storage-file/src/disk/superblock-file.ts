@@ -62,7 +62,7 @@ export class SuperblockFile {
   async mark(place: LogPlace): Promise<void> {
     encodeMark(this.#mark, place);
     try {
-      if ((await this.#file.write(this.#mark, MARK_OFFSET)) < MARK_BYTES) throw new Error('short write');
+      await writeWhole(this.#file, this.#mark, MARK_OFFSET);
     } catch (error) {
       throw storageError(error, `write ${this.#path}`, 'broken');
     }

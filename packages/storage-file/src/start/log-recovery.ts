@@ -1,6 +1,6 @@
 import type { Entry } from '@raft/core';
 import type { ActiveSegment } from '../append/segment-allocator.js';
-import type { File } from '../disk/file-system.js';
+import { writeWhole } from '../disk/file-system.js';
 import { withContext } from '../errors.js';
 import { FRAME_HEADER_BYTES } from '../format/frame.js';
 import { segmentPath } from '../format/layout.js';
@@ -83,19 +83,14 @@ async function openActive(
  * marked those pages as clean.
  */
 async function settleTail(active: ActiveSegment, torn: number, writeOffset: number, durable: LogPlace): Promise<void> {
-  const { file, tail, path } = active;
+  const { file, tail } = active;
   // Zero the last byte of the frame header first, so that the write still looks torn if a crash interrupts the zeroing.
-  if (torn >= FRAME_HEADER_BYTES) await writeAll(file, Buffer.alloc(1), tail + FRAME_HEADER_BYTES - 1, path);
-  if (torn > 0) await writeAll(file, Buffer.alloc(torn), tail, path);
+  if (torn >= FRAME_HEADER_BYTES) await writeWhole(file, Buffer.alloc(1), tail + FRAME_HEADER_BYTES - 1);
+  if (torn > 0) await writeWhole(file, Buffer.alloc(torn), tail);
   if (durable.segment === active.id && durable.offset >= tail) return;
   const bytes = Buffer.allocUnsafe(tail - writeOffset);
   await file.read(bytes, writeOffset);
-  await writeAll(file, bytes, writeOffset, path);
-}
-
-async function writeAll(file: File, bytes: Buffer, offset: number, path: string): Promise<void> {
-  const written = await file.write(bytes, offset);
-  if (written !== bytes.length) throw new Error(`only ${written} of ${bytes.length} bytes were written to ${path}`);
+  await writeWhole(file, bytes, writeOffset);
 }
 
 async function removeSpare({ fileSystem, directory }: RecoveryOptions, { id }: Spare): Promise<void> {

@@ -29,7 +29,7 @@ export async function openDatabase(options: DatabaseOptions, identity: StorageId
   const path = await withContext(`resolve ${directory}`, () => realpath(directory));
   // Take a separate lock. The process loses LevelDB's own lock when any of its descriptors for the lock file is closed,
   // which happens when another thread tries to open the database.
-  const warn = (message: string): void => options.logger('warn', message);
+  const warn = (message: string): void => options.logger('warn', message, { event: 'storage_degraded' });
   const release = await withContext(`lock ${path}`, () => lockDirectory(path, warn));
   try {
     const opened = await openLocked(path, identity);

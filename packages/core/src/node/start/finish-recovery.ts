@@ -60,7 +60,10 @@ export async function finishRecovery<Command, Result>(
     // This is not possible if the state machine has already been notified of the jump.
     if (!(error instanceof InvalidArgumentError) || machine.recovered !== undefined) throw error;
     const consequence = 'the recovered log continues without a jump, so log indexes and session ids will be reused';
-    logger('error', `cannot snapshot the state (${error.message}); ${consequence}: restart all clients`, { error });
+    logger('error', `cannot snapshot the state (${error.message}); ${consequence}: restart all clients`, {
+      event: 'snapshot_failed',
+      error,
+    });
     return withLogApplied(startup);
   }
   const hardState = { ...restored.hardState, commitIndex: index };

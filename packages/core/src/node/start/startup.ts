@@ -28,7 +28,7 @@ export interface Startup {
  * builds the initial state of the Raft core from the opened storage.
  */
 export async function prepareStartup(storage: Storage, opened: Restored, options: StartupOptions): Promise<Startup> {
-  for (const repair of opened.repairs) options.logger('warn', repair);
+  for (const repair of opened.repairs) options.logger('warn', repair, { event: 'storage_repaired' });
   const restored = await dropConflictingLog(storage, opened);
   const configurations = configurationsOf(restored);
   // The entry of a recovery has no version of its own, and inherits that of the previous configuration.
@@ -72,6 +72,7 @@ function newClusterOf(restored: Restored, { bootstrap, logger }: StartupOptions)
   logger(
     'warn',
     'the log is empty but the storage is not new; waiting for the existing leader instead of bootstrapping a cluster',
+    { event: 'bootstrap_skipped' },
   );
   return undefined;
 }
@@ -101,7 +102,7 @@ async function isReadable(
     if (!isCorrupt(error) || members.size === 0) throw error;
     const others = [...members].join(', ');
     const message = `cannot read the snapshot: ${error.message}; fetching a new one from the leader (other members: ${others})`;
-    options.logger('error', message, { error });
+    options.logger('error', message, { event: 'snapshot_corrupt', error });
     return false;
   }
 }
