@@ -28,8 +28,8 @@ export interface HostOptions {
   readonly appVersion: number;
   readonly closeGraceMs: number;
   readonly isTakeover: boolean;
-  /** `stateMachine` is an instance, so this process cannot create an empty one if it hosts the node again. */
-  readonly reusesStateMachine: boolean;
+  /** Whether this process can host the node again only from a snapshot. */
+  readonly needsSnapshot: () => boolean;
   readonly logger: Logger;
 }
 
@@ -47,6 +47,7 @@ export class Host implements Role {
   #hasJobs = false;
   #isStopping = false;
   #hasFailed = false;
+  #isYielding = false;
   #yieldTimer: Timer | undefined;
   /** Wakes {@link close}. */
   #wake: (() => void) | undefined;
@@ -147,7 +148,7 @@ export class Host implements Role {
     this.#wake?.();
     const next = this.#isStopping ? undefined : this.#guests.successor?.state;
     const { appVersion } = this.#options;
-    if (next !== undefined && next.appVersion > appVersion) this.#end({ shouldDefer: true });
+    if (next !== undefined && next.appVersion > appVersion) void this.#yield();
     else if (this.#hasJobs || next?.hasJobs !== true || next.appVersion < appVersion) {
       this.#yieldTimer?.cancel();
       this.#yieldTimer = undefined;
@@ -155,10 +156,13 @@ export class Host implements Role {
   }
 
   async #yield(): Promise<void> {
-    // A node accepts a state machine that was used before only if it has a snapshot to overwrite the state with.
-    if (this.#options.reusesStateMachine) {
+    if (this.#isYielding) return;
+    this.#isYielding = true;
+    const { needsSnapshot, logger } = this.#options;
+    if (needsSnapshot()) {
       await this.#member.node.snapshot().catch((error: unknown) => {
-        if (!this.#isStopping) this.#options.logger('warn', 'cannot take a snapshot before moving the node', { error });
+        if (this.#isStopping) return;
+        logger('warn', 'cannot take a snapshot before moving the node', { event: 'snapshot_failed', error });
       });
     }
     this.#end({ shouldDefer: true });

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
-import { chmod, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { constants, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { chmod, mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { connect } from 'node:net';
 import type { Server, Socket } from 'node:net';
 import { dirname, join, resolve } from 'node:path';
@@ -10,6 +10,8 @@ import { syncDirectory } from '@raft/storage-common/internal';
 import type { HostRecord } from './protocol.js';
 
 const recordName = 'host.json';
+/** Between hosts, the record has this name. It keeps its disk block, so that a takeover works on a full disk. */
+const draftName = 'host.json.new';
 
 /** The limit of macOS. Linux allows 107. Some versions of Node.js silently truncate a longer path. */
 const maxSocketPathBytes = 103;
@@ -50,17 +52,26 @@ export class MeetingPoint {
     }
   }
 
-  /** Removes the record and the socket of the last host. Requires the lock. */
+  /** Withdraws the record and removes the socket of the last host. Requires the lock. */
   async clear(): Promise<void> {
-    const names = (await readdir(this.path)).filter((name) => name === recordName || name.endsWith('.sock'));
-    await Promise.all(names.map((name) => rm(join(this.path, name), { force: true })));
+    const names = await readdir(this.path);
+    const sockets = names.filter((name) => name.endsWith('.sock'));
+    await Promise.all(sockets.map((name) => rm(join(this.path, name), { force: true })));
+    if (names.includes(recordName)) await rename(join(this.path, recordName), join(this.path, draftName));
   }
 
   /** Requires the lock. */
   async publish(record: HostRecord): Promise<void> {
-    const path = join(this.path, recordName);
-    await writeFile(`${path}.new`, JSON.stringify(record), { mode: 0o600 });
-    await rename(`${path}.new`, path);
+    const draft = join(this.path, draftName);
+    const bytes = Buffer.from(JSON.stringify(record));
+    const file = await open(draft, constants.O_WRONLY | constants.O_CREAT, 0o600);
+    try {
+      await file.writeFile(bytes);
+      await file.truncate(bytes.length);
+    } finally {
+      await file.close();
+    }
+    await rename(draft, join(this.path, recordName));
   }
 
   /** Rejects if there is no record. The host may have exited since it wrote the record. */

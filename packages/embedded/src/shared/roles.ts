@@ -1,5 +1,6 @@
 import { RaftError, StorageError, TimeoutError } from '@raft/core';
 import { realTime } from '@raft/core/internal';
+import { instanceOf } from '../app/instance.js';
 import { startMember } from '../member.js';
 import type { Member } from '../member.js';
 import type { JoinOptions, ResolvedOptions } from '../options.js';
@@ -7,6 +8,8 @@ import { Guest } from './guest.js';
 import { Host } from './host.js';
 import { MeetingPoint } from './meeting-point.js';
 import type { WorkerState } from './protocol.js';
+import { ReusableMachine } from './reusable-machine.js';
+import { isTemporaryFailure } from './temporary-failure.js';
 
 /** How long the chosen successor has to take the lock before the other processes try. */
 const deferMs = 250;
@@ -14,6 +17,9 @@ const deferMs = 250;
 const maxReleaseMs = 1000;
 /** After this long without a host, a process warns, and one that cannot host the node itself gives up. */
 const slowTakeoverMs = 10_000;
+/** After a temporary failure, a process tries to host again after the first delay, which doubles up to the second. */
+const minRetryMs = 50;
+const maxRetryMs = 2000;
 
 export interface Search {
   readonly isTakeover: boolean;
@@ -35,6 +41,10 @@ export class Roles {
   readonly #meetingPoint: MeetingPoint;
   /** Set once a newer version of the application has upgraded the data. This process can still be its guest. */
   #tooOld: RaftError | undefined;
+  /** Set if `stateMachine` is an instance. */
+  readonly #machine: ReusableMachine | undefined;
+  #retryMs = 0;
+  #retryAt = -Infinity;
 
   constructor(options: JoinOptions, resolved: ResolvedOptions, directory: string) {
     this.#meetingPoint = new MeetingPoint(directory);
@@ -42,6 +52,9 @@ export class Roles {
     this.#directory = this.#meetingPoint.directory;
     this.#options = { ...options };
     this.#resolved = { ...resolved, directory: this.#directory };
+    const { stateMachine } = options;
+    if (typeof stateMachine === 'object')
+      this.#machine = new ReusableMachine(instanceOf(stateMachine), resolved.logger);
   }
 
   /** Throws like `joinCluster`, and {@link TimeoutError} if the holder of the lock does not respond. */
@@ -60,7 +73,7 @@ export class Roles {
     let lockAt = search.shouldDefer ? startedAt + deferMs : 0;
     let hasWarned = false;
     for (;;) {
-      const host = realTime.now() >= lockAt ? await this.#tryHosting(search) : undefined;
+      const host = realTime.now() >= Math.max(lockAt, this.#retryAt) ? await this.#tryHosting(search) : undefined;
       if (host !== undefined) return host;
       const guest = await Guest.attach(this.#meetingPoint, search.state()).catch((cause: unknown) => ({ cause }));
       if (guest instanceof Guest) {
@@ -75,9 +88,13 @@ export class Roles {
       const cause = guest instanceof Guest ? undefined : guest.cause;
       const problem = `the process that hosts the node of ${this.#directory} is still starting, or is not responding`;
       if (realTime.now() >= search.deadline()) throw new TimeoutError(problem, { cause });
-      if (waitedMs >= slowTakeoverMs && !hasWarned) {
+      // A process whose own attempts fail has already logged the cause.
+      if (waitedMs >= slowTakeoverMs && !hasWarned && this.#retryAt < startedAt) {
         hasWarned = true;
-        this.#resolved.logger('warn', problem, { event: 'host_unavailable', error: cause });
+        this.#resolved.logger('warn', problem, {
+          event: 'host_unavailable',
+          ...(cause !== undefined && { error: cause }),
+        });
       }
       if (waitedMs >= slowTakeoverMs && this.#tooOld !== undefined) throw this.#tooOld;
       await pause(waitedMs < 1000 ? 10 : 100);
@@ -85,17 +102,30 @@ export class Roles {
   }
 
   async #tryHosting({ isTakeover, state }: Search): Promise<Host | undefined> {
-    const unlock = this.#tooOld === undefined ? await this.#meetingPoint.tryLock() : undefined;
+    if (this.#tooOld !== undefined || this.#machine?.isBusy === true) return undefined;
     try {
+      const unlock = await this.#meetingPoint.tryLock();
       return unlock && (await this.#host(unlock, isTakeover, state().appVersion));
     } catch (error) {
-      if (isTakeover && this.stopHostingIfTooOld(error)) return undefined;
+      if (isTakeover && this.survives(error)) return undefined;
       throw error;
     }
   }
 
+  /** Takes the error of a node in this process. Returns true if the process can go on and look for a new role. */
+  survives(error: unknown): boolean {
+    if (!isTemporaryFailure(error)) return this.#stopHostingIfTooOld(error);
+    const now = realTime.now();
+    const isFirst = now - this.#retryAt > slowTakeoverMs;
+    this.#retryMs = isFirst ? minRetryMs : Math.min(2 * this.#retryMs, maxRetryMs);
+    this.#retryAt = now + this.#retryMs;
+    const message = `cannot host the node, and will try again: ${String(error)}`;
+    this.#resolved.logger(isFirst ? 'warn' : 'debug', message, { event: 'takeover_retry', error });
+    return true;
+  }
+
   /** Returns true if a node failed with `error` because a newer version of the application has upgraded the data. */
-  stopHostingIfTooOld(error: unknown): boolean {
+  #stopHostingIfTooOld(error: unknown): boolean {
     if (!(error instanceof RaftError && error.code === 'RAFT_COMMAND_VERSION')) return false;
     this.#tooOld = error;
     const message = 'this process is too old to host the node; waiting for one with the newer version';
@@ -114,7 +144,7 @@ export class Roles {
   async #host(unlock: () => Promise<void>, isTakeover: boolean, appVersion: number): Promise<Host> {
     const meetingPoint = this.#meetingPoint;
     const { clusterId, logger } = this.#resolved;
-    const { closeGraceMs = 5000, stateMachine } = this.#options;
+    const { closeGraceMs = 5000 } = this.#options;
     let member: Member;
     try {
       await meetingPoint.clear();
@@ -123,7 +153,6 @@ export class Roles {
       await unlock();
       throw error;
     }
-    const reusesStateMachine = typeof stateMachine === 'object';
     const options = {
       meetingPoint,
       member,
@@ -132,7 +161,7 @@ export class Roles {
       appVersion,
       closeGraceMs,
       isTakeover,
-      reusesStateMachine,
+      needsSnapshot: () => this.#machine?.needsSnapshot === true,
       logger,
     };
     const host = await Host.start(options);
@@ -141,10 +170,11 @@ export class Roles {
   }
 
   async #startMember(): Promise<Member> {
+    const options = { ...this.#options, ...(this.#machine && { stateMachine: await this.#machine.prepare() }) };
     const deadline = realTime.now() + maxReleaseMs;
     for (;;) {
       try {
-        return await startMember(this.#options, this.#resolved);
+        return await startMember(options, this.#resolved);
       } catch (error) {
         const code = error instanceof RaftError ? error.code : undefined;
         if ((code !== 'RAFT_STORAGE_IN_USE' && code !== 'RAFT_ADDRESS_IN_USE') || realTime.now() >= deadline)

@@ -146,14 +146,17 @@ class SharedBackend implements Backend {
       for (const channel of this.#channels) channel.close();
       this.#channels.clear();
       if ('leave' in next) return role.close(next.leave);
-      if (next.error !== undefined && !this.#roles.stopHostingIfTooOld(next.error)) this.#fail(next.error);
+      if (next.error !== undefined && !this.#roles.survives(next.error)) this.#fail(next.error);
       role = await this.#replace(role, next.shouldDefer);
     }
   }
 
   async #replace(role: Role, shouldDefer: boolean): Promise<Role | undefined> {
     try {
-      await role.release();
+      await role.release().catch((error: unknown) => {
+        // The directory is unlocked even if the storage could not write its last record.
+        if (!this.#roles.survives(error)) throw error;
+      });
       if (this.#failure !== undefined) return undefined;
       const search = { isTakeover: true, shouldDefer, state: () => this.#state, deadline: () => this.#deadline };
       return await this.#roles.find(search);

@@ -1,4 +1,5 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { linkSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { defineStateMachine } from '@raft/core';
 import type { JobContext } from '@raft/core';
@@ -81,7 +82,7 @@ it('keeps the node running until the workers that close with the host have relea
   finish();
   await Promise.all(closing);
   expect(hosts).toEqual(['a']);
-  expect(readdirSync(join(directory, 'workers'))).toEqual(['LOCK']);
+  expect(readdirSync(join(directory, 'workers')).toSorted()).toEqual(['LOCK', 'host.json.new']);
   const alone = await start({ directory });
   expect(await alone.kv.tryWithLock('lock', () => {})).toMatchObject({ acquired: true });
 });
@@ -137,6 +138,79 @@ it('never sends a new command to an old state machine, and lets old workers wait
   expect(await old.app.read(['count'])).toBe(1);
   expect({ hosts, fatal }).toEqual({ hosts: ['old', 'new', 'next'], fatal: [] });
   await old.close();
+});
+
+it('takes the node back with the same instance when a newer worker exits before its version is adopted', async () => {
+  const { optionsOf, hosts } = await machine();
+  const fatal: unknown[] = [];
+  const held = (latest: number) =>
+    Object.assign(counter(0), { commandVersions: { latest, automatic: 0, of: () => 0 } });
+  const onFatal = (error: unknown): void => void fatal.push(error);
+  const old = closeLater(await joinCluster({ ...optionsOf('old'), stateMachine: held(0), onFatal }));
+  for (let count = 1; count <= 2; count++) {
+    expect(await old.app.propose(['add'])).toBe(count);
+    const newer = await joinCluster({ ...optionsOf('new'), stateMachine: held(1) });
+    await newer.ready();
+    await newer.close();
+  }
+  expect(await old.app.propose(['add'])).toBe(3);
+  expect({ hosts, fatal }).toEqual({ hosts: ['old', 'new', 'old', 'new', 'old'], fatal: [] });
+});
+
+it('never replays old entries on an instance that was upgraded', async () => {
+  const { optionsOf, hosts } = await machine();
+  const versions: number[] = [];
+  const versioned = (latest: number, automatic: number) => {
+    const inner = counter(0);
+    let version = 0;
+    const apply: typeof inner.apply = (entries) => (versions.push(version), inner.apply(entries));
+    const upgraded = (to: number): void => void (version = to);
+    return { ...inner, apply, upgraded, commandVersions: { latest, automatic, of: () => 0 }, version: () => version };
+  };
+  const first = closeLater(await joinCluster({ ...optionsOf('first'), stateMachine: versioned(0, 0) }));
+  await first.app.propose(['add']);
+  await first.close();
+  const stateMachine = versioned(1, 1);
+  const old = closeLater(await joinCluster({ ...optionsOf('old'), stateMachine }));
+  await expect.poll(stateMachine.version, soon).toBe(1);
+  await (await joinCluster({ ...optionsOf('new'), stateMachine: versioned(2, 1) })).close();
+  expect(await old.app.read(['count'])).toBe(1);
+  expect(hosts).toEqual(['first', 'old', 'new', 'old']);
+  expect(versions).not.toContain(1);
+});
+
+it('retries a takeover until its port is free', async () => {
+  const peers = await freePeers(1);
+  const { worker } = await machine({ id: 1, peers });
+  const fatal: unknown[] = [];
+  const warnings: unknown[] = [];
+  const a = await worker('a');
+  const listen = (await freePeers(2))[2]!;
+  const other = createServer().listen(Number(listen.split(':')[1]), '127.0.0.1');
+  onTestFinished(() => void other.close());
+  const b = await worker('b', {
+    listen,
+    onFatal: (error) => fatal.push(error),
+    logger: (level, _message, fields) => void (level === 'warn' && warnings.push(fields)),
+  });
+  await a.close();
+  const error = expect.objectContaining({ code: 'RAFT_ADDRESS_IN_USE' });
+  await expect.poll(() => warnings, soon).toContainEqual({ event: 'takeover_retry', error });
+  other.close();
+  await b.kv.set('key', 'value', { timeoutMs: 30_000 });
+  expect(fatal).toEqual([]);
+});
+
+it('takes over without creating a file, which a full disk would have no block for', async () => {
+  const { worker, directory } = await machine();
+  const [a, b] = [await worker('a'), await worker('b')];
+  const record = join(directory, 'workers', 'host.json');
+  // The link keeps the file system from giving the same inode to a new file.
+  const link = join(await temporaryDirectory(), 'link');
+  linkSync(record, link);
+  await a.close();
+  await b.ready();
+  expect(statSync(record).ino).toBe(statSync(link).ino);
 });
 
 it('is one member of a cluster with peers and a cluster token', async () => {
