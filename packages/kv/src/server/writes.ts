@@ -51,8 +51,8 @@ export function writeRoutes(
     types: {
       set: verbatim(BodyTag.set),
       delete: verbatim(BodyTag.delete),
-      compareAndSet: verbatim(BodyTag.compareAndSet),
-      transaction: reencoded(BodyTag.transaction, checkTransaction),
+      compareAndSet: { ...verbatim(BodyTag.compareAndSet), mayBeLarge: true },
+      transaction: { ...reencoded(BodyTag.transaction, checkTransaction), mayBeLarge: true },
       grantLease: reencoded(BodyTag.grantLease, checkGrantLease),
       grantPermit: reencoded(BodyTag.grantPermit, checkGrantPermit),
       // Otherwise a burst of writes would cost every client its leases and locks.

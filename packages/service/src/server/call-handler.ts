@@ -1,16 +1,19 @@
-import { type Call, type CallHandler, InvalidArgumentError, OverloadedError, RaftError } from '@raft/core';
+import { type Call, type Caller, type CallHandler, InvalidArgumentError, OverloadedError, RaftError } from '@raft/core';
 import { DecodeError, decodeMessage, kvV1 } from '@raft/proto';
 import { type ParsedRequest, parseRequest } from '../wire/request.js';
 import { encodeError } from '../wire/response.js';
 import { autopilotRoute } from './autopilot-route.js';
 import { queueCalls, type QueuedCall } from './call-queue.js';
 import type { ServiceContext } from './context.js';
+import { discarded, ResultWindow, type WindowedCall } from './result-window.js';
 import { describeService, type Route, type Routes, shortResponseBytes } from './route.js';
 
-interface ReceivedCall extends QueuedCall {
-  readonly call: Call;
+interface ReceivedCall extends QueuedCall, WindowedCall {
   /** Undefined if the request is malformed or has no route. */
   readonly request: ParsedRequest<Route> | undefined;
+  /** Undefined if the route needs no window, or the transport has no backpressure. */
+  readonly window: ResultWindow<ReceivedCall> | undefined;
+  isCanceled: boolean;
 }
 
 /**
@@ -25,8 +28,19 @@ export function callHandler(
   const routesByTag = new Map([...Object.values(routes), autopilotRoute(context)].map((route) => [route.tag, route]));
   // This response is sent very often under overload, so it is encoded once.
   const overloaded = encodeError(new OverloadedError('too many requests are queued on the server: try again later'));
-  const reject = ({ call }: ReceivedCall): void => call.respond(overloaded);
+  const reject = (received: ReceivedCall): void => {
+    received.call.respond(overloaded);
+    received.window?.finish(received, undefined);
+  };
   const enqueue = queueCalls(start, reject, () => context.clock.now());
+  const windows = new WeakMap<Caller, ResultWindow<ReceivedCall>>();
+
+  function windowOf({ caller, whenRoom }: Call): ResultWindow<ReceivedCall> | undefined {
+    if (caller === undefined || whenRoom === undefined) return undefined;
+    let window = windows.get(caller);
+    if (window === undefined) windows.set(caller, (window = new ResultWindow(context.clock, context.answers, enqueue)));
+    return window;
+  }
 
   function receive(call: Call): void {
     let request: ParsedRequest<Route> | undefined;
@@ -37,7 +51,29 @@ export function callHandler(
     } catch {
       // The error recurs when the call starts, and is reported then, so that malformed requests are throttled too.
     }
-    enqueue({ call, request, requests, bytes: call.payload.length, isUrgent: request?.type.isUrgent === true });
+    const route = request?.type;
+    const isUrgent = route?.isUrgent === true;
+    const isOrdered = route?.kind === 'command' && !isUrgent;
+    const window = isOrdered || route?.reread !== undefined ? windowOf(call) : undefined;
+    const received: ReceivedCall = {
+      call,
+      request,
+      requests,
+      bytes: call.payload.length,
+      isUrgent,
+      window,
+      mayBeLarge: route?.mayBeLarge === true,
+      blockedMs: 0,
+      isCanceled: false,
+    };
+    if (window === undefined) return enqueue(received);
+    const oncancel = (): void => {
+      received.isCanceled = true;
+      window.cancel(received);
+    };
+    call.oncancel = oncancel;
+    if (isOrdered) window.admit(received);
+    else enqueue(received);
   }
 
   function start(received: ReceivedCall, waitedMs: number): void {
@@ -45,31 +81,35 @@ export function callHandler(
     try {
       const request = received.request ?? parseRequest(call.payload, routesByTag);
       if (request === undefined) throw unsupported(call.payload, routes);
-      const timeoutMs = context.timeout(request.timeoutMs);
+      const timeoutMs = context.timeout(request.timeoutMs) - received.blockedMs;
       // The request expired in the queue, so its client no longer waits for the result.
       if (waitedMs >= timeoutMs) reject(received);
-      else serve(call, request, timeoutMs, waitedMs);
+      else serve(received, request, timeoutMs, waitedMs);
     } catch (error) {
       respondError(call, error);
+      received.window?.finish(received, undefined);
     }
   }
 
-  function serve(call: Call, request: ParsedRequest<Route>, timeoutMs: number, waitedMs: number): void {
+  function serve(received: ReceivedCall, request: ParsedRequest<Route>, timeoutMs: number, waitedMs: number): void {
     const { type: route, body, session, forward, historyId } = request;
+    const { call, window } = received;
     const { caller } = call;
     context.access.check(route, caller);
     if (historyId !== undefined) context.history.check(historyId);
     const controller = route.abort && new AbortController();
     const options = { timeoutMs, waitedMs, signal: controller?.signal, session, forward, call, caller };
     const performing = route.perform(body, options);
-    if (!(performing instanceof Promise)) return call.respond(route.encode(performing));
+    if (!(performing instanceof Promise)) {
+      call.respond(route.encode(performing));
+      return window?.finish(received, undefined);
+    }
 
-    let isCanceled = false;
-    if (route.kind !== 'command') {
+    if (route.kind !== 'command' && window === undefined) {
       // Create the closure in a local variable. V8 allocates a function literal that is assigned directly to a property
       // in the old generation, where it would keep the call alive.
       const oncancel = (): void => {
-        isCanceled = true;
+        received.isCanceled = true;
         if (controller !== undefined) route.abort?.(controller);
       };
       call.oncancel = oncancel;
@@ -78,17 +118,35 @@ export function callHandler(
       const mayHaveStarted = route.kind === 'command' || (route.kind === 'change' && !(error instanceof DecodeError));
       respondError(call, mayHaveStarted ? context.changeError(error) : error);
     };
-    const respond = (reply: unknown, hasCapacity = false): void => {
-      if (isCanceled) return;
+    const deliver = (reply: unknown): void => {
+      if (received.isCanceled) return;
       try {
-        const bytes = hasCapacity ? 0 : (route.bytesOf?.(reply) ?? 0);
-        if (bytes <= shortResponseBytes) call.respond(route.encode(reply));
-        else context.answers.schedule(call, bytes, () => respond(reply, true));
+        if (reply !== discarded) call.respond(route.encode(reply));
+        else if (route.reread === undefined) throw resultDiscarded();
+        else route.reread(body, options).then(deliver, fail);
       } catch (error) {
         fail(error);
       }
     };
-    performing.then(respond, fail);
+    performing.then(
+      (reply: unknown) => {
+        let bytes: number | undefined;
+        try {
+          bytes = route.bytesOf?.(reply) ?? 0;
+          if (bytes > shortResponseBytes) bytes = route.trim?.(reply) ?? bytes;
+          if (bytes <= shortResponseBytes || received.isCanceled) deliver(reply);
+          else if (window === undefined) context.answers.schedule(call, bytes, deliver.bind(undefined, reply));
+          else window.send(received, { reply, bytes, isRead: route.kind === 'read', deliver });
+        } catch (error) {
+          fail(error);
+        }
+        window?.finish(received, bytes);
+      },
+      (error: unknown) => {
+        fail(error);
+        window?.finish(received, undefined);
+      },
+    );
   }
 
   function respondError(call: Call, error: unknown): void {
@@ -103,6 +161,11 @@ export function callHandler(
   }
 
   return receive;
+}
+
+function resultDiscarded(): RaftError {
+  const message = 'the result was discarded because the client has too many unread results; retry in the same session';
+  return new RaftError('RAFT_OVERLOADED', message, { maybeDone: true });
 }
 
 /**

@@ -57,6 +57,12 @@ export class CommandBatch<Command, Result, Reply> {
     this.add(undefined as Command, 0);
   }
 
+  /** Replaces a reply with an error, and frees its memory. */
+  omit(position: number, error: RaftError): void {
+    this.#fail(position, error);
+    this.replies[position] = undefined as Reply;
+  }
+
   /**
    * Proposes the valid commands that fit in memory, or returns undefined if there are none. Throws or rejects only with
    * an error that is true of every command: either none was proposed, or the node failed all of them with that error.

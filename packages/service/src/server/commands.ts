@@ -8,7 +8,7 @@ import type { ServiceContext } from './context.js';
 import { describeService, type Route, type Routes, shortResponseBytes } from './route.js';
 
 /** One type of request that is appended to the log. */
-export interface CommandType<Command> extends Pick<Route, 'tag' | 'isUrgent'> {
+export interface CommandType<Command> extends Pick<Route, 'tag' | 'isUrgent' | 'mayBeLarge'> {
   /**
    * Validates a request and adds its command to `batch`. `request` is the body with its tag and length, and the body
    * begins at `bodyStart`. Throws {@link RaftError} and {@link DecodeError}.
@@ -59,9 +59,10 @@ export function commandRoutes<Command, Result, Reply>(
     return batch;
   }
 
-  const singleRoute = ({ tag, isUrgent = false }: CommandType<Command>): Route<Batch> => ({
+  const singleRoute = ({ tag, isUrgent = false, mayBeLarge = false }: CommandType<Command>): Route<Batch> => ({
     tag,
     isUrgent,
+    mayBeLarge,
     includesTag: true,
     role: 'write',
     kind: 'command',
@@ -89,7 +90,20 @@ export function commandRoutes<Command, Result, Reply>(
       return batch.propose(options) ?? Promise.resolve(batch);
     },
     encode: (batch) => encodeBatchResponse(firstIndexOf(batch, commands) ?? encodeEach(batch, commands, context)),
-    bytesOf: (batch) => Math.min(responseBytes(batch, commands), maxBatchBytes),
+    bytesOf: (batch) => responseBytes(batch, commands),
+    trim(batch) {
+      // Small commands can have large results, which together would exceed the transport's message limit. The first
+      // one is always sent, so every retry makes progress.
+      let largeBytes = 0;
+      let omitted: RaftError | undefined;
+      for (let at = 0; at < batch.size; at++) {
+        const bytes = batch.errorAt(at) === undefined ? commands.bytesOf(batch.replies[at]!) : 0;
+        if (bytes <= shortResponseBytes) continue;
+        if (largeBytes > 0 && largeBytes + bytes > maxBatchBytes) batch.omit(at, (omitted ??= resultOmitted()));
+        else largeBytes += bytes;
+      }
+      return responseBytes(batch, commands);
+    },
   };
 
   const routes = Object.fromEntries(Object.entries(commands.types).map(([name, type]) => [name, singleRoute(type)]));
@@ -127,7 +141,6 @@ function firstIndexOf<Reply>(batch: Outcomes<Reply>, encoding: Encoding<Reply>):
 /** Never throws, because an error response would apply to the commands that succeeded too. */
 function encodeEach<Reply>(batch: Outcomes<Reply>, encoding: Encoding<Reply>, context: ServiceContext): Uint8Array[] {
   const responses: Uint8Array[] = [];
-  let largeBytes = 0;
   for (let at = 0; at < batch.size; at++) {
     const error = batch.errorAt(at);
     if (error !== undefined) {
@@ -135,15 +148,7 @@ function encodeEach<Reply>(batch: Outcomes<Reply>, encoding: Encoding<Reply>, co
       continue;
     }
     try {
-      const reply = batch.replies[at]!;
-      const bytes = encoding.bytesOf(reply);
-      if (bytes > shortResponseBytes) {
-        // Small commands can have large results, which together would exceed the transport's message limit. The first
-        // one is always sent, so every retry makes progress.
-        if (largeBytes > 0 && largeBytes + bytes > maxBatchBytes) throw resultOmitted();
-        largeBytes += bytes;
-      }
-      responses.push(encoding.encode(reply));
+      responses.push(encoding.encode(batch.replies[at]!));
     } catch (thrown) {
       responses.push(encodeError(context.changeError(thrown)));
     }

@@ -33,6 +33,8 @@ export interface Route<Reply = unknown> extends Permission {
   readonly kind: 'read' | 'change' | 'command';
   /** The request goes ahead of queued calls. Only for small requests with a deadline. */
   readonly isUrgent?: boolean;
+  /** The route is a command whose result may be large, so a client can run only a limited number at a time. */
+  readonly mayBeLarge?: boolean;
   /** The number of requests that the body counts as in the call queue. Default 1. Throws {@link DecodeError}. */
   countOf?(body: Uint8Array): number;
   /** Throws, or rejects with a {@link DecodeError}, only before it has changed anything. */
@@ -41,6 +43,13 @@ export interface Route<Reply = unknown> extends Permission {
   encode(reply: Reply): Uint8Array;
   /** The approximate response size in bytes. Large responses are encoded only when the connection has capacity. */
   bytesOf?(reply: Reply): number;
+  /** Frees the parts of a large reply that the response will omit, and returns the new size. */
+  trim?(reply: Reply): number;
+  /**
+   * Repeats a read whose reply was discarded while it waited for the connection. A read with large replies needs this
+   * method, unless it waits for the connection before it builds them. Cannot be combined with `abort`.
+   */
+  reread?(body: Uint8Array, options: RouteOptions): Promise<Reply>;
   /** Called when the client cancels. Only routes with this method get a `signal`, which is costly to create. */
   abort?(controller: AbortController): void;
 }

@@ -1,11 +1,11 @@
-import { InvalidArgumentError, RaftError, type ReadOptions } from '@raft/core';
+import { InvalidArgumentError, RaftError, type ReadLevel, type ReadOptions } from '@raft/core';
 import { decodeMessage, kvV1 } from '@raft/proto';
 import { readLevelFrom } from '../wire/read-level.js';
 import { encodeResponse, type ResponseBody } from '../wire/response.js';
 import { invalid, type ValueFormat } from '../wire/values.js';
 import type { CommandType } from './commands.js';
 import type { ServiceContext } from './context.js';
-import type { Route } from './route.js';
+import type { Route, RouteOptions } from './route.js';
 
 /**
  * Maximum nesting depth of a client command. Encoders are recursive and overflow the stack at a depth of a few
@@ -18,6 +18,7 @@ const maxDepth = 500;
 export function proposeType<Command>(format: ValueFormat, wrap: (command: unknown) => Command): CommandType<Command> {
   return {
     tag: 0xaa,
+    mayBeLarge: true,
     check(request, bodyStart, batch) {
       const { command } = decodeMessage(kvV1.ProposeRequest, request.subarray(bodyStart), 'propose request');
       batch.add(wrap(validCommand(command, format)), 0);
@@ -31,27 +32,31 @@ export function readRoute(
   formats: Record<'query' | 'answer', ValueFormat>,
   read: (query: unknown, options: ReadOptions) => Promise<unknown>,
 ): Route<ResponseBody> {
+  function perform(body: Uint8Array, request: RouteOptions, givenLevel?: ReadLevel): Promise<ResponseBody> {
+    const decoded = decodeMessage(kvV1.ReadRequest, body, 'read request');
+    const query = formats.query.decode(decoded.query);
+    const level = givenLevel ?? readLevelFrom(decoded.level);
+    if (!request.forward) context.role.checkHasLeader(level);
+    return context
+      .read(level, request, (readOptions) => read(query, readOptions))
+      .then(
+        (answer) => ({ read: { answer: formats.answer.encode(answer) } }),
+        (error: unknown) => {
+          // The node's own errors are RaftErrors, so the query threw this one, and would do so on every other server.
+          throw error instanceof RaftError ? error : invalid('the query failed', error);
+        },
+      );
+  }
+
   return {
     tag: 0xb2,
     role: 'read',
     kind: 'read',
     encode: encodeResponse,
     bytesOf: (body) => body.read?.answer?.length ?? 0,
-    perform(body, request) {
-      const decoded = decodeMessage(kvV1.ReadRequest, body, 'read request');
-      const query = formats.query.decode(decoded.query);
-      const level = readLevelFrom(decoded.level);
-      if (!request.forward) context.role.checkHasLeader(level);
-      return context
-        .read(level, request, (readOptions) => read(query, readOptions))
-        .then(
-          (answer) => ({ read: { answer: formats.answer.encode(answer) } }),
-          (error: unknown) => {
-            // The node's own errors are RaftErrors, so the query threw this one, and would do so on every other server.
-            throw error instanceof RaftError ? error : invalid('the query failed', error);
-          },
-        );
-    },
+    perform,
+    // A local read suffices, because the first read met the read level.
+    reread: (body, request) => perform(body, request, 'local'),
   };
 }
 

@@ -1,0 +1,172 @@
+import type { Call, Clock, Timer } from '@raft/core';
+import type { ResponseThrottle } from './throttle.js';
+
+const MiB = 1024 * 1024;
+
+/** Commands start only while the results that are unsent or expected take fewer bytes than this. */
+const windowBytes = 8 * MiB;
+
+/** Results of reads get only a part of the window, so that they do not delay the client's commands. */
+const maxReadBytes = windowBytes / 2;
+
+/** A new client can start 16 commands before the size of any result is known. */
+const initialExpectedBytes = windowBytes / 16;
+
+/** The part of the expected size that remains after a smaller result. Large and small results are often mixed. */
+const decay = 3 / 4;
+
+/** The limit on unsent results, and the lower limit for a client that has taken none of them for `stallMs`. */
+const maxBytes = 256 * MiB;
+const maxStalledBytes = 2 * windowBytes;
+const stallMs = 250;
+
+/** Passed to `deliver` instead of a result that was discarded. */
+export const discarded: unique symbol = Symbol('discarded');
+
+/** A request's state in the window. */
+export interface WindowedCall {
+  readonly call: Call;
+  /** The request is a command whose result may be large. */
+  readonly mayBeLarge: boolean;
+  /** Milliseconds that the command waited for the window. */
+  blockedMs: number;
+}
+
+interface UnsentResult {
+  reply: unknown;
+  readonly bytes: number;
+  readonly isRead: boolean;
+  readonly deliver: (reply: unknown) => void;
+}
+
+/**
+ * Bounds the results that wait for one client's connection, for requests whose result size is known only afterward.
+ *
+ * A read can run again, so its result is simply discarded if too many are waiting. A command cannot, so the window
+ * delays commands instead, in call order, and assumes that their results will be as large as the recent ones. Small
+ * results therefore do not limit pipelining. If a burst of results is far larger than expected, discarding is the last
+ * resort for commands too. Their client retries, and gets the results that the session table still has.
+ */
+export class ResultWindow<Request extends WindowedCall> {
+  readonly #clock: Clock;
+  readonly #throttle: ResponseThrottle;
+  readonly #start: (request: Request) => void;
+  /** The commands that have not started, in call order, with their arrival times. */
+  readonly #blocked = new Map<Request, number>();
+  /** Oldest first. */
+  readonly #unsent = new Map<Request, UnsentResult>();
+  #unsentBytes = 0;
+  /** The number of started commands that may have a large result and have none yet. */
+  #running = 0;
+  #expectedBytes = initialExpectedBytes;
+  #isStarting = false;
+  #stallTimer: Timer | undefined;
+
+  constructor(clock: Clock, throttle: ResponseThrottle, start: (request: Request) => void) {
+    this.#clock = clock;
+    this.#throttle = throttle;
+    this.#start = start;
+  }
+
+  /** Starts a command now or later. Call {@link finish} once it has an outcome. */
+  admit(command: Request): void {
+    if (this.#blocked.size === 0 && this.#isOpen) this.#run(command);
+    else this.#blocked.set(command, this.#clock.now());
+  }
+
+  /** `bytes` is the size of the command's result, or undefined if it failed. Call this after {@link send}. */
+  finish(command: Request, bytes: number | undefined): void {
+    if (!command.mayBeLarge) return;
+    this.#running--;
+    if (bytes !== undefined) this.#expectedBytes = Math.max(bytes, Math.floor(this.#expectedBytes * decay));
+    this.#startBlocked();
+  }
+
+  /**
+   * Calls `deliver` with `reply` once the connection has capacity. A read may get {@link discarded} at that time instead,
+   * and a command may get it earlier.
+   */
+  send(request: Request, result: UnsentResult): void {
+    this.#unsent.set(request, result);
+    this.#unsentBytes += result.bytes;
+    this.#throttle.schedule(request.call, result.bytes, () => {
+      if (!this.#unsent.has(request)) return;
+      // The client is reading, so restart the timer.
+      this.#stallTimer?.cancel();
+      this.#stallTimer = undefined;
+      this.#remove(request);
+      result.deliver(result.reply);
+      this.#update();
+    });
+    if (!this.#unsent.has(request)) return;
+    if (this.#unsentBytes > (result.isRead ? maxReadBytes : maxBytes)) this.#discard(request, result);
+    this.#update();
+  }
+
+  /** Forgets a request that its client has canceled. A command that has started still has to {@link finish}. */
+  cancel(request: Request): void {
+    this.#blocked.delete(request);
+    this.#remove(request);
+    // A closing connection cancels its calls one by one, and the later ones must not start in between.
+    if (this.#blocked.size > 0) queueMicrotask(() => this.#update());
+    else this.#update();
+  }
+
+  get #isOpen(): boolean {
+    return this.#unsentBytes + this.#running * this.#expectedBytes < windowBytes;
+  }
+
+  #run(command: Request): void {
+    if (command.mayBeLarge) this.#running++;
+    this.#start(command);
+  }
+
+  #startBlocked(): void {
+    // A command that fails synchronously reenters this method.
+    if (this.#isStarting || this.#blocked.size === 0) return;
+    this.#isStarting = true;
+    for (const [command, since] of this.#blocked) {
+      if (!this.#isOpen) break;
+      this.#blocked.delete(command);
+      command.blockedMs = this.#clock.now() - since;
+      this.#run(command);
+    }
+    this.#isStarting = false;
+  }
+
+  #update(): void {
+    if (this.#unsentBytes > maxStalledBytes) {
+      this.#stallTimer ??= this.#clock.setTimer(this.#clock.now() + stallMs, () => this.#onStall());
+    } else {
+      this.#stallTimer?.cancel();
+      this.#stallTimer = undefined;
+    }
+    this.#startBlocked();
+  }
+
+  /** Discards the newest results, because the session table evicts those last. */
+  #onStall(): void {
+    this.#stallTimer = undefined;
+    for (const [request, result] of [...this.#unsent].toReversed()) {
+      if (this.#unsentBytes <= maxStalledBytes) break;
+      if (this.#unsent.has(request)) this.#discard(request, result);
+    }
+    this.#startBlocked();
+  }
+
+  #discard(request: Request, result: UnsentResult): void {
+    // A command's only result is kept whatever its size, or a retry could never succeed.
+    if (result.reply === discarded || (!result.isRead && this.#unsentBytes === result.bytes)) return;
+    this.#unsentBytes -= result.bytes;
+    result.reply = discarded;
+    if (result.isRead) return;
+    this.#unsent.delete(request);
+    result.deliver(discarded);
+  }
+
+  #remove(request: Request): void {
+    const result = this.#unsent.get(request);
+    if (result !== undefined && result.reply !== discarded) this.#unsentBytes -= result.bytes;
+    this.#unsent.delete(request);
+  }
+}

@@ -1,0 +1,160 @@
+import type { Call, Caller } from '@raft/core';
+import { kvV1 } from '@raft/proto';
+import { afterEach, expect, it, vi } from 'vitest';
+import { nodeService } from '../../src/index.js';
+import { ServiceContext } from '../../src/server/context.js';
+import { encodeBatch } from '../../src/wire/batch.js';
+import { virtualClock } from '../fakes/clock.js';
+import { ask, type Asked, BytesNode, proposal, requestOf, settled } from '../fakes/node.js';
+
+const MiB = 1024 * 1024;
+const large = new Uint8Array(MiB);
+const small = new Uint8Array(8);
+const read = kvV1.Request.encode({ read: { query: small } }).finish();
+
+afterEach(() => void vi.restoreAllMocks());
+
+/** A service with one client, which receives a large response only when the test calls `receiveAll`. */
+function setUp(result: Uint8Array) {
+  const clock = virtualClock();
+  vi.spyOn(ServiceContext.prototype, 'clock', 'get').mockReturnValue(clock);
+  const node = new BytesNode();
+  node.onPropose = node.onRead = async () => result;
+  const service = nodeService(node);
+  const caller: Caller = { token: undefined, nodeId: undefined, logRejection() {} };
+  const waiting: (() => void)[] = [];
+  const whenRoom: Call['whenRoom'] = (_, ready) => void waiting.push(ready);
+  const send = (payload: Uint8Array): Asked =>
+    ask((call) => service(Object.assign(call, { whenRoom })), payload, caller);
+  const propose = (count: number): Asked[] => Array.from({ length: count }, (_, at) => send(proposal(String(at))));
+  async function receiveAll(): Promise<void> {
+    for (await settled(); waiting.length > 0; await settled()) waiting.shift()!();
+  }
+  /** Makes the service expect small results, although the next ones are large. */
+  async function mislead(): Promise<void> {
+    node.onPropose = async () => small;
+    propose(100);
+    await settled();
+    node.onPropose = async () => large;
+  }
+  return { clock, node, service, send, propose, receiveAll, mislead };
+}
+
+const outcomeOf = ({ response }: Asked): unknown =>
+  response?.error?.code ?? (response?.propose?.result ?? response?.read?.answer)?.length;
+const times = <T>(count: number, value: T): T[] => Array.from({ length: count }, () => value);
+
+it('delays commands while their results are unread, and then starts them in call order', async () => {
+  const { clock, node, propose, receiveAll } = setUp(large);
+  const calls = propose(40);
+  await clock.advance(1000);
+  expect(node.proposed).toHaveLength(16);
+  await receiveAll();
+  expect(node.proposed.map(({ command }) => Number(Buffer.from(command)))).toEqual([...calls.keys()]);
+  expect(calls.map(outcomeOf)).toEqual(times(40, MiB));
+  expect(node.proposed[39]!.options?.timeoutMs).toBe(4000);
+});
+
+it('pipelines commands once their results have been small', async () => {
+  const { node, propose } = setUp(small);
+  propose(16);
+  await settled();
+  node.onPropose = () => new Promise(() => {});
+  propose(1000);
+  expect(node.proposed).toHaveLength(1016);
+});
+
+it('does not delay other clients', async () => {
+  const { node, service, propose } = setUp(large);
+  propose(40);
+  await settled();
+  const other: Caller = { token: undefined, nodeId: undefined, logRejection() {} };
+  ask((call) => service(Object.assign(call, { whenRoom() {} })), proposal('other'), other);
+  expect(node.proposed).toHaveLength(17);
+});
+
+it('starts the next commands after errors', async () => {
+  const { node, send, propose } = setUp(small);
+  node.onPropose = () => Promise.reject(new Error('failed'));
+  const invalid = kvV1.Request.encode({ propose: {} }).finish();
+  const calls = [...propose(40), ...times(40, invalid).map(send), ...propose(1)];
+  await settled();
+  expect(calls.map(({ ends }) => ends)).toEqual(times(81, 1));
+});
+
+it('never starts a delayed command that has expired or was canceled', async () => {
+  const { clock, node, send, propose, receiveAll } = setUp(large);
+  propose(16);
+  const expired = send(requestOf(proposal('expired'), 100));
+  send(proposal('canceled')).oncancel!();
+  await clock.advance(100);
+  await receiveAll();
+  expect(node.proposed).toHaveLength(16);
+  expect(expired.response?.error).toMatchObject({ code: 'RAFT_OVERLOADED', maybeDone: false });
+});
+
+it('frees the results of canceled calls, whether they arrive before or after the cancellation', async () => {
+  const { node, propose } = setUp(large);
+  for (const call of propose(16)) call.oncancel!();
+  await settled();
+  const calls = propose(20);
+  await settled();
+  for (const call of calls) call.oncancel!();
+  await settled();
+  expect(node.proposed).toHaveLength(16 + 8);
+  propose(20);
+  expect(node.proposed).toHaveLength(16 + 8 + 8);
+});
+
+it('keeps unexpectedly large results for a client that reads them', async () => {
+  const { clock, propose, receiveAll, mislead } = setUp(large);
+  await mislead();
+  const calls = propose(40);
+  await clock.advance(249);
+  await receiveAll();
+  expect([calls.map(outcomeOf), clock.timers]).toEqual([times(40, MiB), 0]);
+});
+
+it('keeps only 16 MiB of unexpectedly large results for a client that has stalled', async () => {
+  const { clock, propose, receiveAll, mislead } = setUp(large);
+  await mislead();
+  const calls = propose(40);
+  await clock.advance(250);
+  await receiveAll();
+  expect(calls.map(outcomeOf)).toEqual([...times(16, MiB), ...times(24, 'RAFT_OVERLOADED')]);
+  expect(calls[39]!.response?.error?.maybeDone).toBe(true);
+});
+
+it('never keeps more than 256 MiB of results', async () => {
+  const { propose, mislead } = setUp(large);
+  await mislead();
+  const calls = propose(260);
+  await settled();
+  expect(calls.map(outcomeOf)).toEqual([...times(256, undefined), ...times(4, 'RAFT_OVERLOADED')]);
+});
+
+it('counts the results of batches, but only those that fit in the response', async () => {
+  const { node, send } = setUp(large);
+  const batch = encodeBatch({ timeoutMs: 5000 }, times(10, proposal('c')));
+  for (let count = 0; count < 4; count++) {
+    send(batch);
+    await settled();
+  }
+  // Each response has 4 MiB of results.
+  expect(node.proposed).toHaveLength(20);
+});
+
+it('keeps 4 MiB of query results, and repeats the other queries locally when the client reads', async () => {
+  const { node, send, propose, receiveAll } = setUp(large);
+  const calls = times(20, read).map(send);
+  await settled();
+  propose(1);
+  expect(node.proposed).toHaveLength(1);
+  node.onRead = async () => small;
+  await receiveAll();
+  expect(calls.map(outcomeOf)).toEqual([...times(4, MiB), ...times(16, small.length)]);
+  expect(node.reads.map(({ options }) => options?.level)).toEqual([
+    ...times(20, 'linearizable'),
+    ...times(16, 'local'),
+  ]);
+});
