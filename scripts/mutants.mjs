@@ -2,10 +2,10 @@
 //
 // Mutation testing: applies one mutant at a time (from tests/mutants/*.json and packages/core/test/mutants/mutants.json)
 // to a copy of the sources, and reports what kills it. The killers are tried in order: the package's quick tests, the
-// cluster simulator (on real files for the file backend), the Raft core simulator, and the slow tests. A slow test that
-// the mutant names runs before the simulators.
+// cluster simulator (on real files for the file backend), the Raft core simulator, the recovery simulator, and the slow
+// tests. A slow test that the mutant names runs before the simulators.
 //
-//   --seeds  the number of seeds for the cluster simulator (default 80)
+//   --seeds  the number of seeds for the cluster and recovery simulators (default 80)
 //   --all    run every killer instead of stopping at the first that detects the mutant
 //   --by     run only the killers whose name starts with this text
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -93,6 +93,7 @@ const allKillers = [
     runsBuild: true,
     detect: ({ file }) => (packageOf(file) === 'packages/core' ? simulate('core', '900') : undefined),
   },
+  { name: 'simulator of recovery', runsBuild: true, detect: () => simulate('recovery') },
   { name: 'slow test', runsBuild: true, detect: (mutant) => failing(mutant, 'slow') },
 ];
 const killers = allKillers.filter(({ name }) => name.startsWith(values.by));

@@ -21,11 +21,34 @@ const hashes = (lines: readonly string[]): string[] => lines.filter((line) => /^
 
 describe('simulated clusters', () => {
   it('of five nodes keep their invariants over 300 seeds that cover every fault and feature', () => {
-    const { code, lines } = simulate(['--from', '1001', '--seeds', '300', '--nodes', '5', '--demand-coverage']);
+    const { code, lines } = simulate([
+      '--level',
+      'node',
+      '--from',
+      '1001',
+      '--seeds',
+      '300',
+      '--nodes',
+      '5',
+      '--demand-coverage',
+    ]);
     if (code !== 0) throw new Error(lines.join('\n'));
     console.log(lines.at(-1));
     expect(lines.at(-1)).toMatch(/^300 seeds passed in .* leader changes, .* operations checked$/);
   }, 900_000);
+
+  it('serve a steady load again soon after each kind of fault', () => {
+    const { code, lines } = simulate(['--level', 'recovery', '--seeds', '40', '--demand-coverage']);
+    if (code !== 0) throw new Error(lines.join('\n'));
+    console.log(lines.at(-1));
+  }, 300_000);
+
+  it('run at the node level and then at the recovery level by default', () => {
+    expect(simulate(['--seeds', '1']).lines.filter((line) => line.startsWith('1 seeds passed'))).toEqual([
+      expect.stringContaining('leader changes'),
+      expect.stringMatching(/longest recovery \d+ ms \(seed 1\)/),
+    ]);
+  }, 300_000);
 
   it('are deterministic across processes and Node.js options', () => {
     const plain = simulate(['--seeds', '12', '--hashes']);

@@ -1,7 +1,7 @@
 import { ChannelError } from '@raft/core';
 import type { Address, CallHandler, Channel, Clock, Connector } from '@raft/core';
 import { kvV1 } from '@raft/proto';
-import { LocalChannel } from './local-channel.js';
+import { LocalChannel } from '@raft/service/internal';
 
 /** The address of the node in this process. */
 export const localAddress: Address = 'local';

@@ -1,10 +1,10 @@
 import { kvV1 } from '@raft/proto';
+import { LocalChannel } from '@raft/service/internal';
 import { channelSuite } from '@raft/testkit';
 import { testSuite } from '@raft/testkit/vitest';
 import { expect, it, vi } from 'vitest';
 import { virtualClock } from '../../kv/test/support/clock.js';
 import { watch } from '../../kv/test/support/outcome.js';
-import { LocalChannel } from '../src/local-channel.js';
 import { localAddress, localConnector } from '../src/local-connector.js';
 
 const status = kvV1.Request.encode({ timeoutMs: 7, status: {} }).finish();

@@ -23,6 +23,7 @@ export { ResponseThrottle, TaskThrottle, whenRoom } from './server/throttle.js';
 export { findToken, hashToken } from './server/token-hash.js';
 export { transferBeforeStop } from './transfer-before-stop.js';
 export { nextIteration } from './event-loop.js';
+export { LocalChannel } from './local-channel.js';
 export { batchElementBytes, decodeBatchResponse, encodeBatch, maxBatchBytes, maxBatchCommands } from './wire/batch.js';
 export { withMessage } from './wire/errors.js';
 export { parseReadLevel, readLevelFrom, readLevelToProto } from './wire/read-level.js';

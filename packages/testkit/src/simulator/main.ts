@@ -3,17 +3,19 @@ import { runBatch } from './batch/batch.js';
 import type { Run } from './batch/levels.js';
 import { checkInteger, MAX_SEED } from './shared/options.js';
 
-const usage = `pnpm simulate [--level node|core|membership] [--seeds N] [--from SEED] [--nodes N] [--workers N]
+const usage = `pnpm simulate [--level node|core|membership|recovery] [--seeds N] [--from SEED] [--nodes N] [--workers N]
               [--faults 0,1,…|none] [--demand-coverage] [--hashes] [--log] [--brief] [--seed-timeout MS]
 Runs one cluster per seed under simulated faults, and stops at the first failure. The clusters consist of whole nodes,
-or with --level core of bare Raft cores. With --level membership, they form and resize by discovery.`;
+or with --level core of bare Raft cores. With --level membership, they form and resize by discovery. With
+--level recovery, they must serve a steady load again soon after each fault. Without --level, the seeds run at the
+node level and then at the recovery level; --faults, --hashes and --log select only the node level.`;
 
 function parse() {
   return parseArgs({
     // pnpm also passes the "--" that separates its own flags.
     args: process.argv.slice(2).filter((argument) => argument !== '--'),
     options: {
-      level: { type: 'string', default: 'node' },
+      level: { type: 'string' },
       seeds: { type: 'string', default: '1000' },
       from: { type: 'string', default: '1' },
       nodes: { type: 'string' },
@@ -44,7 +46,7 @@ async function main(): Promise<number> {
     }
     const { nodes, workers, faults } = values;
     const batch = {
-      level: values.level as Run['level'],
+      level: (values.level ?? 'node') as Run['level'],
       seeds: whole('seeds', values.seeds, 1, MAX_SEED + 1),
       from: whole('from', values.from, 0, MAX_SEED),
       nodes: nodes === undefined ? undefined : whole('nodes', nodes, 1, 9),
@@ -62,7 +64,9 @@ async function main(): Promise<number> {
       seedTimeoutMs: whole('seed-timeout', values['seed-timeout'], 1, MAX_SEED),
       command: 'pnpm simulate',
     };
-    return await runBatch(batch, console.log);
+    const isAboutOneLevel = values.level !== undefined || faults !== undefined || values.hashes || values.log;
+    const code = await runBatch(batch, console.log);
+    return code !== 0 || isAboutOneLevel ? code : await runBatch({ ...batch, level: 'recovery' }, console.log);
   } catch (error) {
     console.error(`${error instanceof Error ? error.message : String(error)}\n${usage}`);
     return 2;

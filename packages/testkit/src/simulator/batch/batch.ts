@@ -9,6 +9,7 @@ import { messageOf } from '../shared/violation.js';
 import { execute, levels } from './levels.js';
 import type { Run } from './levels.js';
 import { failureReport, replay, summary } from './report.js';
+import type { Totals } from './report.js';
 import type { Task } from './worker.js';
 
 export interface BatchOptions {
@@ -48,7 +49,7 @@ export interface BatchOptions {
   readonly command?: string | undefined;
 }
 
-/** The membership level runs no code of the caller's, so only `pnpm simulate` offers it. */
+/** The membership and recovery levels run no code of the caller's, so only `pnpm simulate` offers them. */
 type Batch = Omit<BatchOptions, 'level'> & { readonly level?: Run['level'] | undefined };
 
 /** A run that ended without a result, by a timeout or a crash of its thread. */
@@ -67,7 +68,8 @@ export function simulateMany(options: BatchOptions, print: (line: string) => voi
 
 export async function runBatch(options: Batch, print: (line: string) => void): Promise<number> {
   const { level = 'node', stateMachine, storage } = options;
-  if (!Object.hasOwn(levels, level)) throw new RangeError(`invalid level "${level}": must be node, core or membership`);
+  if (!Object.hasOwn(levels, level))
+    throw new RangeError(`invalid level "${level}": must be node, core, membership or recovery`);
   if (level !== 'node' && (stateMachine ?? storage) !== undefined)
     throw new RangeError(`the stateMachine and storage options are not supported at the ${level} level`);
   checkInteger('from', options.from, 0, MAX_SEED);
@@ -83,13 +85,15 @@ export async function runBatch(options: Batch, print: (line: string) => void): P
   }
   const start = performance.now();
   const coverage = levels[level].coverage(stateMachine === undefined);
-  const totals = { seeds: 0, steps: 0, virtualMs: 0, operations: 0 };
+  const totals: Totals = { seeds: 0, steps: 0, virtualMs: 0, operations: 0 };
   const failed = await runAll(options, (result) => {
     coverage.add(result);
     totals.seeds++;
     totals.steps += result.steps;
     totals.virtualMs += result.virtualMs;
     totals.operations += result.operations ?? 0;
+    const { recoveryMs: ms = 0, seed } = result;
+    if (ms > (totals.longestRecovery?.ms ?? 0)) totals.longestRecovery = { ms, seed };
     for (const line of result.log) print(line);
     if (options.hashes === true) print(`${result.seed} ${result.hash}`);
   });

@@ -7,12 +7,14 @@ import { faultNames } from '../node/faults/faults.js';
 import type { SimulationOptions } from '../node/options.js';
 import { drawProfile } from '../node/profile.js';
 import { simulate } from '../node/simulation.js';
+import { drawRecoveryProfile } from '../recovery/profile.js';
+import { recoveryCoverage, simulateRecovery } from '../recovery/simulation.js';
 import type { SituationCounter } from '../shared/coverage.js';
 import type { DrawProfile, RunResult } from '../shared/options.js';
 
 /** One run of a batch. */
 export interface Run extends SimulationOptions {
-  readonly level: 'node' | 'core' | 'membership';
+  readonly level: 'node' | 'core' | 'membership' | 'recovery';
 }
 
 interface Level {
@@ -26,6 +28,7 @@ export const levels: Readonly<Record<Run['level'], Level>> = {
   node: { simulate, drawProfile, coverage: (isKvStore) => new Coverage(faultNames, { isKvStore }) },
   core: { simulate: simulateCore, drawProfile: drawCoreProfile, coverage: () => new CoreCoverage() },
   membership: { simulate: simulateMembership, drawProfile: drawMembershipProfile, coverage: membershipCoverage },
+  recovery: { simulate: simulateRecovery, drawProfile: drawRecoveryProfile, coverage: recoveryCoverage },
 };
 
 export const execute = async (run: Run): Promise<RunResult> => levels[run.level].simulate(run);

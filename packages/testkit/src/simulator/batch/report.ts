@@ -23,6 +23,7 @@ export interface Totals {
   steps: number;
   virtualMs: number;
   operations: number;
+  longestRecovery?: { readonly ms: number; readonly seed: number };
 }
 
 /** Shrinks a failure and reports its last events, the files with the whole log and history, and how to reproduce it. */
@@ -84,6 +85,7 @@ export function replay(
  */
 export function summary(totals: Totals, coverage: SituationCounter, seconds: number): string[] {
   const { counts, missing } = coverage;
+  const { longestRecovery: longest } = totals;
   const hoursPerMinute = totals.virtualMs / 3_600_000 / (seconds / 60);
   return [
     ...coverage.table(),
@@ -93,6 +95,7 @@ export function summary(totals: Totals, coverage: SituationCounter, seconds: num
       `${hoursPerMinute.toFixed(2)} simulated hours per minute`,
       `${Math.round(totals.steps / seconds)} events per second`,
       ...Object.entries(highlights).flatMap(([name, label]) => (name in counts ? `${counts[name]} ${label}` : [])),
+      ...(longest ? [`longest recovery ${Math.round(longest.ms)} ms (seed ${longest.seed})`] : []),
       ...(totals.operations > 0 ? [`${totals.operations} operations checked`] : []),
     ].join(', '),
   ];

@@ -32,6 +32,8 @@ export interface RunResult {
   readonly counts: Readonly<Record<string, number>>;
   readonly history?: readonly Operation[];
   readonly operations?: number;
+  /** At the recovery level, the longest time that a client needed to recover from a fault. */
+  readonly recoveryMs?: number;
 }
 
 export type DrawProfile = (rng: Rng, nodes: number | undefined) => { readonly faults: readonly PlannedFault[] };

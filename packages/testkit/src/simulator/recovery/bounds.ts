@@ -1,0 +1,30 @@
+import { tcpTimeouts } from './network.js';
+import type { RecoveryProfile } from './profile.js';
+import { backoffMs } from './transport.js';
+
+/** The times that a run demands, in milliseconds. None of them depends on the timeout of a call. */
+export interface Bounds {
+  /** For one read or write in a healthy cluster. */
+  readonly callMs: number;
+  /** The extra delay after a reset that leaves the leader in place. */
+  readonly resetMs: number;
+  /** From the end of any other fault, or from the election that it causes, until calls take `callMs` again. */
+  readonly recoveryMs: number;
+  /** Replaces `recoveryMs` for a remote client whose server goes silent, which only a timeout reveals. */
+  readonly silentServerMs: number;
+  /** From the start or the end of a fault until the cluster has a lasting leader. It allows for split votes. */
+  readonly electionMs: number;
+}
+
+export function boundsOf({ roundTripMs, electionTimeoutMs }: RecoveryProfile): Bounds {
+  const resetMs = 200 + 4 * roundTripMs;
+  const recoveryMs = backoffMs.max + resetMs;
+  return {
+    // A follower confirms its leader, waits for its previous message, forwards the write, and learns of the commit.
+    callMs: 250 + 6 * roundTripMs,
+    resetMs,
+    recoveryMs,
+    silentServerMs: tcpTimeouts.clientSilenceMs + tcpTimeouts.handshakeMs + recoveryMs,
+    electionMs: recoveryMs + 6 * electionTimeoutMs.max,
+  };
+}

@@ -1,0 +1,29 @@
+import { RaftError } from '@raft/core';
+
+/** What was true from the start of a call to its end. */
+export interface Facts {
+  /** The same leader was connected to a quorum. */
+  readonly hadQuorum: boolean;
+  /** Every member that the client can ask knew a leader. */
+  readonly knewLeader: boolean;
+  /** The client had to be served, because it had had the time to recover from all faults. */
+  readonly wasHealthy: boolean;
+}
+
+/** No fault of these runs expires a session, fills a disk or changes the history, so any other code is false. */
+const possibleCodes: ReadonlySet<string> = new Set(['RAFT_TIMEOUT', 'RAFT_UNKNOWN_OUTCOME', 'RAFT_LEASE_LOST']);
+
+/** A timeout has one code for all causes, and names the cause in its message. Each claim has the fact that refutes it. */
+const claims: readonly (readonly [claim: RegExp, refutedBy: keyof Facts, truth: string])[] = [
+  [/(?:not reach a|no|without a) quorum/, 'hadQuorum', 'the leader had a quorum'],
+  [/leader changed/, 'wasHealthy', 'the leader stayed the same'],
+  [/lost leadership/, 'wasHealthy', 'the leader stayed the same'],
+  [/no leader is known/, 'knewLeader', 'the leader was known'],
+  [/overloaded/, 'wasHealthy', 'the load was light'],
+];
+
+/** Returns the truth if the error names a false cause. */
+export function refute(error: unknown, facts: Facts): string | undefined {
+  if (!(error instanceof RaftError && possibleCodes.has(error.code))) return 'no fault explains this error';
+  return claims.find(([claim, fact]) => facts[fact] && claim.test(error.message))?.[2];
+}
