@@ -244,6 +244,16 @@ describe('a peer that is a group member', () => {
     expect(down).toEqual([]);
   });
 
+  test('is redialed without a pause after an attempt that took longer than the backoff', () => {
+    peers.setPeers('g', at(['2', 'two:1']));
+    for (let attempt = 1; attempt <= 10; attempt++) {
+      expect(links).toHaveLength(attempt);
+      advance(3000);
+      links.at(-1)!.events.closed({ reason: 'no handshake within 3000 ms', opened: false, refused: false });
+      advance(0);
+    }
+  });
+
   test('is dialed at a new address immediately, even during backoff', () => {
     peers.setPeers('g', at(['2', 'old:2']));
     links[0]!.events.closed({ reason: 'away', opened: false, refused: false });

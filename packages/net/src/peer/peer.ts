@@ -102,6 +102,7 @@ export class Peer {
   #link: PeerLink | undefined;
   /** Set while messages can be sent. */
   #writer: PeerWriter | undefined;
+  #dialedAt = 0;
   #openedAt = 0;
   #retry: Timer | undefined;
   /** Whether the link is being closed because the peer's address changed. */
@@ -209,7 +210,8 @@ export class Peer {
   }
 
   #dial(): void {
-    const { self, advertised, dial } = this.#context;
+    const { self, advertised, dial, clock } = this.#context;
+    this.#dialedAt = clock.now();
     const foundAt = this.#address === this.#named ? undefined : this.#address;
     const hello: Hello = { kind: 'peer', ...self, targetId: this.id, address: advertised(), foundAt };
     this.#link = dial(this.#address, self.secret?.prove(hello) ?? hello, this.queue, {
@@ -249,7 +251,10 @@ export class Peer {
     if (!this.#isAbsent()) this.#warn(end);
     this.#failed.clear();
     this.#address = this.#named;
-    this.#retry = clock.setTimer(clock.now() + this.#backoff.next(), () => this.retryNow());
+    // The backoff counts from the start of a failed attempt. One that timed out in a partition has waited long enough,
+    // and a further pause would only delay the recovery.
+    const retryAt = (end.opened ? clock.now() : this.#dialedAt) + this.#backoff.next();
+    this.#retry = clock.setTimer(Math.max(retryAt, clock.now()), () => this.retryNow());
     if (end.opened) down(this.id);
   }
 
