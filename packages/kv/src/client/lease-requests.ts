@@ -17,6 +17,13 @@ export function attemptMsFor(ttlMs: number): number {
 }
 
 /**
+ * How long the client keeps trying to learn the outcome of a lock's grant, or to revoke a lease. This does not depend on
+ * the TTL: a grant or renewal that was appended just before an outage commits after it, and only then starts its TTL.
+ * A lease that the client had given up on would block its lock for that long, in a cluster that is healthy again.
+ */
+export const maxOutageMs = 60_000;
+
+/**
  * Prepares a write that is safe to apply twice. It is sent without a session, so it neither waits behind the
  * application's writes nor fails when the session expires.
  */

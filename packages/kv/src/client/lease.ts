@@ -14,7 +14,7 @@ export interface Lease {
    * stop while the machine is suspended, so only a fencing token protects against a suspend.
    */
   isHeld(): boolean;
-  /** Ends the lease and deletes its keys. If the call times out, the client keeps trying until the TTL ends. */
+  /** Ends the lease and deletes its keys. If the call times out, the client keeps trying in the background. */
   revoke(): Promise<void>;
   /** Like {@link revoke}, but logs a failure instead of rejecting. */
   [Symbol.asyncDispose](): Promise<void>;

@@ -24,6 +24,11 @@ interface GrantRequest {
   readonly standby?: boolean;
 }
 
+export interface GrantOptions extends CallOptions {
+  /** Receives the error of each attempt that is retried. */
+  readonly onRetry?: ((error: RaftError) => void) | undefined;
+}
+
 interface Granted {
   readonly lease: HeldLease;
   readonly holdsLock: boolean;
@@ -67,17 +72,18 @@ export class Leases {
 
   async create(options: LeaseOptions): Promise<HeldLease> {
     checkOptions('lease', options, [...callOptionNames, 'ttlMs']);
-    return (await this.grant({ ttlMs: leaseTtl(options.ttlMs) }, options))!.lease;
+    const { ttlMs, timeoutMs, signal } = options;
+    return (await this.grant({ ttlMs: leaseTtl(ttlMs) }, { timeoutMs, signal }))!.lease;
   }
 
   /**
    * Resolves with undefined if `ifFree` prevented the grant. The signal does not cancel the request, because only its
    * response tells which lease to revoke.
    */
-  async grant(request: GrantRequest, { timeoutMs, signal }: CallOptions): Promise<Granted | undefined> {
+  async grant(request: GrantRequest, { signal, ...options }: GrantOptions): Promise<Granted | undefined> {
     this.#shutdown.signal.throwIfAborted();
     if (signal?.aborted === true) throw abortedError(signal);
-    const granting = this.#shutdown.track(this.#grant(request, timeoutMs));
+    const granting = this.#shutdown.track(this.#grant(request, options));
     try {
       return await unlessAborted(granting, signal);
     } catch (error) {
@@ -92,7 +98,10 @@ export class Leases {
     }
   }
 
-  async #grant({ permits = 1, ...grant }: GrantRequest, timeoutMs: number | undefined): Promise<Granted | undefined> {
+  async #grant(
+    { permits = 1, ...grant }: GrantRequest,
+    { timeoutMs, onRetry }: GrantOptions,
+  ): Promise<Granted | undefined> {
     const { history: known, options } = this.#dispatcher;
     const { ttlMs, lock } = grant;
     const body = { ...grant, owner: this.label };
@@ -104,6 +113,7 @@ export class Leases {
       kind: 'command',
       attemptMs: attemptMsFor(ttlMs),
       needsUpgrade: true,
+      ...(onRetry && { onRetry }),
     } as const;
     const sentAt = options.clock.now();
     const { id, holdsLock } = await this.#dispatcher.call(request, { timeoutMs });
@@ -128,7 +138,8 @@ export class Leases {
     const { id, ttlMs } = lease;
     for (let round = 0; round < maxConfirmations; round++) {
       lease.sentAt = clock.now();
-      if ((await this.#renewer.send([lease], ttlMs)).length > 0) break;
+      const missing = await this.#renewer.send([lease], ttlMs);
+      if (missing.length > 0) throw new LeaseLostError(`lease ${id} was lost: it expired or was revoked`);
       if (clock.now() - lease.sentAt <= ttlMs / 2) return;
     }
     throw new LeaseLostError(`lease ${id} was lost: the cluster responds too slowly for a TTL of ${ttlMs} ms`);

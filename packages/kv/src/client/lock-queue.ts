@@ -2,9 +2,9 @@ import { type CallOptions, RaftError, TimeoutError } from '@raft/core';
 import { type Dispatcher, protoRequest } from '@raft/service/internal';
 import type { KeyValueResponse } from '../wire/response.js';
 import { LockBatcher } from './lock-batcher.js';
-import { attemptMsFor } from './lease-requests.js';
+import { attemptMsFor, maxOutageMs } from './lease-requests.js';
 import type { HeldLease } from './lease.js';
-import type { Leases } from './leases.js';
+import type { GrantOptions, Leases } from './leases.js';
 import { abortedError, LinkedController } from './signals.js';
 
 /** The validated arguments of a call. */
@@ -26,6 +26,11 @@ export interface Conditions {
   readonly unless?: (options: CallOptions) => Promise<boolean>;
 }
 
+interface WaitOptions extends GrantOptions {
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal;
+}
+
 /** After these errors, a waiter joins the queue again with a new lease. */
 const transientCodes: ReadonlySet<string> = new Set([
   'RAFT_TIMEOUT',
@@ -36,7 +41,6 @@ const transientCodes: ReadonlySet<string> = new Set([
 ]);
 
 const maxPollMs = 10_000;
-const maxGrantMs = 60_000;
 
 /** Waits for locks. A lock is a queue of leases in the cluster, and the first `permits` leases hold it. */
 export class LockQueue {
@@ -57,8 +61,7 @@ export class LockQueue {
     const { clock, backoffMs, logger } = this.#dispatcher.options;
     const { timeoutMs } = request;
     const waiting = new LinkedController(request.signal, this.#closing);
-    // A grant with an unknown outcome would block the queue for its TTL, so it is worth retrying for that long.
-    const callMs = Math.max(this.#dispatcher.options.timeoutMs, Math.min(request.ttlMs, maxGrantMs));
+    const callMs = Math.max(this.#dispatcher.options.timeoutMs, Math.min(request.ttlMs, maxOutageMs));
     const options = { timeoutMs: callMs, signal: waiting.signal };
     let isAdmitted = false;
     let lastError: RaftError | undefined;
@@ -68,6 +71,12 @@ export class LockQueue {
       const message = `timed out after ${timeoutMs} ms while waiting for the lock`;
       waiting.abort((timeout = new TimeoutError(message, { cause: lastError })));
     };
+    const noteFailure = (error: RaftError): void => {
+      if (lastError === undefined) {
+        logger('warn', `could not acquire a lock; retrying: ${error.message}`, { event: 'lock_retry', error });
+      }
+      lastError = error;
+    };
     const timer = timeoutMs === undefined ? undefined : clock.setTimer(clock.now() + timeoutMs, expire);
     try {
       for (;;) {
@@ -76,17 +85,14 @@ export class LockQueue {
             if (await unless(options)) return undefined;
             isAdmitted = true;
           }
-          return await this.#queue(request, ifFree, options);
+          return await this.#queue(request, ifFree, this.#grantOptions(options, noteFailure));
         } catch (error) {
           if (waiting.signal.aborted) throw timeout ?? abortedError(waiting.signal);
           if (!(error instanceof RaftError)) throw error;
           // `maxInFlight` rejects new calls. It must not end one that is already waiting.
           const isCrowdedOut = isAdmitted && error.code === 'RAFT_OVERLOADED';
           if (!isCrowdedOut && !transientCodes.has(error.code)) throw error;
-          if (lastError === undefined) {
-            logger('warn', `could not acquire a lock; retrying: ${error.message}`, { event: 'lock_retry', error });
-          }
-          lastError = error;
+          noteFailure(error);
           isAdmitted = true;
         }
         await this.#dispatcher.pause(backoffMs.max, waiting.signal);
@@ -104,12 +110,22 @@ export class LockQueue {
     return releasing;
   }
 
+  /**
+   * A grant with an unknown outcome would block the queue for its TTL. In a session, a retry reveals the outcome, so the
+   * grant outlasts its timeout, after which its failed attempts are reported.
+   */
+  #grantOptions(options: WaitOptions, report: (error: RaftError) => void): WaitOptions {
+    if (this.#dispatcher.sessionId === undefined) return options;
+    const { clock } = this.#dispatcher.options;
+    const overdueAt = clock.now() + options.timeoutMs;
+    const onRetry = (error: RaftError): void => {
+      if (clock.now() >= overdueAt && !options.signal.aborted) report(error);
+    };
+    return { ...options, timeoutMs: Math.max(options.timeoutMs, maxOutageMs), onRetry };
+  }
+
   /** Joins the queue once, and leaves it again on any failure. */
-  async #queue(
-    request: LockRequest,
-    ifFree: boolean,
-    options: CallOptions & { readonly signal: AbortSignal },
-  ): Promise<HeldLease | undefined> {
+  async #queue(request: LockRequest, ifFree: boolean, options: WaitOptions): Promise<HeldLease | undefined> {
     const { lock, permits, ttlMs, standby = false } = request;
     const { signal } = options;
     const grant = () => this.#leases.grant({ ttlMs, lock, ifFree, permits, ...(standby && { standby }) }, options);

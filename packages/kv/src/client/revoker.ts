@@ -3,7 +3,7 @@ import { MAX_TIMER_MS } from '@raft/core/internal';
 import type { Dispatcher } from '@raft/service/internal';
 import { LeaseLostError } from '../errors.js';
 import type { KeyValueResponse } from '../wire/response.js';
-import { attemptMsFor, idempotentWrite, isFull, revokeRequest } from './lease-requests.js';
+import { attemptMsFor, idempotentWrite, isFull, maxOutageMs, revokeRequest } from './lease-requests.js';
 import type { HeldLease } from './lease.js';
 import type { Shutdown } from './shutdown.js';
 
@@ -35,7 +35,7 @@ export class Revoker {
           if (!lease.history.isCurrent) return false;
           this.#revocations.delete(lease);
           if (error instanceof TimeoutError || error instanceof UnknownOutcomeError || isFull(error)) {
-            void this.#shutdown.track(this.#retryUntilExpiry(lease));
+            void this.#shutdown.track(this.#keepRevoking(lease));
           }
           throw error;
         },
@@ -66,13 +66,15 @@ export class Revoker {
     this.#dispatcher.options.logger('warn', message, { event: 'lease_not_revoked', error });
   }
 
-  /** Without this, a short outage would keep a released lock from its waiters for a whole TTL. */
-  async #retryUntilExpiry(lease: HeldLease): Promise<void> {
+  /** Without this, an outage would keep a released lock from its waiters for a whole TTL. */
+  async #keepRevoking(lease: HeldLease): Promise<void> {
     if (this.#retried.has(lease)) return;
     this.#retried.add(lease);
     const request = idempotentWrite('revokeLease', { id: lease.id }, lease);
+    const { clock } = this.#dispatcher.options;
+    const giveUpAt = Math.max(lease.sentAt + lease.ttlMs, clock.now() + maxOutageMs);
     for (;;) {
-      const timeoutMs = Math.min(lease.sentAt + lease.ttlMs - this.#dispatcher.options.clock.now(), MAX_TIMER_MS);
+      const timeoutMs = Math.min(giveUpAt - clock.now(), MAX_TIMER_MS);
       if (timeoutMs <= 0) return;
       try {
         await this.#dispatcher.call(request, { timeoutMs }, 'own');

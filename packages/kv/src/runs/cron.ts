@@ -66,7 +66,7 @@ const errorPauseMs = 1000;
 /** Implements `cluster.cron`. Throws `RAFT_INVALID_ARGUMENT`. */
 export function startCron(kv: KvClient, { name, job, options, graceMs, ...definition }: CronDefinition): CronJob {
   const { dispatcher, locks } = clientParts.get(kv)!;
-  const { clock, logger } = dispatcher.options;
+  const { clock, logger, backoffMs } = dispatcher.options;
   checkType('name', name, 'string');
   checkName('name', name);
   checkOptions('cron', options, optionNames);
@@ -143,9 +143,12 @@ export function startCron(kv: KvClient, { name, job, options, graceMs, ...defini
       } catch (error) {
         if (stopping.signal.aborted && (error instanceof AbortedError || error instanceof LeaseLostError)) break;
         // A lost lock is routine: the run learns of it through its signal, and the next holder records it.
-        const isRoutine = error instanceof LeaseLostError;
-        if (!isRoutine && failures++ === 0) setup.report('cannot be scheduled', error);
-        sleepMs = Math.min(errorPauseMs * 2 ** Math.max(0, failures - 1), maxSleepMs);
+        if (error instanceof LeaseLostError) {
+          sleepMs = backoffMs.max;
+        } else {
+          if (failures === 0) setup.report('cannot be scheduled', error);
+          sleepMs = Math.min(errorPauseMs * 2 ** failures++, maxSleepMs);
+        }
       }
       await dispatcher.pause(sleepMs, stopping.signal);
     }
