@@ -20,6 +20,7 @@ const benchmarks = {
   table: 'throughput and latency by number of callers, compared with another commit, TLS or etcd',
   cost: 'CPU time of a write or a read, by stage',
   overload: 'load shedding at ten times the sustainable load',
+  recovery: 'time until writes, locks and cron work again after a network fault or a crash',
   coordination: 'lock handoffs, transactions, key expiry and live leases, compared with etcd and Redis',
   etcd: 'writes and reads through --etcd-listen, compared with etcd under the same load generator',
   embedded: 'latency, lock handoffs and start-up of joinCluster, on the leader and on followers',

@@ -15,6 +15,9 @@ import { UsageError } from './flags.mjs';
 export const root = resolve(import.meta.dirname, '../..');
 export const clientProgram = join(root, 'apps/client/dist/main.js');
 
+/** Milliseconds on a monotonic clock that all processes share. */
+export const now = () => Number(process.hrtime.bigint()) / 1e6;
+
 /** @param {string} name */
 export const workerProgram = (name) => join(root, `bench/workers/${name}.mjs`);
 

@@ -1,4 +1,5 @@
-// An application instance for `pnpm bench embedded` and `members`:   node embedded-instance.mjs URL-OF-@raft/embedded
+// An application instance for `pnpm bench embedded`, `members` and `recovery`:
+//   node embedded-instance.mjs URL-OF-@raft/embedded
 // It reports its import time, then runs the tasks that its parent sends, one at a time.
 const importStartedAt = performance.now();
 /** @type {typeof import('@raft/embedded')} */
@@ -9,6 +10,8 @@ const importMs = performance.now() - importStartedAt;
 const { pbkdf2 } = await import('node:crypto');
 const { setImmediate: nextIteration } = await import('node:timers/promises');
 const { runClosedLoop, value } = await import('./closed-loop.mjs');
+const { startSteadyWork } = await import('./steady-work.mjs');
+const { now } = await import('../harness/processes.mjs');
 
 /** @typedef {typeof tasks} Tasks */
 /** @typedef {keyof typeof operations} Operation */
@@ -17,6 +20,8 @@ const { runClosedLoop, value } = await import('./closed-loop.mjs');
 let cluster;
 /** @type {import('@raft/core').JobContext} */
 let held;
+/** @type {ReturnType<typeof startSteadyWork>} */
+let steadyWork;
 let jobs = 0;
 /** @type {string[]} */
 let discovered = [];
@@ -86,7 +91,6 @@ const tasks = {
    * @param {{ contenders: number, seconds: number }} load
    */
   async contend({ contenders, seconds }) {
-    const now = () => Number(process.hrtime.bigint()) / 1e6;
     /** @type {{ holder: string, from: number, to: number }[]} */
     const holds = [];
     await runClosedLoop({ callers: contenders, seconds, warmUp: 0 }, (_, caller) =>
@@ -122,6 +126,17 @@ const tasks = {
     });
     return { latencies: await Promise.all(loops), isLockLost: !held.isHeld() };
   },
+
+  /** @param {number} writesPerSecond */
+  async startSteadyWork(writesPerSecond) {
+    steadyWork = startSteadyWork(cluster, writesPerSecond);
+  },
+
+  /** @param {string} name */
+  replaceSharedJob: (name) => steadyWork.replaceSharedJob(name),
+
+  /** @param {number} time */
+  steadyWorkSince: async (time) => steadyWork.since(time),
 };
 
 process.on('disconnect', () => process.exit());

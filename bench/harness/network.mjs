@@ -1,0 +1,102 @@
+// A wide-area network on loopback: one TCP proxy in front of each member, which adds latency and injects faults.
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { addressOf } from './processes.mjs';
+
+/** @import { Socket } from 'node:net' */
+
+/** Linux's first retransmission timeout for a SYN, and what it adds to the round-trip time for data. */
+const synTimeoutMs = 1000;
+const minRetransmitMs = 200;
+
+/**
+ * A proxy tells who is connecting by searching the handshake for the ids, so they must be distinctive.
+ * @param {Record<string, string>} listeners The address that each member listens on, by id.
+ * @param {number} roundTripMs
+ */
+export async function startNetwork(listeners, roundTripMs) {
+  /** @type {Set<Socket>} */
+  const sockets = new Set();
+  let stalled = Promise.resolve();
+  /** @type {string | undefined} */
+  let isolated;
+
+  /**
+   * Resolves when a packet that was sent at `sentAt` arrives. A partition drops packets, and TCP retransmits them with
+   * exponential backoff, so a connection does not resume at the moment that the partition heals.
+   * @type {(ends: string[], sentAt: number, retransmitMs: number) => Promise<void>}
+   */
+  async function travel(ends, sentAt, retransmitMs) {
+    const leftMs = sentAt + roundTripMs / 2 - performance.now();
+    if (leftMs > 0) await sleep(leftMs);
+    await stalled;
+    for (let waitMs = retransmitMs; ends.some((id) => id === isolated); waitMs *= 2) {
+      await sleep(waitMs, undefined, { ref: false });
+    }
+  }
+
+  /** @type {(from: Socket, to: Socket, ends: string[]) => void} */
+  function relay(from, to, ends) {
+    let queue = Promise.resolve();
+    /** @param {() => unknown} deliver */
+    const send = (deliver) => {
+      const sentAt = performance.now();
+      queue = queue.then(() => travel(ends, sentAt, roundTripMs + minRetransmitMs)).then(() => void deliver());
+    };
+    from.on('data', (chunk) => send(() => to.write(chunk)));
+    from.on('close', () => send(() => to.destroy()));
+    from.resume();
+  }
+
+  /** @param {Socket} socket */
+  function track(socket) {
+    sockets.add(socket);
+    // Resets and refusals are expected, and reach the other side through `close`.
+    return socket.on('error', () => {}).on('close', () => sockets.delete(socket));
+  }
+
+  /** @type {(near: Socket, target: string, hello: Buffer) => Promise<void>} */
+  async function open(near, target, hello) {
+    near.pause().unshift(hello);
+    const ends = Object.keys(listeners).filter((id) => id === target || hello.includes(id));
+    // The TCP handshake takes one round trip.
+    await travel(ends, performance.now(), synTimeoutMs);
+    await sleep(roundTripMs / 2);
+    if (near.destroyed) return;
+    const [host, port] = listeners[target].split(':');
+    const far = track(connect({ host, port: Number(port), noDelay: true }));
+    relay(near, far, ends);
+    relay(far, near, ends);
+  }
+
+  const proxies = Object.keys(listeners).map((id) => ({
+    id,
+    server: createServer({ noDelay: true }, (near) => {
+      track(near).once('data', (/** @type {Buffer} */ hello) => void open(near, id, hello));
+    }).listen(0, '127.0.0.1'),
+  }));
+  await Promise.all(proxies.map(({ server }) => once(server, 'listening')));
+
+  function reset() {
+    for (const socket of sockets) socket.resetAndDestroy();
+  }
+
+  return {
+    /** The address at which the others reach each member. */
+    peers: Object.fromEntries(proxies.map(({ id, server }) => [id, addressOf(server)])),
+    /**
+     * Holds all traffic, and delivers it when the stall ends.
+     * @param {number} durationMs
+     */
+    stall: (durationMs) => (stalled = sleep(durationMs)),
+    /** @param {string} id */
+    isolate: (id) => void (isolated = id),
+    heal: () => void (isolated = undefined),
+    reset,
+    close() {
+      for (const { server } of proxies) server.close();
+      for (const socket of sockets) socket.destroy();
+    },
+  };
+}

@@ -1,0 +1,31 @@
+// Decides from a record of calls when a kind of work has recovered.
+
+/** @typedef {Omit<import('../workers/steady-work.mjs').Sample, 'work'>} Call */
+
+/**
+ * Returns the time from which calls succeed, and keep succeeding within `slowMs`, up to the end of the observation.
+ * That is -Infinity if no call failed or was slow, and Infinity if they have not recovered.
+ * @param {Call[]} calls In the order in which they started.
+ * @param {{ slowMs: number, until: number }} observation
+ */
+export function recoveredAt(calls, { slowMs, until }) {
+  const lastFailure = calls.findLastIndex(({ error }) => error !== undefined);
+  const late = calls
+    .slice(lastFailure + 1)
+    .filter(({ startedAt, endedAt = until }, at) => endedAt - startedAt > slowMs || (at === 0 && lastFailure >= 0));
+  const at = Math.max(...late.map(({ endedAt = Infinity }) => endedAt));
+  // One success proves little, so a prompt one must follow it.
+  const isConfirmed = calls.slice(lastFailure + 1).some(({ startedAt, endedAt }) => startedAt >= at && endedAt);
+  return isConfirmed ? at : Infinity;
+}
+
+/**
+ * Turns the runs of a cron job into calls, each of which waits for the next run.
+ * @param {Call[]} runs
+ * @param {number} from The start of the observation.
+ * @returns {Call[]}
+ */
+export function waitsBetween(runs, from) {
+  const times = [from, ...runs.map(({ startedAt }) => startedAt).toSorted((a, b) => a - b)];
+  return times.map((startedAt, at) => ({ startedAt, endedAt: times[at + 1] }));
+}
