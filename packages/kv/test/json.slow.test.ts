@@ -140,6 +140,23 @@ describe('update', () => {
     expect(results.map(({ value }) => value).sort((a, b) => a - b)).toEqual(results.map((_, n) => n + 1));
   });
 
+  it("follows the client's earlier writes and updates of its key", async () => {
+    const store = (await startCluster(['1'])).connect().json<string>('');
+    const append = (letter: string) => store.update('k', (old = '') => old + letter);
+    await store.set('k', 'old');
+    await Promise.all([store.delete('k'), store.set('k', 'a'), append('b'), append('c')]);
+    expect((await store.get('k'))?.value).toBe('abc');
+  });
+
+  it('lets its callback await a write of the same key', async () => {
+    const store = (await startCluster(['1'])).connect().json<number>('');
+    const result = await store.update('k', async (old) => {
+      if (old === undefined) await store.set('k', 1);
+      return (old ?? 0) + 1;
+    });
+    expect(result.value).toBe(2);
+  });
+
   it('keeps the lease or TTL of the key unless it is given another', async () => {
     const kv = (await startCluster(['1'])).connect();
     const store = kv.json<number>('');

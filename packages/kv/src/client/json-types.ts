@@ -58,7 +58,8 @@ export interface JsonStore<Value, Input = Value> {
   /**
    * Atomically replaces the value with the result of `change`, which is called again after each conflict. At most one
    * result is written. Without `ttlMs` or `lease`, the key keeps its lease, and its TTL starts again in full.
-   * `timeoutMs` covers all attempts, and defaults to 30,000.
+   * `timeoutMs` covers all attempts, and defaults to 30,000. The client's later writes can overtake an update, except
+   * for other updates of the same key.
    */
   update(
     key: string,

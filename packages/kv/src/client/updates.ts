@@ -15,7 +15,8 @@ export interface Attempt {
 
 /**
  * Retries read-modify-write attempts. A client's updates of one key run in call order, one at a time: if N of them
- * competed, each round would have one winner, and they would take N²/2 writes.
+ * competed, each round would have one winner, and they would take N²/2 writes. Other writes do not wait for an
+ * update, because its callback may be awaiting one of them.
  */
 export class Updates {
   readonly #dispatcher: KvDispatcher;
