@@ -14,7 +14,7 @@ export interface Source {
   readonly names: ReadonlySet<string>;
 }
 
-interface SyntaxNode {
+export interface SyntaxNode {
   readonly type: string;
   readonly [key: string]: unknown;
 }
@@ -31,7 +31,7 @@ export function parseSource(path: string, text: string): Source {
   return { imports, names };
 }
 
-function visit(node: SyntaxNode, see: (node: SyntaxNode) => void): void {
+export function visit(node: SyntaxNode, see: (node: SyntaxNode) => void): void {
   see(node);
   for (const key of visitorKeys[node.type] ?? []) {
     // Skip property names: `node.process` and `{ process: 1 }` do not reference the global.

@@ -1,5 +1,5 @@
+import { guardLogger } from '@raft/core/internal';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { read, repositoryFiles } from '../../../tests/repo/files.js';
 import { createLog } from '../src/node/log.js';
 import { describeError } from '../src/usage-error.js';
 
@@ -84,16 +84,12 @@ describe('the log', () => {
     expect(output.lines.map((line) => (JSON.parse(line) as { event?: string }).event)).toEqual(['role', undefined]);
   });
 
-  it('documents exactly the event names that the sources log', () => {
-    const sources = repositoryFiles()
-      .filter((path) => /^(packages\/(cli|core|net|service)|apps\/server)\/src\/.*\.ts$/.test(path))
-      .map((path) => read(path))
-      .join('');
-    const logged = [...sources.matchAll(/(?:(?<!on\()\bevent: |\blog\(\s*'\w+',\s+)'(\w+)'/g)].map(([, name]) => name);
-    const [table = ''] = /^\| event .*?\n\n/ms.exec(read('apps/server/README.md')) ?? [];
-    const documented = [...table.matchAll(/^\| `(\w+)`/gm)].map(([, name]) => name);
-    expect(documented).toContain('role');
-    expect(new Set(logged)).toEqual(new Set(documented));
+  it('prints an error with its message, code, stack and cause', () => {
+    const output = fakeOutput();
+    const error = Object.assign(new Error('outer', { cause: new Error('inner') }), { code: 'E_OUTER' });
+    guardLogger(createLog('info', output, {}).logger)('error', 'failed', { error });
+    const stack = expect.stringMatching(/log\.test\.ts.*caused by: Error: inner/s) as unknown;
+    expect(JSON.parse(output.lines[0]!)).toMatchObject({ error: { message: 'outer: inner', code: 'E_OUTER', stack } });
   });
 
   it('omits messages below the log level', () => {

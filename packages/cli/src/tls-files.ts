@@ -159,7 +159,10 @@ export class TlsFiles implements MutualTls {
       this.#pollsToSkip = retryPolls - 1;
       const reason = error instanceof Error ? error.message : String(error);
       if (reason !== this.#failure)
-        logger('error', `cannot reload TLS certificates, keeping the previous ones: ${reason}`);
+        logger('error', `cannot reload TLS certificates, keeping the previous ones: ${reason}`, {
+          event: 'tls_reload_failed',
+          error,
+        });
       this.#failure = reason;
     }
   }
@@ -175,7 +178,7 @@ export class TlsFiles implements MutualTls {
     this.#reported = undefined;
     logger('info', 'reloaded TLS certificates for new connections', { until: new Date(this.expiresAt).toISOString() });
     const risk = this.#describeRejection();
-    if (risk !== undefined) logger('warn', risk);
+    if (risk !== undefined) logger('warn', risk, { event: 'tls_risk' });
   }
 
   #reportExpiry(logger: Logger): void {

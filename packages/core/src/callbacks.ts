@@ -1,3 +1,4 @@
+import { withErrorJson } from './error-json.js';
 import type { Logger } from './logger.js';
 
 /**
@@ -51,17 +52,19 @@ const guardedLoggers = new WeakSet<Logger>([noLogger]);
 /**
  * Returns a logger that never throws or rejects. If `logger` fails, the console gets its first failure and every error
  * message that it loses. Without `logger`, only failed callbacks are printed. Guarding a logger twice has no effect.
+ * While `logger` runs, `fields.error` converts to JSON with its message, stack and cause.
  */
 export function guardLogger(logger: Logger | undefined): Logger {
   if (!logger) return noLogger;
   if (guardedLoggers.has(logger)) return logger;
   let hasFailed = false;
   const guarded: Logger = (...args) => {
-    const [level, message] = args;
-    guard(logger, (error) => {
+    const [level, message, fields] = args;
+    const log = guard(logger, (error) => {
       if (!hasFailed || level === 'error') printError(`the logger threw an error while logging "${message}"`, error);
       hasFailed = true;
-    })(...args);
+    });
+    withErrorJson(fields?.['error'], () => log(...args));
   };
   guardedLoggers.add(guarded);
   return guarded;

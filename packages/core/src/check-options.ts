@@ -81,7 +81,8 @@ export function warnOfMisspeltOptions<Options extends object>(
     const meant = intendedName(typed, missing);
     if (meant === undefined) continue;
     const message = `ignoring unknown option ${typed}; did you mean ${meant}?`;
-    if (typeof given.logger === 'function') guardLogger(given.logger)('warn', message);
+    if (typeof given.logger === 'function')
+      guardLogger(given.logger)('warn', message, { event: 'unknown_option', name: typed });
     else (globalThis as unknown as { console: { warn(message: string): void } }).console.warn(message);
   }
 }

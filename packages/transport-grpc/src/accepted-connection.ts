@@ -147,7 +147,9 @@ export class AcceptedConnection {
   /** Logs the reason and closes the connection immediately. */
   fail(reason: string): void {
     if (this.socket.destroyed) return;
-    this.#context.log('socket', 10, 'warn', `closed the connection from ${this.#name}: ${reason}`);
+    this.#context.log('socket', 10, 'warn', `closed the connection from ${this.#name}: ${reason}`, {
+      event: 'connection_closed',
+    });
     this.socket.destroy();
   }
 
@@ -200,7 +202,9 @@ export class AcceptedConnection {
       return anonymous.some(({ stream }) => stream.isPaused() && !stream.readableEnded);
     }
     const reason = `too much buffered data (${bytes} bytes, limit ${maxAnonymousBytes})`;
-    this.#context.log('socket', 10, 'warn', `ended the anonymous calls from ${this.#name}: ${reason}`);
+    this.#context.log('socket', 10, 'warn', `ended the anonymous calls from ${this.#name}: ${reason}`, {
+      event: 'request_refused',
+    });
     for (const { stream } of anonymous) reset(stream, constants.NGHTTP2_ENHANCE_YOUR_CALM);
     return false;
   }
@@ -250,7 +254,9 @@ export class AcceptedConnection {
     const unread = open.stream.writableLength;
     if (unread > 0) {
       const reason = `it ended with ${unread} bytes of unread responses`;
-      this.#context.log('socket', 10, 'warn', `reset a stream from ${this.#name}: ${reason}`);
+      this.#context.log('socket', 10, 'warn', `reset a stream from ${this.#name}: ${reason}`, {
+        event: 'stream_reset',
+      });
     }
     reset(open.stream, unread > 0 ? constants.NGHTTP2_CANCEL : constants.NGHTTP2_NO_ERROR);
     return false;
@@ -269,7 +275,9 @@ export class AcceptedConnection {
     const { limits, log } = this.#context;
     const maxBytes = limits.maxClientRequestBytes + limits.maxMessageBytes;
     if (this.#heldBytes <= maxBytes || heldBytes === 0) return;
-    log('socket', 10, 'warn', `refused a request from ${this.#name}: more than ${maxBytes} bytes are in flight`);
+    log('socket', 10, 'warn', `refused a request from ${this.#name}: more than ${maxBytes} bytes are in flight`, {
+      event: 'request_refused',
+    });
     this.#heldBytes -= heldBytes;
     open.heldBytes = 0;
     // gRPC clients report this code as RESOURCE_EXHAUSTED.

@@ -118,7 +118,10 @@ export class Listener {
     socket.on('error', (error: NodeJS.ErrnoException) => {
       // Resets are harmless: they occur whenever a client exits with unread data.
       const level = error.code === 'ECONNRESET' ? 'debug' : 'warn';
-      this.#context.log('socket', 10, level, `closed the connection from ${name}: ${describe(error)}`);
+      this.#context.log('socket', 10, level, `closed the connection from ${name}: ${describe(error)}`, {
+        event: 'connection_closed',
+        error,
+      });
     });
   }
 
@@ -170,7 +173,9 @@ export class Listener {
   #admitCall(name: string, connection: AcceptedConnection, mayEvict: boolean): void {
     const rejection = this.admitClient(name, mayEvict);
     if (rejection === undefined) return;
-    this.#context.log('capacity', 'seldom', 'warn', `closing new client connections after their call: ${rejection}`);
+    this.#context.log('capacity', 'seldom', 'warn', `closing new client connections after their call: ${rejection}`, {
+      event: 'connection_closed',
+    });
     connection.dismiss();
   }
 

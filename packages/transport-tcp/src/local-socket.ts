@@ -35,7 +35,9 @@ export async function serveSocket({ listen, onCall, logger }: SocketServerOption
   const server = createServer((socket) => inbound.opened(new TcpInbound(socket, context)));
   listen(server);
   await once(server, 'listening');
-  server.on('error', (error) => log('accept', 1, 'error', `cannot accept local connections: ${error.message}`));
+  server.on('error', (error) =>
+    log('accept', 1, 'error', `cannot accept local connections: ${error.message}`, { event: 'accept_failed', error }),
+  );
   return {
     close: () =>
       new Promise((resolve) => {

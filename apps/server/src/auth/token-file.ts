@@ -44,12 +44,16 @@ export async function openTokenFile(path: string, logger: Logger): Promise<Token
       const tokens = load();
       version = found;
       if (tokens > 0) logger('info', `reloaded ${path}`, { tokens });
-      else logger('warn', `${source} no longer contains any tokens: all clients will be rejected`);
+      else
+        logger('warn', `${source} no longer contains any tokens: all clients will be rejected`, {
+          event: 'tokens_empty',
+        });
     } catch (error) {
       // Keep the old tokens, so that an invalid file does not lock everyone out. Retry on the next poll, because a fix
       // with chmod does not change the file's version.
       const reason = error instanceof Error ? error.message : String(error);
-      if (reason !== failure) logger('error', `${reason}; keeping the previous tokens`);
+      if (reason !== failure)
+        logger('error', `${reason}; keeping the previous tokens`, { event: 'tokens_reload_failed', error });
       failure = reason;
     }
   };

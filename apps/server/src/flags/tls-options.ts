@@ -87,12 +87,13 @@ export async function openCertificates(options: CertificateOptions, logger: Logg
   // Peers never connect to a wildcard address. With discovery, they also accept the names in --discover.
   const host = options.discovery ? undefined : parseAddress(advertise, '--advertise').host;
   const isReachable = host !== '0.0.0.0' && host !== '::';
-  for (const risk of files.describeRisks(isReachable ? host : undefined)) logger('warn', risk);
+  for (const risk of files.describeRisks(isReachable ? host : undefined)) logger('warn', risk, { event: 'tls_risk' });
   if (describeExposure({ ...options, needsTls: false }) !== undefined && (await hasPublicRoot(files.ca))) {
     logger(
       'warn',
       `ANYONE with a client certificate from a public CA can connect to ${options.listen || 'this node'}: --tls-ca contains a public CA. ` +
         'List only your own CA there, or set both --auth-tokens and --cluster-token-file',
+      { event: 'tls_risk' },
     );
   }
   return files;

@@ -60,11 +60,12 @@ export async function startServer(given: ComposeOptions): Promise<RunningServer>
   const tls = certificates && { tls: discovery?.adaptTls(certificates.config) ?? certificates.config };
   const { id, clusterId, peers, listen, advertise } = options;
   const { maxKeyBytes, maxValueBytes, leaseReads, version } = options;
-  const clusterToken = options.clusterToken?.((message) => logger('warn', message));
+  const clusterToken = options.clusterToken?.((message) => logger('warn', message, { event: 'flag_warning' }));
   if (clusterToken?.tokens.some((token) => token.length < minTokenLength) === true) {
     logger(
       'warn',
       `the cluster token is shorter than ${minTokenLength} characters and could be brute-forced from a captured handshake`,
+      { event: 'weak_token' },
     );
   }
   const connector = await options.transport.connector?.({
@@ -176,7 +177,7 @@ export async function startServer(given: ComposeOptions): Promise<RunningServer>
       autopilot?.handOver({ timeoutMs: maxHandoverMs }) ??
       transferBeforeStop(node, Math.min(2 * options.electionTimeoutMs.max, maxTransferMs)).catch((error: unknown) => {
         // The server stops anyway, and the others elect a leader.
-        logger('warn', 'leadership transfer failed', { error });
+        logger('warn', 'leadership transfer failed', { event: 'transfer_failed', error });
       }),
     close,
   };

@@ -99,5 +99,6 @@ export function logClientLimit({ maxClients }: ConnectionLimits, logger: Logger)
   logger(
     maxClients === undefined ? 'info' : 'warn',
     `the open file limit of ${limit} allows at most ${clients} clients instead of ${wanted}; raise it with ulimit -n or LimitNOFILE`,
+    { event: 'open_file_limit' },
   );
 }

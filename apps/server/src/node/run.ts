@@ -36,7 +36,7 @@ export async function runServer(options: ServerOptions, notes: readonly string[]
   );
   const ending = deferred<Ending>();
   watchProcess(options, log, ending.resolve);
-  for (const note of notes) log.logger('warn', note);
+  for (const note of notes) log.logger('warn', note, { event: 'flag_warning' });
   const starting = start(options, log, (error) => ending.resolve({ kind: 'failed', error }));
   starting.catch((error: unknown) => ending.resolve({ kind: 'failed', error }));
   return end(await ending.promise, starting, log);
@@ -62,7 +62,7 @@ async function start(given: ServerOptions, log: Log, onFatal: (error: unknown) =
   if (earlierData === 'none') {
     // Without the marker, a later start with `--join` cannot be detected as an operator error.
     await writeFoundedMark(options).catch((error: unknown) =>
-      log.logger('warn', 'cannot write the FOUNDED marker file', { error }),
+      log.logger('warn', 'cannot write the FOUNDED marker file', { event: 'storage_degraded', error }),
     );
   } else if (options.discovery === undefined) {
     const [message, fields] = describeFlagMismatch(options, server.status()) ?? [];
@@ -84,7 +84,11 @@ function watchProcess(options: ServerOptions, log: Log, end: (ending: Ending) =>
     process.stdin.on('end', ended).on('error', ended).resume();
   }
   const onBug = (error: unknown): void => {
-    log.logger('error', 'unhandled error', { stack: error instanceof Error ? error.stack : undefined });
+    log.logger('error', 'unhandled error', {
+      event: 'internal_error',
+      error,
+      stack: error instanceof Error ? error.stack : undefined,
+    });
     end({ kind: 'failed', error });
   };
   process.on('uncaughtException', onBug).on('unhandledRejection', onBug);
@@ -112,7 +116,7 @@ function announce(server: RunningServer, options: ServerOptions, log: Log): void
   const needsTls = tls?.optional === false;
   const exposure = transport.listens ? describeExposure({ ...options, needsTls }) : undefined;
   for (const warning of [exposure, describeHttpExposure(options), describeEtcdExposure(options, needsTls)]) {
-    if (warning !== undefined) log.logger('warn', warning);
+    if (warning !== undefined) log.logger('warn', warning, { event: 'unprotected_port' });
   }
 }
 
@@ -128,7 +132,8 @@ async function end(ending: Ending, starting: Promise<RunningServer>, log: Log): 
     () => undefined,
   );
   const outcome = await within(closing, failed ? fatalTimeoutMs : stopTimeoutMs);
-  if (outcome.kind === 'failed') log.logger('error', 'shutdown failed', { error: messageOf(outcome.error) });
+  if (outcome.kind === 'failed')
+    log.logger('error', 'shutdown failed', { event: 'close_failed', error: outcome.error });
   if (failed) log.line(`raft-server: ${messageOf(ending.error)}`);
   else if (outcome.kind === 'late') log.line(`raft-server: shutdown timed out after ${stopTimeoutMs} ms; forcing exit`);
   else if (outcome.kind === 'failed') log.line(`raft-server: ${messageOf(outcome.error)}`);

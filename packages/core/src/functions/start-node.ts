@@ -119,7 +119,9 @@ export async function startNode<Command, Result, Query, Answer>(
     }
   };
   const closeTransport = (): Promise<void> =>
-    transport.close().catch((error: unknown) => logger('error', 'closing the transport failed', { error }));
+    transport
+      .close()
+      .catch((error: unknown) => logger('error', 'closing the transport failed', { event: 'close_failed', error }));
   // Close the transport after a fatal error, so that it does not keep the process alive.
   node.on('fatal', () => void closeTransport());
   try {

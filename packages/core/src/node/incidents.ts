@@ -52,7 +52,7 @@ export class Incidents {
   ): void {
     if (raft.leaderId !== undefined) this.#noLeaderReason = undefined;
     this.#reportDiskSpeed(raft);
-    if (founding !== undefined) this.#logger('warn', (this.#noLeaderReason = founding));
+    if (founding !== undefined) this.#logger('warn', (this.#noLeaderReason = founding), { event: 'bootstrap_waiting' });
     if (founded === true) this.#logger('info', 'formed a new cluster with no data', { event: 'new_cluster' });
     if (missingVotes !== undefined) this.#reportMissingVotes(missingVotes);
     for (const node of strangers) this.#reportForeignNode(node, raft.clusterUuid);
@@ -93,6 +93,7 @@ export class Incidents {
     this.#logger(
       'warn',
       'the state machine has no resultCodec, so a retried session command fails with RAFT_RESULT_FORGOTTEN instead of returning its result',
+      { event: 'no_result_codec' },
     );
   }
 
@@ -139,7 +140,9 @@ export class Incidents {
   #reportMissingVotes({ silent, refused, wiped }: MissingVotes): void {
     const missing = [
       ...silent.map((id) => `${id} is not responding`),
-      ...refused.map((id) => `${id} denied its vote because it has a newer log or a live leader`),
+      ...refused.map(
+        (id) => `${id} denied its vote (it may have a newer log, follow a leader, or prefer another candidate)`,
+      ),
       ...wiped.map(
         (id) => `the vote of ${id} does not count because its storage was replaced and it may have voted before`,
       ),
@@ -157,6 +160,6 @@ export class Incidents {
     this.#foreignNodes.add(key);
     const message = `dropping messages from node ${id}: it belongs to another cluster (${clusterUuid})`;
     const remedy = ownUuid === '' ? 'join that cluster, start this node' : 'add it to this cluster, start it';
-    this.#logger('error', `${message}; to ${remedy} with an empty data directory`);
+    this.#logger('error', `${message}; to ${remedy} with an empty data directory`, { event: 'other_cluster' });
   }
 }

@@ -258,7 +258,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     const detail = describeThrown(cause);
     const error = new NodeStoppedError(`node ${this.id} stopped: ${what}: ${detail}`, { cause });
     this.#failure = error;
-    this.#options.logger('error', error.message, { error: cause });
+    this.#options.logger('error', error.message, { event: 'node_failed', error: cause });
     void this.#closeQuietly();
     this.#events.emit('fatal', { error });
   }
@@ -286,9 +286,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     const detach = this.#detach;
     this.#detach = undefined;
     if (detach === undefined) return;
-    const fields = { event: 'callback_failed' };
     guard(detach, (error) =>
-      this.#options.logger('error', 'detaching the state machine failed', { ...fields, error }),
+      this.#options.logger('error', 'detaching the state machine failed', { event: 'callback_failed', error }),
     )();
   }
 
@@ -305,7 +304,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     try {
       await this.#close();
     } catch (error) {
-      this.#options.logger('error', 'closing the storage failed', { error });
+      this.#options.logger('error', 'closing the storage failed', { event: 'close_failed', error });
     }
   }
 

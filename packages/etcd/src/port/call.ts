@@ -314,7 +314,7 @@ export class Call implements EtcdStream<unknown>, OpenCall {
   #statusOf(error: unknown): EtcdError {
     const status = toEtcdError(error);
     if (status !== undefined) return status;
-    this.#host.context.service.logger('error', 'internal error in an etcd request', { error });
+    this.#host.context.service.logger('error', 'internal error in an etcd request', { event: 'internal_error', error });
     const message = 'internal server error; see the server log';
     return this.#mayWrite ? unknownOutcome(message) : new EtcdError(Code.internal, message);
   }

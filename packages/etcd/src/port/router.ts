@@ -107,7 +107,8 @@ export class Router implements CallHost {
       void new Call(this, connection, protocol, method, { caller, clientTimeoutMs, requiresLeader });
     } catch (error) {
       const status = toEtcdError(error);
-      if (status === undefined) this.context.service.logger('error', 'internal error in an etcd request', { error });
+      if (status === undefined)
+        this.context.service.logger('error', 'internal error in an etcd request', { event: 'internal_error', error });
       protocol.end(status ?? new EtcdError(Code.internal, 'internal server error; see the server log'));
     }
   }
@@ -130,7 +131,9 @@ export class Router implements CallHost {
     const refusal = this.#admission.admitClient(connection.name, true);
     connection.isAdmitted = refusal === undefined;
     if (refusal === undefined) return;
-    this.#log('accept', 1, 'warn', `refused an etcd client from ${connection.name}: ${refusal}`);
+    this.#log('accept', 1, 'warn', `refused an etcd client from ${connection.name}: ${refusal}`, {
+      event: 'connection_refused',
+    });
     // Close after the response, so that the client tries another member.
     setImmediate(() => connection.drain());
     throw new EtcdError(Code.unavailable, refusal);

@@ -142,7 +142,7 @@ export class Leases {
       if (missing.length > 0) throw new LeaseLostError(`lease ${id} was lost: it expired or was revoked`);
       if (clock.now() - lease.sentAt <= ttlMs / 2) return;
     }
-    throw new LeaseLostError(`lease ${id} was lost: the cluster responds too slowly for a TTL of ${ttlMs} ms`);
+    throw new LeaseLostError(`lease ${id} was lost: granting it took too long for a TTL of ${ttlMs} ms`);
   }
 
   /** Revokes all leases, and waits a limited time for that and for the release of the locks. */

@@ -105,7 +105,10 @@ export class Expirer {
     // The batch may have been too large for `maxEntryBytes`, or for what is left of `maxUncommittedBytes`.
     this.#batchItems = Math.ceil(this.#batchItems / 2);
     const delayMs = Math.min(MIN_RETRY_MS * 2 ** this.#failures, MAX_RETRY_MS);
-    logger(this.#failures++ === 0 ? 'warn' : 'debug', `failed to expire ${left} leases or keys; will retry`, { error });
+    logger(this.#failures++ === 0 ? 'warn' : 'debug', `failed to expire ${left} leases or keys; will retry`, {
+      event: 'expiry_retry',
+      error,
+    });
     this.#setTimer(clock.now() + delayMs, () => this.#expire(cutoff));
   }
 

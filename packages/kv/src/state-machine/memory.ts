@@ -113,7 +113,9 @@ export class KvMemory {
     if (share <= warnAt || this.#isWarned) return;
     this.#isWarned = true;
     const usage = describeUsage(this.#otherBytes + bytes, this.limitBytes);
-    this.#logger('warn', `memory usage is above 75% ${usage} and writes are rejected at 85%; ${this.#advice}`);
+    this.#logger('warn', `memory usage is above 75% ${usage} and writes are rejected at 85%; ${this.#advice}`, {
+      event: 'memory_high',
+    });
   }
 
   /**

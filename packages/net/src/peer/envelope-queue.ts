@@ -183,7 +183,10 @@ export class EnvelopeQueue {
       this.#drop(messages.length, `an envelope of ${bytes} bytes is too large; raise ${limits.maxEnvelopeName}`);
     } catch (error) {
       // The message contains a number above 2^53 - 1 or nonconsecutive entries, so no receiver could decode it.
-      logger('error', `cannot encode a message to peer ${this.#peer}: ${String(error)}`);
+      logger('error', `cannot encode a message to peer ${this.#peer}: ${String(error)}`, {
+        event: 'internal_error',
+        error,
+      });
       this.#drop(messages.length, 'they cannot be encoded');
     }
     return undefined;
@@ -192,6 +195,9 @@ export class EnvelopeQueue {
   #drop(messages: number, why: string): void {
     this.counters.droppedMessages += messages;
     const total = this.counters.droppedMessages;
-    this.#context.log(`drop ${this.#peer}`, 1, 'warn', `dropped messages to peer ${this.#peer}: ${why}`, { total });
+    this.#context.log(`drop ${this.#peer}`, 1, 'warn', `dropped messages to peer ${this.#peer}: ${why}`, {
+      event: 'messages_dropped',
+      total,
+    });
   }
 }

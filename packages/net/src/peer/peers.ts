@@ -127,7 +127,7 @@ export class Peers {
     } catch (error) {
       // The address comes from the replicated log, so keep running and treat the member as unreachable.
       const reason = error instanceof Error ? error.message : String(error);
-      this.#context.logger('error', `cannot reach peer ${id}: ${reason}`, { event: 'peer_unreachable' });
+      this.#context.logger('error', `cannot reach peer ${id}: ${reason}`, { event: 'peer_unreachable', error });
       return false;
     }
   }
@@ -144,7 +144,13 @@ export class Peers {
       this.#selfReported.set(id, address);
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      this.#context.log('learn', 1, 'warn', `ignoring the advertised address of peer ${JSON.stringify(id)}: ${reason}`);
+      this.#context.log(
+        'learn',
+        1,
+        'warn',
+        `ignoring the advertised address of peer ${JSON.stringify(id)}: ${reason}`,
+        { event: 'invalid_address', error },
+      );
     }
   }
 

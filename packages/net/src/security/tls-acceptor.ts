@@ -24,7 +24,9 @@ export function tlsAcceptor(options: TlsAcceptorOptions): (socket: Socket) => vo
   const { identity, protocol, handshakeTimeoutMs, log, accepted } = options;
   let { material } = identity;
   const refused = (socket: Socket, reason: string): void =>
-    log('tls', 10, 'warn', `refused a connection from ${addresses.get(socket) ?? 'unknown'}: ${reason}`);
+    log('tls', 10, 'warn', `refused a connection from ${addresses.get(socket) ?? 'unknown'}: ${reason}`, {
+      event: 'connection_refused',
+    });
   /** Remote addresses, saved because a closed socket no longer reports its own. */
   const addresses = new WeakMap<Socket, string | undefined>();
   // This server never listens. Connections are passed to it through the `connection` event.

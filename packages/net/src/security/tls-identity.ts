@@ -57,7 +57,10 @@ export class TlsIdentity {
       this.#pem = pem;
       this.#material = prepare(pem, this.#required);
     } catch (error) {
-      this.#logger('error', `cannot load the new certificates, keeping the previous ones: ${messageOf(error)}`);
+      this.#logger('error', `cannot load the new certificates, keeping the previous ones: ${messageOf(error)}`, {
+        event: 'tls_reload_failed',
+        error,
+      });
     }
     return this.#material;
   }

@@ -53,6 +53,7 @@ export class Admission {
         1,
         'warn',
         `refused a connection from ${host}: too many connections from that address (${open} open)`,
+        { event: 'connection_refused' },
       );
       socket.destroy();
       return false;
@@ -112,7 +113,7 @@ export class Admission {
     const [name, socket] = this.#handshaking.entries().next().value!;
     this.#handshaking.delete(name);
     const why = `too many pending handshakes (${this.#handshaking.size} newer ones)`;
-    this.#log('accept', 1, 'warn', `closed the connection from ${name}: ${why}`);
+    this.#log('accept', 1, 'warn', `closed the connection from ${name}: ${why}`, { event: 'connection_closed' });
     socket.destroy();
   }
 

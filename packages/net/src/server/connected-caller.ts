@@ -30,7 +30,7 @@ export class ConnectedCaller implements Caller {
     const { log, remote } = this.#context;
     // A rejected client keeps retrying from different ports, so leave the port out of the topic.
     const topic = `refuse a request from ${remote.replace(/:\d+$/, '')}: ${reason}`;
-    log(topic, 'seldom', 'warn', `refused a request from ${remote}: ${reason}`);
+    log(topic, 'seldom', 'warn', `refused a request from ${remote}: ${reason}`, { event: 'request_refused' });
   }
 }
 

@@ -113,7 +113,9 @@ export class InboundConnections {
     this.#open.delete(inbound);
     if (party.peer !== undefined && this.#lanes.closed(party.peer, inbound)) this.#context.peerLost(party.peer);
     if (fault === undefined) return;
-    this.#context.log('close', 10, 'warn', `closed the ${inbound.noun} of ${party.name}${origin(inbound)}: ${fault}`);
+    this.#context.log('close', 10, 'warn', `closed the ${inbound.noun} of ${party.name}${origin(inbound)}: ${fault}`, {
+      event: 'connection_closed',
+    });
   }
 
   /** Evicts the client that has been idle the longest. Returns false if none is idle. */
@@ -168,7 +170,7 @@ export class InboundConnections {
     const who = hello?.kind === 'peer' ? `peer ${JSON.stringify(hello.nodeId)}` : (hello?.kind ?? unidentified.name);
     // A rejected process keeps retrying, each time from another port.
     const topic = `refuse ${who}${origin(inbound).replace(/:\d+$/, '')}: ${reason}`;
-    log(topic, 'seldom', level, `refused ${who}${origin(inbound)}: ${reason}`);
+    log(topic, 'seldom', level, `refused ${who}${origin(inbound)}: ${reason}`, { event: 'connection_refused' });
     inbound.reply({ accepted: false, ...self, reason }, hello);
   }
 }

@@ -50,7 +50,9 @@ export async function listen(address: Address, options: ListenOptions): Promise<
   const server = createServer(socketOptions, (socket) => {
     if (!admission.admits(socket)) return;
     if (open.size >= maxConnections && options.evictIdle?.() !== true) {
-      log('accept', 1, 'warn', `refused a connection: too many open connections (limit ${maxConnections})`);
+      log('accept', 1, 'warn', `refused a connection: too many open connections (limit ${maxConnections})`, {
+        event: 'connection_refused',
+      });
       return void socket.destroy();
     }
     open.add(socket);
@@ -66,7 +68,9 @@ export async function listen(address: Address, options: ListenOptions): Promise<
       resolve();
     });
   });
-  server.on('error', (error) => log('accept', 1, 'error', `cannot accept connections: ${error.message}`));
+  server.on('error', (error) =>
+    log('accept', 1, 'error', `cannot accept connections: ${error.message}`, { event: 'accept_failed', error }),
+  );
   const { address: host, port } = server.address() as AddressInfo;
   return {
     address: formatAddress({ host, port }),

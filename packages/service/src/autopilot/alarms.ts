@@ -45,7 +45,7 @@ export class Alarms {
     if (isLost && !this.#hasLoggedNoLeader) {
       const { voters, addresses } = control.raft.configuration;
       const listed = voters.map((id) => `${id} (${addresses[id]})`).join(', ');
-      const what = `no leader for ${Math.round(leaderlessMs / 1000)} s: a majority of the voters ${listed} is down or unreachable`;
+      const what = `no leader for ${Math.round(leaderlessMs / 1000)} s: a majority of the voters ${listed} may be down, unreachable or unable to write`;
       const why = 'this is not repaired automatically, because it looks the same as a network partition';
       const advice =
         'bring the voters back, or if their data is gone, run "raft-server storage recover" on a remaining data directory, or stop all ephemeral instances and start new ones, which begin with no data';

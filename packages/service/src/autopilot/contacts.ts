@@ -99,21 +99,21 @@ export class Contacts {
       this.#discovered = { addresses, at: clock.now() };
       this.#failure = undefined;
     } catch (error) {
-      if (lookup === this.#lookup) this.#lookupFailed(messageOf(error), clock.now());
+      if (lookup === this.#lookup) this.#lookupFailed(messageOf(error), clock.now(), error);
     }
     lookup.isPending = false;
     wake();
   }
 
   /** A name often does not resolve for a few seconds during a deploy, so only a lasting failure is a warning. */
-  #lookupFailed(message: string, since: number): void {
+  #lookupFailed(message: string, since: number, error?: unknown): void {
     const { clock, log, timing } = this.#context;
     this.#discovered = undefined;
     const failure = (this.#failure ??= { since, message, isLogged: false });
     failure.message = message;
     if (failure.isLogged || this.#isClosed || clock.now() - failure.since < timing.alarmMs) return;
     failure.isLogged = true;
-    log('warn', 'discovery_failed', `discovery keeps failing: ${message}`);
+    log('warn', 'discovery_failed', `discovery keeps failing: ${message}`, error);
   }
 
   /** Sends a report, unless one is in flight or was sent within `intervalMs`. */

@@ -155,7 +155,7 @@ export function callHandler(
     } else if (error instanceof DecodeError) {
       call.fail(error.message);
     } else {
-      context.logger('error', 'internal error in a request', { error });
+      context.logger('error', 'internal error in a request', { event: 'internal_error', error });
       call.fail('internal server error; see the server log');
     }
   }

@@ -140,7 +140,7 @@ export class ServiceContext {
   /** The error for a change that has started. After an internal error, its outcome is unknown. */
   changeError(error: unknown): RaftError {
     if (error instanceof RaftError) return error;
-    this.logger('error', 'internal error in a proposal', { error });
+    this.logger('error', 'internal error in a proposal', { event: 'internal_error', error });
     return new UnknownOutcomeError('internal server error (see the server log)');
   }
 

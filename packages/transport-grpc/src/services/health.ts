@@ -103,7 +103,10 @@ export class Health {
     try {
       serving = await isReady();
     } catch (error) {
-      log('readiness', 'seldom', 'error', `the readiness check failed: ${String(error)}`);
+      log('readiness', 'seldom', 'error', `the readiness check failed: ${String(error)}`, {
+        event: 'readiness_failed',
+        error,
+      });
     }
     this.#isChecking = false;
     if (this.#isClosed) return;

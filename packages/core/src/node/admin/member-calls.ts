@@ -75,7 +75,9 @@ export class MemberCalls {
     if (admin === undefined) return message.type === 'readIndexResponse' && this.#outgoing.receive(from, id, undefined);
     const frame = parseFrame(admin);
     if (frame === undefined) {
-      this.#host.options.logger('warn', `dropped a malformed message from ${from}: invalid administrative call`);
+      this.#host.options.logger('warn', `dropped a malformed message from ${from}: invalid administrative call`, {
+        event: 'malformed_message',
+      });
     } else if (frame.kind === 'hello' || frame.kind === 'call' || frame.kind === 'cancel') {
       this.#incoming.receive(from, id, frame);
       this.#scheduleTick();

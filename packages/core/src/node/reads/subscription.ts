@@ -45,7 +45,10 @@ export class Subscription<Answer> {
       (error: unknown) => {
         if (signal.aborted) return;
         // The node already reports why it has no leader or is overloaded.
-        logger(error instanceof RaftError ? 'debug' : 'error', 'a subscription has not caught up yet', { error });
+        logger(error instanceof RaftError ? 'debug' : 'error', 'a subscription has not caught up yet', {
+          event: 'subscription_retry',
+          error,
+        });
         this.#retry = clock.setTimer(clock.now() + CATCH_UP_RETRY_MS, () => this.start());
       },
     );
@@ -73,7 +76,10 @@ export class Subscription<Answer> {
       } catch (error) {
         // Log only the first of consecutive failures, because the query runs again after every batch.
         if (!this.#isFailing)
-          this.#host.logger('error', `a subscribed query failed: ${describeThrown(error)}`, { error });
+          this.#host.logger('error', `a subscribed query failed: ${describeThrown(error)}`, {
+            event: 'query_failed',
+            error,
+          });
         this.#isFailing = true;
       }
     }
@@ -91,7 +97,7 @@ export class Subscription<Answer> {
     try {
       await this.#host.listener(value, previous);
     } catch (error) {
-      this.#host.logger('error', 'a listener passed to subscribe threw an error', { error });
+      this.#host.logger('error', 'a listener passed to subscribe threw an error', { event: 'callback_failed', error });
     }
   }
 }

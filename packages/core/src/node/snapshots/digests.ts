@@ -120,7 +120,7 @@ export class Digests {
       }
     } catch (error) {
       const message = `its state machine could not compute a digest: ${describeThrown(error)}`;
-      logger('warn', `a check failed on this node: ${message}`, { error });
+      logger('warn', `a check failed on this node: ${message}`, { event: 'check_failed', error });
       throw new InvalidArgumentError(message);
     }
     return { index, hash: hash.digest('hex') };

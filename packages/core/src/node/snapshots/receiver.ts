@@ -123,6 +123,7 @@ export class SnapshotReceiver {
       await this.#abort();
       if (!(error instanceof StorageError) || error.code !== 'RAFT_STORAGE_FULL') return this.#host.broken(error);
       this.#host.logger('warn', `not enough disk space for the snapshot from ${chunk.from}: ${error.message}`, {
+        event: 'snapshot_refused',
         error,
       });
       this.#respond(chunk, 0, 'refused');
@@ -133,7 +134,11 @@ export class SnapshotReceiver {
     const { logger, neededIndex } = this.#host;
     this.#idleTimer?.cancel();
     if (crc32(chunk.data) !== chunk.checksum) {
-      logger('warn', `the snapshot chunk from ${chunk.from} at offset ${chunk.offset} is corrupt; requesting it again`);
+      logger(
+        'warn',
+        `the snapshot chunk from ${chunk.from} at offset ${chunk.offset} is corrupt; requesting it again`,
+        { event: 'snapshot_corrupt' },
+      );
       return this.#respond(chunk, isSameStream(chunk, this.#incoming) ? (this.#incoming?.written ?? 0) : 0);
     }
     if (!isSameStream(chunk, this.#incoming)) {
@@ -192,7 +197,10 @@ export class SnapshotReceiver {
       foreignVersion === undefined
         ? 'is corrupt: checksum mismatch'
         : `has unsupported format ${foreignVersion} (expected ${VERSION}); use the version that wrote it`;
-    this.#host.logger('error', `the snapshot from ${chunk.from} ${reason}`, { index: chunk.snapshot.index });
+    this.#host.logger('error', `the snapshot from ${chunk.from} ${reason}`, {
+      event: 'snapshot_refused',
+      index: chunk.snapshot.index,
+    });
     this.#respond(chunk, 0, foreignVersion === undefined ? 'damaged' : 'refused');
   }
 
@@ -209,7 +217,7 @@ export class SnapshotReceiver {
     try {
       await incoming.writer.abort();
     } catch (error) {
-      this.#host.logger('warn', 'a partial snapshot could not be removed', { error });
+      this.#host.logger('warn', 'a partial snapshot could not be removed', { event: 'snapshot_cleanup_failed', error });
     } finally {
       incoming.release();
     }

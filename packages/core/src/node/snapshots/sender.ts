@@ -170,12 +170,16 @@ export class SnapshotSender {
       if (end !== 'damaged' && !isCorrupt(end)) return end;
       if (job.isCancelled) return 'cancelled';
       const why = isCorrupt(end) ? end.message : `${job.peer} reported that it is corrupt`;
-      logger('error', `cannot send the snapshot to ${job.peer}: ${why}; taking a new one`);
+      logger('error', `cannot send the snapshot to ${job.peer}: ${why}; taking a new one`, {
+        event: 'snapshot_corrupt',
+        error: isCorrupt(end) ? end : undefined,
+      });
       if (replaced < MAX_REPLACEMENTS && (await this.#replace())) continue;
       if (job.isCancelled) return 'cancelled';
       logger(
         'error',
         'cannot take a valid snapshot on this node; transferring leadership if another node can take over',
+        { event: 'snapshot_failed' },
       );
       this.#host.transferLeadership();
       return 'damaged';

@@ -228,7 +228,11 @@ export class Snapshots {
     const { storage, logger, failed } = this.#host;
     storage.compact(through).catch((error: unknown) => {
       const isFull = error instanceof StorageError && error.code === 'RAFT_STORAGE_FULL';
-      if (isFull) logger('warn', `not enough disk space to compact the log: ${error.message}`, { error });
+      if (isFull)
+        logger('warn', `not enough disk space to compact the log: ${error.message}`, {
+          event: 'compaction_failed',
+          error,
+        });
       else if (!this.#isStopped) failed('the storage failed', error);
     });
   }
@@ -300,7 +304,10 @@ export class Snapshots {
   #installFailed(meta: SnapshotMeta, error: unknown): void {
     const { logger, failed, enqueue, raft } = this.#host;
     if (!isCorrupt(error)) return failed('restoring the snapshot failed', error);
-    logger('error', `cannot read back the leader's snapshot: ${error.message}; requesting it again`, { error });
+    logger('error', `cannot read back the leader's snapshot: ${error.message}; requesting it again`, {
+      event: 'snapshot_corrupt',
+      error,
+    });
     this.#latest = meta;
     enqueue((now) => raft.snapshotDamaged(now));
   }

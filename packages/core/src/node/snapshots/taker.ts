@@ -166,7 +166,10 @@ export class SnapshotTaker {
   #failed({ kind, error }: Failure): void {
     const { logger, broken, notTaken } = this.#host;
     const detail = describeThrown(error);
-    logger(kind === 'storage' ? 'error' : 'warn', `a snapshot could not be taken: ${detail}`, { error });
+    logger(kind === 'storage' ? 'error' : 'warn', `a snapshot could not be taken: ${detail}`, {
+      event: 'snapshot_failed',
+      error,
+    });
     this.#error = detail;
     notTaken(error);
     for (const caller of this.#callers.splice(0)) caller.reject(error);
@@ -249,11 +252,12 @@ export class SnapshotTaker {
       const isFull = error instanceof StorageError && error.code === 'RAFT_STORAGE_FULL';
       return { kind: step === 'storage' && isFull ? 'diskFull' : step, error };
     } finally {
-      bytes
-        .return?.()
-        .catch((error: unknown) =>
-          this.#host.logger('warn', "failed to close the state machine's snapshot stream", { error }),
-        );
+      bytes.return?.().catch((error: unknown) =>
+        this.#host.logger('warn', "failed to close the state machine's snapshot stream", {
+          event: 'snapshot_cleanup_failed',
+          error,
+        }),
+      );
     }
   }
 
@@ -261,7 +265,7 @@ export class SnapshotTaker {
     try {
       await writer?.abort();
     } catch (error) {
-      this.#host.logger('warn', 'a partial snapshot could not be removed', { error });
+      this.#host.logger('warn', 'a partial snapshot could not be removed', { event: 'snapshot_cleanup_failed', error });
     }
   }
 

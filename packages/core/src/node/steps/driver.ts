@@ -381,7 +381,10 @@ export class Driver<Command, Result, Query, Answer> {
       if (messages.length > 0) transport.send(groupId, messages);
     } catch (error) {
       // The node may be stopping because the Raft core failed, so this call can fail too.
-      logger('error', 'failed to notify quiescent followers that this node is stopping', { error });
+      logger('error', 'failed to notify quiescent followers that this node is stopping', {
+        event: 'close_failed',
+        error,
+      });
     }
     transport.detach(groupId);
   }

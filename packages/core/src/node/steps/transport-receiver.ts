@@ -43,6 +43,7 @@ export function transportReceiver(
 
 function isValid(message: Message, logger: Logger): boolean {
   const reason = validateMessage(message) ?? validateForwarded(message);
-  if (reason !== undefined) logger('warn', `dropped a malformed message from ${message.from}: ${reason}`);
+  if (reason !== undefined)
+    logger('warn', `dropped a malformed message from ${message.from}: ${reason}`, { event: 'malformed_message' });
   return reason === undefined;
 }

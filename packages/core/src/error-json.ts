@@ -1,0 +1,42 @@
+/** Beyond this many errors in one log record, causes appear with their message only. */
+const MAX_ERRORS = 16;
+
+/**
+ * Calls `log`, during which `JSON.stringify(error)` includes the message, stack and cause. These are not enumerable, so
+ * a JSON logger would print `{}`; pino makes an exception only for a field named `err`.
+ *
+ * The error gets a `toJSON` method for the duration of the call. A copy would break loggers that compare the error or
+ * read its private fields, and a permanent method would put stack traces into an application's HTTP responses.
+ */
+export function withErrorJson(error: unknown, log: () => void): void {
+  if (!isError(error) || 'toJSON' in error) return log();
+  let json: unknown;
+  // Return the same object each time, so that a serializer can detect a property that refers back to the error.
+  const toJSON = (): unknown => (json ??= plainError(error, new Set()));
+  // This has no effect on a frozen error.
+  Reflect.defineProperty(error, 'toJSON', { value: toJSON, configurable: true });
+  try {
+    log();
+  } finally {
+    Reflect.deleteProperty(error, 'toJSON');
+  }
+}
+
+/** `seen` holds the errors that have been converted, because causes can form a cycle. */
+function plainError(error: Error & { code?: unknown; errors?: unknown }, seen: Set<Error>): object {
+  seen.add(error);
+  const nested = (inner: unknown): unknown => {
+    if (!isError(inner)) return inner;
+    if (seen.has(inner) || seen.size >= MAX_ERRORS) return inner.message;
+    // An error with its own `toJSON` may be hiding credentials.
+    return 'toJSON' in inner ? inner : plainError(inner, seen);
+  };
+  const { name, message, code, stack, cause, errors } = error;
+  const inner = { cause: nested(cause), errors: Array.isArray(errors) ? errors.map(nested) : errors };
+  return { type: name, ...(error as object), message, code, stack, ...inner };
+}
+
+/** Errors from another realm, as under Jest, fail `instanceof Error`. */
+function isError(value: unknown): value is Error {
+  return value instanceof Error || Object.prototype.toString.call(value) === '[object Error]';
+}

@@ -1,0 +1,39 @@
+import { parseSync } from 'oxc-parser';
+import { type SyntaxNode, visit } from './sources.js';
+
+export interface LogCall {
+  /** `path:line` */
+  readonly place: string;
+  readonly event: string | undefined;
+  /** Why the call is not a complete warning or error. */
+  readonly problem: 'no event' | 'no error field' | undefined;
+}
+
+/** Finds the calls of `logger(level, message, fields)` and of its wrappers, which are all named `log`. */
+export function logCalls(path: string, text: string): LogCall[] {
+  const source = (node: unknown): string => text.slice(...spanOf(node));
+  const calls: LogCall[] = [];
+  visit(parseSync(path, text).program as unknown as SyntaxNode, (node) => {
+    if (node.type !== 'CallExpression' || !/(^|[.#])(log|logger)$|^guardLogger\(/.test(source(node['callee']))) return;
+    const args = (node['arguments'] as unknown[]).map(source);
+    const at = args.findIndex((arg) => /^(level|at)$|'(debug|info|warn|error)'/.test(arg));
+    if (at < 0) return;
+    const [level = '', ...rest] = args.slice(at);
+    const last = rest.at(-1) ?? '';
+    // Some wrappers take the event name right after the level, and the error last.
+    const event = (last.startsWith('{') ? /\bevent: '(\w+)'/.exec(last) : /^'(\w+)',/.exec(rest.join()))?.[1];
+    const isForwarded = /\bfields\b|\{ event[ ,]/.test(last);
+    const isSerious = !/^'(debug|info)'$/.test(level) && !isForwarded;
+    const quotesError = /\berror\.message|\(error\)/.test(rest.join());
+    const hasError = /^error$|[{,]\s+error\b/.test(last);
+    const problem = event === undefined ? 'no event' : quotesError && !hasError ? 'no error field' : undefined;
+    const line = text.slice(0, spanOf(node)[0]).split('\n').length;
+    calls.push({ place: `${path}:${line}`, event, problem: isSerious ? problem : undefined });
+  });
+  return calls;
+}
+
+function spanOf(node: unknown): [start: number, end: number] {
+  const { start, end } = node as { start: number; end: number };
+  return [start, end];
+}
