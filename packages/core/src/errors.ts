@@ -170,11 +170,15 @@ export class CommandVersionError extends RaftError {
 
 /** The command may have been appended to a log. It may have been applied, may be applied later, or may never be. */
 export class UnknownOutcomeError extends RaftError {
+  /** What hid the outcome. The message begins with the same text. */
+  readonly reason?: string | undefined;
+
   constructor(why: string, options?: { cause?: unknown }) {
     super('RAFT_UNKNOWN_OUTCOME', `${why}; the command may or may not have been applied, so check before retrying`, {
       ...options,
       maybeDone: true,
     });
+    this.reason = why;
   }
 }
 

@@ -44,7 +44,7 @@ export class LocalChannel implements Channel {
       };
       const sentAt = this.#clock.now();
       let timer = this.#clock.setTimer(sentAt + timeoutMs, () => {
-        const message = `no response within ${Math.round(timeoutMs)} ms; is a majority of the cluster running?`;
+        const message = `the local node did not complete the request within ${Math.round(timeoutMs)} ms`;
         if (onLateAnswer === undefined) return cancel('RAFT_TIMEOUT', message);
         // Keep the call running. If a commit takes longer than an attempt, only late responses let the client progress.
         reject(new ChannelError('RAFT_TIMEOUT', message, 'maybe'));

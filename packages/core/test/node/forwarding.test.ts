@@ -91,6 +91,45 @@ test('forwarded bytes in flight are limited; further commands wait for responses
   expect(outcomes.map(({ end }) => end)).toEqual(outcomes.map(() => 'done'));
 });
 
+test('commands that were lost with a connection do not count toward the bytes in flight', async () => {
+  cluster = testCluster({ options: { maxInflightBytes: 1000 } });
+  await cluster.elect();
+  const { node } = cluster.member('2');
+  const unblock = cluster.network.block((message) => message.type === 'propose');
+  const lost = watch(node.propose('x'.repeat(1000), { timeoutMs: 30_000 }));
+  await cluster.clock.advance(10);
+  unblock();
+  cluster.network.cut('1', '2');
+  cluster.network.heal();
+  const next = watch(node.propose('y'));
+  await cluster.clock.advance(50);
+  expect([lost.end === 'done', next.end]).toEqual([false, 'done']);
+});
+
+test('a follower whose round trip exceeds the election timeout completes the commands of a session', async () => {
+  cluster = testCluster();
+  await cluster.elect();
+  const { node } = cluster.member('2');
+  const opened = node.registerSession();
+  await cluster.clock.advance(100);
+  const session = { id: await opened, sequence: 1 };
+  // Delay the follower's commands by sending them again later.
+  const delayed = new Set<unknown>();
+  cluster.network.block((message, group) => {
+    if (message.type !== 'propose' || delayed.has(message.id)) return false;
+    delayed.add(message.id);
+    cluster!.clock.setTimer(cluster!.clock.now() + 2500, () => cluster!.transport('2').send(group, [message]));
+    return true;
+  });
+  const ends: unknown[] = [];
+  while (ends.length < 8 && ends.at(-1) !== 'done') {
+    const attempt = watch(node.propose('x', { session, timeoutMs: 10_000 }));
+    await cluster.clock.advance(3000);
+    ends.push(attempt.end);
+  }
+  expect([ends[0], ends.at(-1)]).toEqual(['RAFT_UNKNOWN_OUTCOME', 'done']);
+});
+
 test('commands wait in a size-limited queue while no leader is known', async () => {
   cluster = testCluster({ options: { maxUncommittedBytes: 1000 } });
   for (const { id, node } of cluster.members) {

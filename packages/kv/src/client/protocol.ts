@@ -1,4 +1,4 @@
-import type { Protocol, Scope, SeenIndexes } from '@raft/service/internal';
+import { type Protocol, protoRequest, type Scope, type SeenIndexes } from '@raft/service/internal';
 import type { KvValue } from '../types.js';
 import { decodeResponse, type KeyValueResponse } from '../wire/response.js';
 
@@ -9,6 +9,8 @@ export const leaseScope: Uint8Array = new Uint8Array(0);
 export const kvProtocol: Protocol<KeyValueResponse> = {
   decode: decodeResponse,
   compactAnswer: (revision) => ({ type: 'set', revision }),
+  // No key has revision 1, because the first entry of a log is never a command.
+  filler: protoRequest({ compareAndSet: { key: new Uint8Array(1), expectedRevision: 1 } }),
   observe(answer, seen, key, keys) {
     switch (answer.type) {
       case 'set':

@@ -32,7 +32,10 @@ export class Dispatcher<Own extends Answer> {
     const options = (this.options = resolveClientOptions(given));
     const servers = (this.servers = new Servers(given.peers, given.connector, given.token));
     const lifetime = (this.#lifetime = new Lifetime(options.clock));
-    const keeper = new SessionKeeper(options, (request, limits) => batching.call(request, limits, 'own'));
+    const fillsGaps = protocol.filler !== undefined;
+    const keeper = new SessionKeeper({ ...options, fillsGaps }, (request, limits) =>
+      batching.call(request, limits, 'own'),
+    );
     const discovery = new Discovery(servers, options, (to, limits) => this.callServer(to, statusRequest, limits));
 
     const batching: BatchingStage = new BatchingStage(options, (call) => session.send(call));
@@ -47,12 +50,12 @@ export class Dispatcher<Own extends Answer> {
       forgetMembers: () => servers.forgetIndex(),
     });
     const retry: RetryStage = new RetryStage(options, servers, lifetime, {
-      send: (call) => connection.send(call),
+      send: (attempt) => connection.send(attempt),
       respond: (call, outcome) => history.receive(call, outcome),
     });
     const connection = new ConnectionStage(
       { servers, discovery, protocol, lifetime, timeoutMs: options.timeoutMs },
-      (call, outcome) => retry.receive(call, outcome),
+      (sent, outcome) => retry.receive(sent, outcome),
     );
 
     this.#keeper = keeper;

@@ -69,6 +69,12 @@ export interface Protocol<Own extends Answer> {
   decode(bytes: Uint8Array): Own | ClusterResponse | ErrorResponse;
   /** Rebuilds the response to a command from its log index, if the service's batch responses can be that compact. */
   compactAnswer?(index: LogIndex): Own;
+  /**
+   * A command without effect, if the service has one. It is sent with the sequence number of a failed command, so that
+   * the server accepts the next command without a round trip for each such gap. If the failed command was applied after
+   * all, the filler is a duplicate. Otherwise the filler makes any attempt that arrives later a duplicate.
+   */
+  readonly filler?: EncodeRequest;
   /** Reports the log indexes in a response. */
   observe(
     answer: Own | ClusterResponse,

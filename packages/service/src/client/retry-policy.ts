@@ -67,3 +67,8 @@ export function unknownOutcome(error: RaftError): RaftError {
   const saysSo = error instanceof UnknownOutcomeError || (error.code === 'RAFT_TRANSFER_FAILED' && error.maybeDone);
   return saysSo ? error : new UnknownOutcomeError(error.message, { cause: error });
 }
+
+/** Why an attempt failed, without a statement about its outcome, which the call as a whole may not share. */
+export function reasonOf(error: RaftError): string {
+  return (error instanceof UnknownOutcomeError ? error.reason : undefined) ?? error.message;
+}

@@ -1,6 +1,7 @@
 import { type Clock, type LogIndex, RaftError, type Timer } from '@raft/core';
 import { protoRequest } from '../wire/request.js';
 import type { Answer, PreparedRequest } from './request.js';
+import { reasonOf } from './retry-policy.js';
 import { SessionWindow } from './session-window.js';
 
 export interface SessionKeeperOptions {
@@ -8,6 +9,8 @@ export interface SessionKeeperOptions {
   /** Milliseconds without a command after which a keep-alive is sent. */
   readonly keepAliveMs: number;
   readonly timeoutMs: number;
+  /** Whether the service has a filler for the sequence numbers of failed commands. */
+  readonly fillsGaps: boolean;
 }
 
 /** Makes a call that is exempt from `maxInFlight`. */
@@ -36,7 +39,7 @@ export class SessionKeeper {
     if (this.#isOpening || this.#isClosed) return;
     this.#isOpening = true;
     const encode = protoRequest({ openSession: {} });
-    const onRetry = ({ message }: RaftError): void => void (this.lastError = message);
+    const onRetry = (error: RaftError): void => void (this.lastError = reasonOf(error));
     this.#call({ type: 'openSession', encode, kind: 'read', onRetry }, { timeoutMs: this.#options.timeoutMs }).then(
       (answer) => {
         this.#isOpening = false;
@@ -77,7 +80,7 @@ export class SessionKeeper {
   }
 
   #start(id: LogIndex): void {
-    this.current = new SessionWindow(id);
+    this.current = new SessionWindow(id, this.#options.fillsGaps);
     this.lastError = '';
     this.used();
     this.#scheduleKeepAlive(this.current);

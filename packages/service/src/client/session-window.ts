@@ -8,17 +8,25 @@ import { assert } from './assert.js';
  */
 export const maxSlots = 1024;
 
+/** The states of a sequence number in the window. */
+const completed = 0;
+const inFlight = 1;
+const failed = 2;
+
 /** Assigns the sequence numbers of one session, and tracks which of them are in flight. */
 export class SessionWindow {
   readonly id: LogIndex;
   /** The lowest sequence number in flight, or the next one to assign if there are none. */
   firstInFlight = 1;
   #lastSequence = 0;
-  /** 1 for the commands in flight, at their sequence numbers modulo {@link maxSlots}. */
-  readonly #inFlight = new Uint8Array(maxSlots);
+  /** The state of each sequence number from `firstInFlight` on, modulo {@link maxSlots}. */
+  readonly #states = new Uint8Array(maxSlots);
+  readonly #fillsGaps: boolean;
 
-  constructor(id: LogIndex) {
+  /** `fillsGaps` says whether the service has a command without effect (see `Protocol.filler`). */
+  constructor(id: LogIndex, fillsGaps: boolean) {
     this.id = id;
+    this.#fillsGaps = fillsGaps;
   }
 
   /** The window starts at the oldest command in flight, so later slots stay taken until that one completes. */
@@ -29,16 +37,24 @@ export class SessionWindow {
   take(size: number): Slot {
     assert(size <= this.freeSlots, 'a session stays within its window');
     const first = this.#lastSequence + 1;
-    for (let taken = 0; taken < size; taken++) this.#inFlight[++this.#lastSequence % maxSlots] = 1;
+    for (let taken = 0; taken < size; taken++) this.#states[++this.#lastSequence % maxSlots] = inFlight;
     return new Slot(this, first, size);
   }
 
   /** Call this when the slot's commands have completed, with any outcome, and will not be retried. */
-  release({ sequence: first, size }: Slot): void {
-    assert(first >= this.firstInFlight && this.#inFlight[first % maxSlots] === 1, 'a slot is released once');
-    for (let sequence = first; sequence < first + size; sequence++) this.#inFlight[sequence % maxSlots] = 0;
-    while (this.firstInFlight <= this.#lastSequence && this.#inFlight[this.firstInFlight % maxSlots] === 0)
+  release({ sequence: first, size }: Slot, hasFailed: boolean): void {
+    assert(first >= this.firstInFlight && this.#states[first % maxSlots] === inFlight, 'a slot is released once');
+    const state = hasFailed && this.#fillsGaps ? failed : completed;
+    for (let sequence = first; sequence < first + size; sequence++) this.#states[sequence % maxSlots] = state;
+    while (this.firstInFlight <= this.#lastSequence && this.#states[this.firstInFlight % maxSlots] !== inFlight)
       this.firstInFlight++;
+  }
+
+  /** Returns the start of the run of failed commands that ends just before `sequence`, or `sequence` if there is none. */
+  gapStart(sequence: number): number {
+    let start = sequence;
+    while (start > this.firstInFlight && this.#states[(start - 1) % maxSlots] === failed) start--;
+    return start;
   }
 }
 
@@ -65,8 +81,13 @@ export class Slot {
     return { id, sequence: this.sequence, firstUnacknowledged: firstInFlight, ordered: true };
   }
 
+  /** The first of the sequence numbers that need a filler before this slot is sent; `sequence` if none does. */
+  get gapStart(): number {
+    return this.session.gapStart(this.sequence);
+  }
+
   follows(other: Slot | undefined): boolean {
-    return other?.session === this.session && other.sequence + other.size === this.sequence;
+    return other?.session === this.session && other.sequence + other.size === this.gapStart;
   }
 
   /** Hands a part of the range to another call, which then releases it. */

@@ -45,10 +45,9 @@ export class ServiceContext {
   readonly history: HistoryGuard;
   readonly role: NodeRole;
   readonly answers: ResponseThrottle = new ResponseThrottle(responseBytesPerIteration);
-  readonly #leaderWait = new LeaderWait(
-    () => this.clock.now(),
-    (timeoutMs, signal) => this.barrier({ boundedStalenessMs: leaderContactMs }, { timeoutMs, signal }),
-  );
+  readonly #leaderWait = this.#createLeaderWait();
+  /** Holds the commands of sessions, but only while no leader is known. */
+  readonly #sessionWait = this.#createLeaderWait();
   readonly #application: Application;
   readonly #defaultTimeoutMs: number;
 
@@ -96,7 +95,11 @@ export class ServiceContext {
     // An urgent command is idempotent, so an unknown outcome does no harm. The wait for a leader would, because it lasts
     // until this node has applied its backlog.
     if (forward && shed === false) return propose(proposeOptions);
-    return this.throughLeader(forward, proposeOptions, propose);
+    if (session === undefined) return this.throughLeader(forward, proposeOptions, propose);
+    // A session resolves an unknown outcome by retrying, so its commands need no proof that the leader is alive. The
+    // wait would take several round trips, and a command that failed it would hold up all later ones of its session.
+    const mayStart = forward ? this.role.hasLeader : this.role.isLeader;
+    return this.#startOrWait(this.#sessionWait, mayStart, forward, proposeOptions, propose);
   }
 
   /**
@@ -109,13 +112,30 @@ export class ServiceContext {
     options: Options,
     perform: (options: Options) => Promise<T>,
   ): Promise<T> {
-    if (this.role.isLeader) {
-      this.#leaderWait.startAll();
+    return this.#startOrWait(this.#leaderWait, this.role.isLeader, forward, options, perform);
+  }
+
+  #startOrWait<Options extends CallOptions, T>(
+    wait: LeaderWait,
+    mayStart: boolean,
+    forward: boolean,
+    options: Options,
+    perform: (options: Options) => Promise<T>,
+  ): Promise<T> {
+    if (mayStart) {
+      wait.startAll();
       return perform(options);
     }
     if (!forward) throw this.role.notLeader();
     const { timeoutMs = this.#defaultTimeoutMs, signal } = options;
-    return this.#leaderWait.run(timeoutMs, signal, (leftMs) => perform({ ...options, timeoutMs: leftMs }));
+    return wait.run(timeoutMs, signal, (leftMs) => perform({ ...options, timeoutMs: leftMs }));
+  }
+
+  #createLeaderWait(): LeaderWait {
+    return new LeaderWait(
+      () => this.clock.now(),
+      (timeoutMs, signal) => this.barrier({ boundedStalenessMs: leaderContactMs }, { timeoutMs, signal }),
+    );
   }
 
   /** Calls `read` at the granted level. Throws {@link NotLeaderError} and {@link HistoryChangedError}. */

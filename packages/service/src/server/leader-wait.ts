@@ -1,3 +1,5 @@
+import { TimeoutError } from '@raft/core';
+
 /** Resolves once the leader is known to be responsive. */
 type Contact = (timeoutMs: number, signal: AbortSignal | undefined) => Promise<unknown>;
 
@@ -37,12 +39,12 @@ export class LeaderWait {
       this.#waiting.add(start);
       contact.then(
         () => this.#waiting.has(start) && this.#startThrough(start),
-        (error: unknown) => this.#waiting.delete(start) && reject(error),
+        (error: unknown) => this.#waiting.delete(start) && reject(notStarted(error)),
       );
     });
   }
 
-  /** Call this before a write that does not wait, because this node has become the leader. */
+  /** Call this before a write that does not wait, so that it does not overtake the others. */
   startAll(): void {
     if (this.#waiting.size > 0) this.#startThrough(undefined);
   }
@@ -54,4 +56,10 @@ export class LeaderWait {
       if (start === last) return;
     }
   }
+}
+
+/** The wait is a read, which the caller of a write should not be told about. */
+function notStarted(error: unknown): unknown {
+  if (!(error instanceof TimeoutError) || error.reason === undefined) return error;
+  return new TimeoutError(`the write was not forwarded in time: ${error.reason}`, { reason: error.reason });
 }

@@ -15,6 +15,9 @@ import { OutOfOrderError } from '@raft/core/internal';
 import type { kvV1 } from '@raft/proto';
 import { HistoryChangedError } from '../errors.js';
 
+/** The text that follows the reason in the message of every {@link UnknownOutcomeError}. */
+const unknownOutcomeAdvice = new UnknownOutcomeError('').message;
+
 /**
  * Whether a request that failed with this error may have taken effect. An expired session means that this attempt was
  * definitely rejected. Only the client knows whether it made earlier attempts; if it did not, it retries in a new
@@ -66,7 +69,7 @@ function revive(proto: kvV1.Error.$Properties, message: string, maybeDone: boole
     case 'RAFT_HISTORY_CHANGED':
       return new HistoryChangedError(proto.historyId ?? 0);
     case 'RAFT_UNKNOWN_OUTCOME':
-      return withMessage(new UnknownOutcomeError(''), message);
+      return withMessage(new UnknownOutcomeError(message.replace(unknownOutcomeAdvice, '')), message);
     default:
       return new RaftError((proto.code || 'RAFT_CHANNEL_REFUSED') as RaftErrorCode, message, { maybeDone });
   }

@@ -20,7 +20,7 @@ import { Servers } from '../../src/client/servers.js';
 import { SessionKeeper } from '../../src/client/session-keeper.js';
 import { SessionWindow } from '../../src/client/session-window.js';
 import { BatchingStage } from '../../src/client/stages/batching.js';
-import { ConnectionStage } from '../../src/client/stages/connection.js';
+import { type Attempt, ConnectionStage } from '../../src/client/stages/connection.js';
 import { HistoryStage } from '../../src/client/stages/history.js';
 import { RetryStage } from '../../src/client/stages/retry.js';
 import { SessionStage } from '../../src/client/stages/session.js';
@@ -36,10 +36,12 @@ const ok: Outcome = { type: 'ok' };
 const rejected = (error: RaftError): ErrorResponse => ({ type: 'error', error, maybeDone: false });
 const encode = protoRequest({ status: {} });
 
-function callOf(type: string, request: Partial<PreparedRequest> = {}, timeoutMs = 1000): ClientCall {
-  const limits = { timeoutMs, deadline: timeoutMs, overtimeMs: 0, signal: undefined };
+function callOf(type: string, request: Partial<PreparedRequest> = {}, overtimeMs = 0): ClientCall {
+  const limits = { timeoutMs: 1000, deadline: 1000, overtimeMs, signal: undefined, isCounted: false };
   return new ClientCall({ type, kind: 'command', encode, ...request }, { resolve() {}, reject() {} }, 1, limits);
 }
+
+const setUncertain = ({ retry }: ClientCall, isUncertain = true) => void Object.assign(retry, { isUncertain });
 
 /** Stands in for both neighbors of a stage. `sent` and `ended` return what has happened since their last call. */
 function neighbors() {
@@ -47,7 +49,7 @@ function neighbors() {
   const sent: string[] = [];
   const ended: string[] = [];
   const links = {
-    send: ({ request, slot }: ClientCall) =>
+    send: ({ request, session: { slot } }: ClientCall) =>
       void sent.push(slot === undefined ? request.type : `${request.type}@${slot.session.id}/${slot.sequence}`),
     respond: ({ request }: ClientCall, outcome: Outcome) =>
       void ended.push(`${request.type} ${isFailure(outcome) ? (outcome.error as RaftError).code : outcome.type}`),
@@ -68,10 +70,10 @@ describe('the batching stage', () => {
 
 describe('the session stage', () => {
   /** Starts with the commands a, b and c in flight in session 1. */
-  async function start(bytes = 0) {
+  async function start(bytes = 0, fillsGaps = false) {
     const made = neighbors();
     let id = 0;
-    const options = { clock: made.clock, keepAliveMs: 60_000, timeoutMs: 1000 };
+    const options = { clock: made.clock, keepAliveMs: 60_000, timeoutMs: 1000, fillsGaps };
     const keeper = new SessionKeeper(options, async () => ({ type: 'openSession', id: ++id }));
     const stage = new SessionStage(keeper, made.lifetime, made.links);
     const [a, b, c] = [callOf('a', { bytes }), callOf('b', { bytes }), callOf('c', { bytes })];
@@ -95,11 +97,13 @@ describe('the session stage', () => {
   );
 
   it.each([
-    [false, ['b@1/5', 'd@1/6']],
-    [true, ['b@1/2']],
-  ])('closes the gap of an aborted command, unless another may have been applied: %s', async (isUncertain, sends) => {
-    const { stage, a, b, c, sent } = await start();
-    const d = Object.assign(callOf('d'), { isUncertain });
+    ['renumbers the others', false, false, ['b@1/5', 'd@1/6']],
+    ['waits at the gap if another may have been applied', true, false, ['b@1/2']],
+    ['sends past the gap if the service has a filler', true, true, ['b@1/2', 'd@1/4']],
+  ])('after an aborted command, %s', async (_, isUncertain, fillsGaps, sends) => {
+    const { stage, a, b, c, sent } = await start(0, fillsGaps);
+    const d = callOf('d');
+    setUncertain(d, isUncertain);
     stage.send(d);
     expect(sent()).toEqual(['d@1/4']);
     for (const call of [b, d]) stage.receive(call, rejected(new OutOfOrderError()));
@@ -134,7 +138,7 @@ describe('the session stage', () => {
     ['times out', failure(new TimeoutError('no response')), ['a RAFT_TIMEOUT'], ['d@1/4']],
   ])('gives a command overtime until the transfer ahead of it %s', async (_, outcome, outcomes, sends) => {
     const { stage, a, sent, ended, clock } = await start(2 ** 20 / 4);
-    const d = Object.assign(callOf('d', { bytes: 2 ** 20 / 4 + 1 }), { overtimeMs: 9000 });
+    const d = callOf('d', { bytes: 2 ** 20 / 4 + 1 }, 9000);
     stage.send(d);
     await clock.advance(3100);
     expect([sent(), ended()]).toEqual([[], []]);
@@ -145,7 +149,7 @@ describe('the session stage', () => {
 
   it('reports an unknown outcome for a waiting command only if an attempt may have applied it', async () => {
     const { stage, b, c, ended, clock } = await start();
-    c.isUncertain = true;
+    setUncertain(c);
     for (const call of [b, c]) stage.receive(call, rejected(new OutOfOrderError()));
     await clock.advance(1000);
     expect(ended()).toEqual(['b RAFT_TIMEOUT', 'c RAFT_UNKNOWN_OUTCOME']);
@@ -204,9 +208,9 @@ describe('the history stage', () => {
     const calls = [callOf('free'), callOf('pinned', { history: known.of(5) }), callOf('uncertain')];
     for (const call of calls) stage.send(call);
     sent();
-    calls[2]!.isUncertain = true;
+    setUncertain(calls[2]!);
     for (const call of calls) stage.receive(call, rejected(new HistoryChangedError(8)));
-    expect([sent(), calls[0]!.historyId]).toEqual([['free'], 8]);
+    expect([sent(), calls[0]!.history.id]).toEqual([['free'], 8]);
     expect(ended()).toEqual(['pinned RAFT_HISTORY_CHANGED', 'uncertain RAFT_UNKNOWN_OUTCOME']);
   });
 });
@@ -215,12 +219,15 @@ describe('the retry stage', () => {
   function start() {
     const made = neighbors();
     const options = { backoffMs: { min: 20, max: 20 }, random: () => 0 };
-    const stage = new RetryStage(options, { count: 3, switchFrom() {} }, made.lifetime, made.links);
+    const links = { ...made.links, send: ({ call }: Attempt) => made.links.send(call) };
+    const stage = new RetryStage(options, { count: 3, switchFrom() {} }, made.lifetime, links);
     const call = callOf('a');
-    call.slot = new SessionWindow(1).take(1);
+    Object.assign(call.session, { slot: new SessionWindow(1, false).take(1) });
+    const fail = (error: RaftError, wasOldest = false) =>
+      stage.receive({ attempt: call.retry.attempt!, address: 'a', wasOldest }, rejected(error));
     stage.send(call);
     made.sent();
-    return { ...made, stage, call };
+    return { ...made, stage, call, fail };
   }
 
   it.each([
@@ -228,21 +235,16 @@ describe('the retry stage', () => {
     [new ChannelError('RAFT_CHANNEL_LOST', 'lost', 'maybe'), 1],
     [new OverloadedError('busy'), 0],
   ])('retries at once only at another server: %s', async (error, atOnce) => {
-    const { stage, call, sent, clock } = start();
-    stage.receive(call, rejected(error));
+    const { fail, sent, clock } = start();
+    fail(error);
     expect(sent().length).toBe(atOnce);
     await clock.advance(10);
     expect(sent().length).toBe(1 - atOnce);
   });
 
   it('does not retry a request that is too large for the channel', () => {
-    const { stage, call, ended } = start();
-    stage.receive(
-      call,
-      rejected(
-        new ChannelError('RAFT_CHANNEL_REFUSED', 'too large', 'no', { cause: new InvalidArgumentError('too large') }),
-      ),
-    );
+    const { fail, ended } = start();
+    fail(new ChannelError('RAFT_CHANNEL_REFUSED', 'too large', 'no', { cause: new InvalidArgumentError('too large') }));
     expect(ended()).toEqual(['a RAFT_INVALID_ARGUMENT']);
   });
 
@@ -250,9 +252,8 @@ describe('the retry stage', () => {
     [false, ['a error']],
     [true, []],
   ])('returns a command that is out of order, unless it was the oldest: %s', (wasOldest, outcomes) => {
-    const { stage, call, ended } = start();
-    call.wasOldest = wasOldest;
-    stage.receive(call, rejected(new OutOfOrderError()));
+    const { fail, ended } = start();
+    fail(new OutOfOrderError(), wasOldest);
     expect(ended()).toEqual(outcomes);
   });
 });
@@ -265,11 +266,13 @@ describe('the connection stage', () => {
     fake.on('a', (asked) => void held.push(asked));
     const protocol = { decode: () => ({ type: 'status' }), observe() {} };
     const parts = { servers: new Servers(['a'], fake), discovery: { onAnswer() {} }, protocol, lifetime, timeoutMs: 9 };
-    const stage = new ConnectionStage(parts, links.respond);
-    const call = Object.assign(callOf('status'), { attemptMs: 500, leftMs: 1000 });
-    stage.send(call);
-    call.attempt++;
-    stage.send(call);
+    const stage = new ConnectionStage(parts, ({ attempt }, outcome) => links.respond(attempt.call, outcome));
+    const call = callOf('status');
+    const first = { call, timeoutMs: 500, leftMs: 1000, serverTimeoutMs: 1000, onLateAnswer: undefined };
+    for (const attempt of [first, { ...first }]) {
+      Object.assign(call.retry, { attempt });
+      stage.send(attempt);
+    }
     await clock.settle();
     for (const asked of held) leads(asked);
     await clock.settle();

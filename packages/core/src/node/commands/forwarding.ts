@@ -1,5 +1,6 @@
 import type { Raft } from '../../consensus/raft.js';
 import type { ForwardedCommand, Message, ProposeResponse } from '../../messages.js';
+import { EntryType } from '../../types.js';
 import type { LogIndex, Term } from '../../types.js';
 import { LeaderBackoff } from '../calls/leader-backoff.js';
 import { validateSessionEntry } from '../sessions/entries.js';
@@ -14,18 +15,26 @@ export interface ForwardingOptions {
   readonly maxInflightBytes: number;
   /** Backoff after the leader rejects commands, in milliseconds. */
   readonly retryDelayMs: number;
+  /** The shortest wait for the leader's response before a message is presumed lost, in milliseconds. */
+  readonly minResponseTimeoutMs: number;
 }
 
 /** Bounds the size of a message of very small commands, which `maxMessageBytes` hardly limits. */
 const MAX_MESSAGE_COMMANDS = 65_536;
 /** How many retry delays later calls wait for a call that spans messages. The bound matters if a response is lost. */
 const MAX_HOLD_DELAYS = 10;
+const MAX_RESPONSE_TIMEOUT_MS = 60_000;
+/** The response timeout allows for a link this slow, so that retries do not pile up behind a large message. */
+const MIN_BYTES_PER_MS = 64;
 
 /** The commands that one proposal contributes to a message: `count` of them, from its `next`. */
 export interface ForwardedPart {
   readonly proposal: Proposal;
   readonly count: number;
-  readonly bytes: number;
+  /** The bytes that count toward `maxInflightBytes`. */
+  bytes: number;
+  /** Set once the commands have failed, so that a late response does not apply to them. */
+  isDropped: boolean;
 }
 
 class ForwardedMessage {
@@ -42,6 +51,9 @@ class ForwardedMessage {
   bytes = 0;
   /** Whether the last proposal has more commands to send after the response. */
   isUnfinished = false;
+  sentAt = 0;
+  /** When the message is presumed lost; Infinity once that has been handled. */
+  lostAt = 0;
 
   constructor(term: Term) {
     this.term = term;
@@ -50,7 +62,8 @@ class ForwardedMessage {
 
 /**
  * Forwards a follower's commands to the leader, which responds with their log position or a rejection. A command is
- * never resent after a lost response, because it may already have been applied.
+ * never resent from here, because it may already have been applied. If the message or its response seems lost, the
+ * commands of sessions fail with an unknown outcome, so that their clients retry them without waiting for a timeout.
  *
  * A message carries the commands of many calls. A call that is too large for one message is sent in parts, each after
  * the response to the previous one. Otherwise, the leader could reject one part and accept the next, and retrying the
@@ -66,11 +79,14 @@ export class Forwarding {
   #inflightBytes = 0;
   /** Until when the queue waits for the rest of a call that spans messages, so that later calls do not overtake it. */
   #heldUntil: number | undefined;
+  /** Follows the round trip time, and doubles when it expires, so that a distant follower still gets its responses. */
+  #responseTimeoutMs: number;
 
   constructor(options: ForwardingOptions, order: SessionOrder) {
     this.#order = order;
     this.#options = options;
     this.#backoff = new LeaderBackoff(options.retryDelayMs);
+    this.#responseTimeoutMs = options.minResponseTimeoutMs;
   }
 
   /** Number of forwarded messages whose response a caller is waiting for. */
@@ -80,6 +96,22 @@ export class Forwarding {
 
   get retryAt(): number {
     return Math.min(this.#backoff.retryAt, this.#heldUntil ?? Number.POSITIVE_INFINITY);
+  }
+
+  get isBackingOff(): boolean {
+    return this.#backoff.retryAt < Number.POSITIVE_INFINITY;
+  }
+
+  /** When the next message is presumed lost; Infinity if none will be. */
+  get lostAt(): number {
+    let earliest = Number.POSITIVE_INFINITY;
+    for (const { lostAt } of this.#messages.values()) earliest = Math.min(earliest, lostAt);
+    return earliest;
+  }
+
+  /** A connection to or from the leader has closed or opened, so the messages in flight may be lost. */
+  linkChanged(): void {
+    for (const message of this.#messages.values()) message.lostAt = Number.NEGATIVE_INFINITY;
   }
 
   /** Backs off after a rejection. The backoff ends early if the leader changes. */
@@ -105,6 +137,8 @@ export class Forwarding {
       message.id = id;
       this.#messages.set(id, message);
       this.#inflightBytes += message.bytes;
+      message.sentAt = now;
+      message.lostAt = now + this.#responseTimeoutMs + Math.floor(this.#inflightBytes / MIN_BYTES_PER_MS);
       for (const part of message.parts) {
         part.proposal.forwarded = part.count;
         this.#inflight.set(part.proposal, { message, part });
@@ -138,7 +172,7 @@ export class Forwarding {
       }
       // Splitting a call costs a round trip, so prefer to start the next message with it.
       if (count === 0 || (next + count < end && message.count > 0)) break;
-      message.parts.push({ proposal, count, bytes });
+      message.parts.push({ proposal, count, bytes, isDropped: false });
       if (ordered !== undefined) message.sessions.set(ordered.id, ordered.sequence + next + count);
       message.count += count;
       message.bytes += bytes;
@@ -162,14 +196,46 @@ export class Forwarding {
     // Only the leader of the term in which the commands were sent can have appended any.
     if (message === undefined || (accepted > 0 && message.term !== term)) return [];
     if (message.isUnfinished) this.#heldUntil = now;
+    this.#setResponseTimeout(2 * (now - message.sentAt));
     return this.#remove(message);
+  }
+
+  /**
+   * Removes and returns the parts of sessions in the messages that are presumed lost. Other commands cannot be retried,
+   * so they keep waiting for a response that may only be late. After a disconnect, they no longer count as in flight.
+   */
+  takeLost(now: number): readonly ForwardedPart[] {
+    const lost: ForwardedPart[] = [];
+    let hasTimedOut = false;
+    for (const message of this.#messages.values()) {
+      if (now < message.lostAt) continue;
+      const isDisconnected = message.lostAt === Number.NEGATIVE_INFINITY;
+      hasTimedOut ||= !isDisconnected;
+      message.lostAt = Number.POSITIVE_INFINITY;
+      message.sessions.clear();
+      if (message.isUnfinished) this.#heldUntil = undefined;
+      for (const part of message.parts) {
+        if (part.isDropped) continue;
+        if (isDisconnected) this.#releaseBytes(message, part);
+        if (part.proposal.type === EntryType.command) continue;
+        this.drop(part.proposal);
+        lost.push(part);
+      }
+    }
+    if (hasTimedOut) this.#setResponseTimeout(2 * this.#responseTimeoutMs);
+    return lost;
+  }
+
+  #setResponseTimeout(timeoutMs: number): void {
+    const { minResponseTimeoutMs } = this.#options;
+    this.#responseTimeoutMs = Math.max(minResponseTimeoutMs, Math.min(timeoutMs, MAX_RESPONSE_TIMEOUT_MS));
   }
 
   /** Removes and returns the parts that were not sent in `term`, because a deposed leader may never respond. */
   takeOtherTerms(term: Term | undefined): readonly ForwardedPart[] {
     const messages = [...this.#messages.values()].filter((message) => message.term !== term);
     if (messages.length > 0) this.#heldUntil = undefined;
-    return messages.flatMap((message) => this.#remove(message));
+    return messages.flatMap((message) => this.#remove(message)).filter(({ isDropped }) => !isDropped);
   }
 
   /** Abandons a proposal. A message is dropped with its last waiting caller, because the response may never arrive. */
@@ -178,16 +244,24 @@ export class Forwarding {
     if (inflight === undefined) return;
     const { message, part } = inflight;
     this.#inflight.delete(proposal);
-    this.#inflightBytes -= part.bytes;
-    message.bytes -= part.bytes;
+    this.#releaseBytes(message, part);
+    part.isDropped = true;
+    proposal.forwarded = 0;
     message.count -= part.count;
     if (message.count === 0) this.#messages.delete(message.id);
+  }
+
+  #releaseBytes(message: ForwardedMessage, part: ForwardedPart): void {
+    this.#inflightBytes -= part.bytes;
+    message.bytes -= part.bytes;
+    part.bytes = 0;
   }
 
   #remove({ id, parts, bytes }: ForwardedMessage): readonly ForwardedPart[] {
     this.#messages.delete(id);
     this.#inflightBytes -= bytes;
-    for (const { proposal } of parts) {
+    for (const { proposal, isDropped } of parts) {
+      if (isDropped) continue;
       this.#inflight.delete(proposal);
       proposal.forwarded = 0;
     }

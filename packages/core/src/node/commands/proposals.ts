@@ -16,7 +16,7 @@ import type { Expiry, PendingCalls } from '../calls/pending-calls.js';
 import { OutOfOrderError, SessionOrder } from '../sessions/order.js';
 import { isSupportedByAll, versionNotEnabledError } from './command-versions.js';
 import { Forwarding } from './forwarding.js';
-import type { ForwardingOptions } from './forwarding.js';
+import type { ForwardedPart, ForwardingOptions } from './forwarding.js';
 import { LoadShedder } from './load-shedder.js';
 import { LoggedProposals } from './logged-proposals.js';
 import { ProposalQueue } from './proposal-queue.js';
@@ -60,9 +60,16 @@ export class Proposals {
     this.#shedder = new LoadShedder(calls.clock);
   }
 
-  /** When to retry commands that the leader rejected, in milliseconds; Infinity if no retry is pending. */
+  /** When to retry commands that the leader rejected, or to give up on a response; Infinity if neither is pending. */
   get retryAt(): number {
-    return this.#queue.size === 0 || this.#isHeld ? Number.POSITIVE_INFINITY : this.#forwarding.retryAt;
+    const retryAt = this.#queue.size === 0 || this.#isHeld ? Number.POSITIVE_INFINITY : this.#forwarding.retryAt;
+    return this.#forwarding.inflight === 0 ? retryAt : Math.min(retryAt, this.#forwarding.lostAt);
+  }
+
+  /** Handles a connection to or from the leader that has closed or opened. Returns whether that needs a step. */
+  leaderLinkChanged(): boolean {
+    this.#forwarding.linkChanged();
+    return this.#forwarding.inflight > 0;
   }
 
   add(payload: Payload, options: ProposeOptions, proposer: Proposer): void {
@@ -90,7 +97,10 @@ export class Proposals {
   propose(raft: Raft, now: number): void {
     this.#shedder.step();
     this.#outOfOrderError = undefined;
-    if (this.#forwarding.inflight > 0) this.#failForwarded(raft.term, leaderChangedError);
+    if (this.#forwarding.inflight > 0) {
+      this.#failForwarded(this.#forwarding.takeOtherTerms(raft.term), leaderChangedError);
+      this.#failForwarded(this.#forwarding.takeLost(now), noResponseError);
+    }
     this.#isHeld = false;
     if (this.#queue.size === 0) return;
     const isTooEarly = !this.#checkVersions(raft, now);
@@ -164,11 +174,11 @@ export class Proposals {
   forwarded(responses: readonly ProposeResponse[], raft: Raft, now: number, appliedIndex: LogIndex): void {
     for (const response of responses) {
       let offset = 0;
-      for (const { proposal, count } of this.#forwarding.take(response, now)) {
+      for (const { proposal, count, isDropped } of this.#forwarding.take(response, now)) {
         const accepted = Math.min(count, response.accepted - offset);
         const index = response.index + offset;
         offset += count;
-        if (proposal.hasEnded) continue;
+        if (isDropped || proposal.hasEnded) continue;
         if (accepted > 0) this.#accepted(proposal, accepted, index, response.term, raft, appliedIndex);
         if (accepted === count) {
           this.#requeue(proposal);
@@ -213,9 +223,9 @@ export class Proposals {
     if (proposal.hasPending(next, data.length)) this.#queue.add(proposal, bytesFrom(data, next));
   }
 
-  /** Fails the commands that were forwarded in a term other than `term`. Those that were not sent yet still can be. */
-  #failForwarded(term: Term | undefined, error: () => RaftError): void {
-    for (const { proposal, count } of this.#forwarding.takeOtherTerms(term)) {
+  /** Fails commands that were forwarded. The commands of the same calls that were not sent yet still can be. */
+  #failForwarded(parts: readonly ForwardedPart[], error: () => RaftError): void {
+    for (const { proposal, count } of parts) {
       if (proposal.hasEnded) continue;
       failNext(proposal, count, error());
       this.#requeue(proposal);
@@ -242,9 +252,14 @@ export class Proposals {
     this.#queue.delete(proposal);
     return why === 'abort'
       ? new AbortedError(`${end} before the command was proposed`)
-      : new TimeoutError(
-          `${end} before the command was proposed: ${this.#options.noLeader() ?? 'the leader is not accepting commands'}`,
-        );
+      : new TimeoutError(`${end} before the command was proposed: ${this.#whyQueued()}`);
+  }
+
+  #whyQueued(): string {
+    const noLeader = this.#options.noLeader();
+    if (noLeader !== undefined) return noLeader;
+    const isRefused = this.#isHeld || this.#forwarding.isBackingOff;
+    return isRefused ? 'the leader is not accepting commands' : 'it was queued behind earlier work';
   }
 
   /**
@@ -270,7 +285,7 @@ export class Proposals {
   /** Fails the commands that may be in a log. `PendingCalls.stop` fails the others. */
   stop(error: () => RaftError): void {
     this.#logged.stop(error);
-    this.#failForwarded(undefined, error);
+    this.#failForwarded(this.#forwarding.takeOtherTerms(undefined), error);
     this.#queue.takeAll();
   }
 }
@@ -305,6 +320,10 @@ function lateResponseError(): RaftError {
 
 function leaderChangedError(): RaftError {
   return new UnknownOutcomeError('the leader changed after the command was forwarded');
+}
+
+function noResponseError(): RaftError {
+  return new UnknownOutcomeError('the leader has not responded to the forwarded command, which may have been lost');
 }
 
 function overloaded(what: string, maxUncommittedBytes: number): OverloadedError {

@@ -17,6 +17,7 @@ export interface ReadsHost<Query, Answer> {
   moment(): Moment;
   appliedIndex(): LogIndex;
   query(query: Query): Answer | Promise<Answer>;
+  isLeader(): boolean;
   notLeader(): NotLeaderError;
   /** Explains why no leader is known, or returns undefined if one is. */
   noLeader(): string | undefined;
@@ -195,8 +196,10 @@ export class Reads<Query, Answer> {
     if (request === undefined && index > 0) this.#confirmed.cancel(read);
     if (why === 'abort') return new AbortedError('the read was aborted');
     if (request !== undefined) {
-      const why = this.#host.noLeader() ?? 'the leader could not reach a quorum; try again';
-      return new TimeoutError(`the read was not confirmed in time: ${why}`);
+      // The timeout may be shorter than a round trip, so a missing response does not prove a lost quorum.
+      const awaited = this.#host.isLeader() ? 'the followers' : 'the leader';
+      const reason = this.#host.noLeader() ?? `still waiting for a response from ${awaited}`;
+      return new TimeoutError(`the read was not confirmed in time: ${reason}`, { reason });
     }
     return new TimeoutError(
       index > 0 ? `timed out waiting for this node to apply index ${index}; try again` : 'the query timed out',

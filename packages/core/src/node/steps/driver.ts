@@ -5,7 +5,7 @@ import type { Message } from '../../messages.js';
 import type { StateMachine } from '../../state-machine.js';
 import type { Storage } from '../../storage.js';
 import type { Transport } from '../../transport.js';
-import type { Configuration, Entry, LogIndex } from '../../types.js';
+import type { Configuration, Entry, LogIndex, NodeId } from '../../types.js';
 import { Admin } from '../admin/admin.js';
 import type { CallOptions, NodeEvents, NodeStatus } from '../api.js';
 import { notLeaderError } from '../calls/errors.js';
@@ -95,6 +95,7 @@ export class Driver<Command, Result, Query, Answer> {
       notLeader,
       noLeader,
       retryDelayMs,
+      minResponseTimeoutMs: electionTimeoutMs.min,
       get maxUncommittedBytes() {
         return options.raft.maxUncommittedBytes;
       },
@@ -125,6 +126,7 @@ export class Driver<Command, Result, Query, Answer> {
       {
         notLeader,
         noLeader,
+        isLeader: () => this.raft.role === 'leader',
         moment: () => momentOf(clock),
         appliedIndex: () => this.appliedIndex,
         query: (query) => this.query(query),
@@ -192,8 +194,13 @@ export class Driver<Command, Result, Query, Answer> {
   attach(storeId: string): void {
     const { options, transport } = this.#host;
     const identity = { storeId, commandVersion: options.raft.commandVersion };
-    const receive = (messages: readonly Message[]): void => this.#receive(messages);
-    transport.attach(options.groupId, transportReceiver(this.raft, this.steps, receive, identity, options.logger));
+    const host = {
+      receive: (messages: readonly Message[]): void => this.#receive(messages),
+      linkChanged: (peer: NodeId): void => {
+        if (peer === this.raft.leaderId && this.proposals.leaderLinkChanged()) this.steps.schedule();
+      },
+    };
+    transport.attach(options.groupId, transportReceiver(this.raft, this.steps, host, identity, options.logger));
   }
 
   #receive(messages: readonly Message[]): void {

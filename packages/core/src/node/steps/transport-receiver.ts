@@ -3,8 +3,15 @@ import { validateMessage } from '../../consensus/message-validation.js';
 import type { Logger } from '../../logger.js';
 import type { Message } from '../../messages.js';
 import type { Receiver } from '../../transport.js';
+import type { NodeId } from '../../types.js';
 import { validateForwarded } from '../commands/forwarding.js';
 import type { StepScheduler } from './step-scheduler.js';
+
+interface ReceiverHost {
+  readonly receive: Receiver['receive'];
+  /** A connection to or from the peer has closed or opened. */
+  readonly linkChanged: (peer: NodeId) => void;
+}
 
 interface OwnIdentity {
   readonly storeId: string;
@@ -18,7 +25,7 @@ interface OwnIdentity {
 export function transportReceiver(
   raft: Raft,
   steps: StepScheduler,
-  receive: Receiver['receive'],
+  { receive, linkChanged }: ReceiverHost,
   { storeId, commandVersion = 0 }: OwnIdentity,
   logger: Logger,
 ): Receiver {
@@ -34,9 +41,11 @@ export function transportReceiver(
     // Most groups only need to record the peer's connection state, which does not require a step.
     peerDown(peer) {
       if (steps.isScheduled || raft.recordPeerDown(peer)) steps.enqueue((now) => raft.peerDown(peer, now));
+      linkChanged(peer);
     },
     peerUp(peer) {
       if (steps.isScheduled || raft.recordPeerUp(peer)) steps.enqueue((now) => raft.peerUp(peer, now));
+      linkChanged(peer);
     },
   };
 }

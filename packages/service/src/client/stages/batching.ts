@@ -51,7 +51,7 @@ export class BatchingStage implements Pick<Stage, 'receive'> {
   }
 
   receive(call: ClientCall, outcome: Outcome): void {
-    if (call.isCounted) this.#inFlight -= call.size;
+    if (call.limits.isCounted) this.#inFlight -= call.size;
     assert(this.#inFlight >= 0, 'a call ends once');
     assert(!isError(outcome), 'an error response is retried or becomes a failure');
     if (isFailure(outcome)) call.caller.reject(outcome.error);
@@ -74,8 +74,7 @@ export class BatchingStage implements Pick<Stage, 'receive'> {
     const timeoutMs = givenMs ?? this.#options.timeoutMs;
     const overtimeMs = givenMs === undefined ? this.#options.movingTimeoutMs - timeoutMs : 0;
     const deadline = this.#options.clock.now() + timeoutMs;
-    const call = new ClientCall(request, caller, size, { timeoutMs, deadline, overtimeMs, signal });
-    call.isCounted = origin === 'user';
-    this.#next(call);
+    const isCounted = origin === 'user';
+    this.#next(new ClientCall(request, caller, size, { timeoutMs, deadline, overtimeMs, signal, isCounted }));
   }
 }

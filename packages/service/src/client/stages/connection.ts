@@ -1,4 +1,5 @@
-import { type CallOptions, ChannelError, RaftError } from '@raft/core';
+import { type CallOptions, type Channel, ChannelError, RaftError } from '@raft/core';
+import type { RequestHeader } from '../../wire/request.js';
 import type { ErrorResponse } from '../../wire/response.js';
 import { assert } from '../assert.js';
 import { BatchSupport } from '../batch-support.js';
@@ -9,7 +10,8 @@ import { type Answer, isError, type PreparedRequest, type Protocol, statusReques
 import { decodeServerResponse } from '../responses.js';
 import { isRefusedCall } from '../retry-policy.js';
 import type { Servers } from '../servers.js';
-import { failure, type Outcome, type Stage } from './stage.js';
+import type { Slot } from '../session-window.js';
+import { failure, type Outcome } from './stage.js';
 
 /** The outcome of a batch that was not sent, because the server may not know batches. */
 export const batchUnsupported: Outcome = { type: 'batchUnsupported' };
@@ -34,33 +36,52 @@ export interface ConnectionParts {
   readonly timeoutMs: number;
 }
 
+/** One attempt at a call. The retry stage sets its limits. */
+export interface Attempt {
+  readonly call: ClientCall;
+  /** How long to wait for a response, and the time that the call has left. */
+  readonly timeoutMs: number;
+  readonly leftMs: number;
+  /** The timeout that the server is given. */
+  readonly serverTimeoutMs: number;
+  /** Receives a response that arrives after the attempt has timed out. */
+  readonly onLateAnswer: ((answer: Answer) => void) | undefined;
+}
+
+/** An attempt and how it was sent. Only the connection stage writes this. */
+export interface SentAttempt {
+  readonly attempt: Attempt;
+  readonly address: string;
+  /** Whether the request acknowledged all earlier commands of its session. */
+  wasOldest: boolean;
+}
+
 /** The last stage. It makes one attempt, at the server that is most likely the leader. */
-export class ConnectionStage implements Pick<Stage, 'send'> {
+export class ConnectionStage {
   readonly #parts: ConnectionParts;
-  readonly #respond: Stage['receive'];
+  readonly #respond: (sent: Readonly<SentAttempt>, outcome: Outcome) => void;
   readonly #batchSupport: BatchSupport;
 
-  constructor(parts: ConnectionParts, respond: Stage['receive']) {
+  constructor(parts: ConnectionParts, respond: (sent: Readonly<SentAttempt>, outcome: Outcome) => void) {
     this.#parts = parts;
     this.#respond = respond;
     this.#batchSupport = new BatchSupport(parts.lifetime.clock, parts.protocol);
   }
 
-  send(call: ClientCall): void {
-    assert(call.attemptMs > 0 && call.attemptMs <= call.leftMs, 'an attempt ends by the deadline of its call');
-    const { attempt } = call;
-    const address = (call.address = this.#parts.servers.target);
+  send(attempt: Attempt): void {
+    assert(attempt.timeoutMs > 0 && attempt.timeoutMs <= attempt.leftMs, 'an attempt ends by the deadline of its call');
+    const sent: SentAttempt = { attempt, address: this.#parts.servers.target, wasOldest: false };
     let response: Promise<Uint8Array> | undefined;
     try {
-      response = this.#start(call, address);
+      response = this.#start(sent);
     } catch (error) {
       // Respond asynchronously, so that a connector which always throws cannot cause endless recursion.
       response = Promise.reject(error);
     }
-    if (response === undefined) return this.#respond(call, batchUnsupported);
+    if (response === undefined) return this.#respond(sent, batchUnsupported);
     response.then(
-      (bytes) => call.attempt === attempt && this.#respond(call, this.#answered(call, bytes)),
-      (error: unknown) => call.attempt === attempt && this.#respond(call, this.#failed(call, error)),
+      (bytes) => isCurrent(attempt) && this.#respond(sent, this.#answered(sent, bytes)),
+      (error: unknown) => isCurrent(attempt) && this.#respond(sent, this.#failed(sent, error)),
     );
   }
 
@@ -77,55 +98,70 @@ export class ConnectionStage implements Pick<Stage, 'send'> {
     return decodeServerResponse(protocol, bytes, address, request);
   }
 
-  #start(call: ClientCall, address: string): Promise<Uint8Array> | undefined {
+  #start(sent: SentAttempt): Promise<Uint8Array> | undefined {
     const { servers, timeoutMs } = this.#parts;
-    if (call.size > 1 && !this.#batchSupport.check(servers.channel(address), timeoutMs)) return undefined;
-    return servers.isUntried(address) ? this.#reachFirst(call, address) : this.#request(call, address, call.leftMs);
+    const { attempt, address } = sent;
+    if (attempt.call.size > 1 && !this.#batchSupport.check(servers.channel(address), timeoutMs)) return undefined;
+    return servers.isUntried(address) ? this.#reachFirst(sent) : this.#request(sent, attempt.leftMs);
   }
 
-  #request(call: ClientCall, address: string, leftMs: number): Promise<Uint8Array> {
+  #request(sent: SentAttempt, leftMs: number): Promise<Uint8Array> {
     const { servers, protocol } = this.#parts;
-    const { request, signal, slot, historyId } = call;
+    const { attempt, address } = sent;
+    const { call, onLateAnswer } = attempt;
+    const { request } = call;
+    const { slot } = call.session;
     // Every server has failed, so request forwarding: the leader may be reachable from a follower but not from here.
-    const mustForward = call.failures >= servers.count || servers.isRelay(address);
+    const mustForward = call.retry.failures >= servers.count || servers.isRelay(address);
     const forward =
       mustForward && (request.kind === 'command' || request.needsLeader === true || canForward.has(request.type));
-    call.wasOldest = slot?.isOldest === true;
-    const payload = request.encode({ timeoutMs: leftMs, session: slot?.position, forward, historyId });
-    return servers.channel(address).request(payload, {
-      timeoutMs: Math.min(call.attemptMs, leftMs),
+    const timeoutMs = attempt.serverTimeoutMs - (attempt.leftMs - leftMs);
+    const header = { timeoutMs, session: slot?.position, forward, historyId: call.history.id };
+    const channel = servers.channel(address);
+    sent.wasOldest = slot?.isOldest === true;
+    if (slot !== undefined) this.#fillGap(channel, slot, header);
+    return channel.request(request.encode(header), {
+      timeoutMs: Math.min(attempt.timeoutMs, leftMs),
       // Once a response starts arriving, allow it all the remaining time. Restarting on another server would be slower.
       receivingTimeoutMs: leftMs,
       movingTimeoutMs: leftMs + call.overtimeMs,
-      signal,
-      onLateAnswer:
-        slot === undefined && request.attemptMs === undefined
-          ? undefined
-          : (bytes) => call.answeredLate(decodeServerResponse(protocol, bytes, address, request)),
+      signal: call.limits.signal,
+      onLateAnswer: onLateAnswer && ((bytes) => onLateAnswer(decodeServerResponse(protocol, bytes, address, request))),
     });
   }
 
+  /** Sends a filler for each failed command just before `slot`. See `Protocol.filler`. */
+  #fillGap(channel: Channel, slot: Slot, header: RequestHeader): void {
+    for (let sequence = slot.gapStart; sequence < slot.sequence; sequence++) {
+      const payload = this.#parts.protocol.filler!({ ...header, session: { ...slot.position, sequence } });
+      // If a filler fails, the command behind it is rejected as out of order, and is sent again.
+      channel.request(payload, { timeoutMs: header.timeoutMs }).catch(() => {});
+    }
+  }
+
   /** Probes a server before sending it a write, because a write with no response would have an unknown outcome. */
-  async #reachFirst(call: ClientCall, address: string): Promise<Uint8Array> {
+  async #reachFirst(sent: SentAttempt): Promise<Uint8Array> {
     const { servers, lifetime } = this.#parts;
-    const { attempt, attemptMs, signal } = call;
+    const { attempt, address } = sent;
+    const { call } = attempt;
+    const { signal } = call.limits;
     try {
-      await this.sendOnce(address, statusRequest, { timeoutMs: Math.min(reachTimeoutMs, attemptMs), signal });
+      await this.sendOnce(address, statusRequest, { timeoutMs: Math.min(reachTimeoutMs, attempt.timeoutMs), signal });
       servers.setReached(address);
     } catch (error) {
       if (!(error instanceof ChannelError) || error.code === 'RAFT_ABORTED') throw error;
       throw new ChannelError('RAFT_CHANNEL_LOST', `${address} is unreachable from this client: ${error.message}`, 'no');
     }
     // A call that a late response has ended no longer has a sequence number, and would be applied again.
-    if (call.attempt !== attempt || lifetime.isClosed) {
+    if (!isCurrent(attempt) || lifetime.isClosed) {
       throw new ChannelError('RAFT_CHANNEL_LOST', 'the attempt was abandoned', 'no');
     }
-    return this.#request(call, address, Math.max(1, call.deadline - lifetime.clock.now()));
+    return this.#request(sent, Math.max(1, call.deadline - lifetime.clock.now()));
   }
 
-  #answered({ address, request }: ClientCall, bytes: Uint8Array): Outcome {
+  #answered({ attempt, address }: SentAttempt, bytes: Uint8Array): Outcome {
     try {
-      const response = decodeServerResponse(this.#parts.protocol, bytes, address, request);
+      const response = decodeServerResponse(this.#parts.protocol, bytes, address, attempt.call.request);
       if (!isError(response)) this.#parts.discovery.onAnswer(address);
       return response;
     } catch (error) {
@@ -133,12 +169,17 @@ export class ConnectionStage implements Pick<Stage, 'send'> {
     }
   }
 
-  #failed({ address, size }: ClientCall, error: unknown): Outcome {
+  #failed({ attempt, address }: SentAttempt, error: unknown): Outcome {
     if (!(error instanceof RaftError)) return failure(error);
     const { servers, lifetime } = this.#parts;
     // The server may have been downgraded.
-    if (size > 1 && isRefusedCall(error) && !lifetime.isClosed) this.#batchSupport.forget(servers.channel(address));
+    if (attempt.call.size > 1 && isRefusedCall(error) && !lifetime.isClosed)
+      this.#batchSupport.forget(servers.channel(address));
     const response: ErrorResponse = { type: 'error', error, maybeDone: false };
     return response;
   }
+}
+
+function isCurrent(attempt: Attempt): boolean {
+  return attempt.call.retry.attempt === attempt;
 }

@@ -15,6 +15,17 @@ export interface HistoryLinks extends Links {
   forgetMembers(): void;
 }
 
+/** Only the history stage writes this. */
+export class HistoryState {
+  /** The history of the attempts so far, and its id. */
+  sentIn: History | undefined;
+  id = 0;
+
+  part(): HistoryState {
+    return Object.assign(new HistoryState(), this);
+  }
+}
+
 /**
  * Keeps a call within one history of the cluster. When the cluster was restored or restarted empty, a call moves to the
  * new history, unless it refers to a log index of the old one or may have been applied there.
@@ -34,18 +45,19 @@ export class HistoryStage implements Stage {
 
   send(call: ClientCall): void {
     const { current, id } = this.#known;
-    const required = call.request.history ?? (call.isUncertain ? call.history : undefined);
+    const state: HistoryState = call.history;
+    const required = call.request.history ?? (call.retry.isUncertain ? state.sentIn : undefined);
     if (required?.isCurrent === false) return this.#fail(call, new HistoryChangedError(id));
-    if (call.history !== current) call.lateAnswer = undefined;
-    call.history = current;
-    call.historyId = id;
+    state.sentIn = current;
+    state.id = id;
     this.#links.send(call);
   }
 
   receive(call: ClientCall, outcome: Outcome): void {
-    assert(call.history !== undefined, 'a call was sent in a known history');
+    const { sentIn } = call.history;
+    assert(sentIn !== undefined, 'a call was sent in a known history');
     if (!isError(outcome)) {
-      if (!isFailure(outcome)) this.#observe(call.request, outcome, call.history);
+      if (!isFailure(outcome)) this.#observe(call.request, outcome, sentIn);
     } else if (outcome.error instanceof HistoryChangedError) {
       return this.#rejected(call, outcome, outcome.error);
     }
@@ -63,7 +75,7 @@ export class HistoryStage implements Stage {
   }
 
   #rejected(call: ClientCall, response: ErrorResponse, error: HistoryChangedError): void {
-    const sent = call.historyId;
+    const sent = call.history.id;
     // The history id matched, so the server rejected a log index in the request.
     if (error.historyId === sent) return this.#fail(call, error);
     // A session from before the first history id was opened by an older server, perhaps in an earlier history.
@@ -74,7 +86,7 @@ export class HistoryStage implements Stage {
     }
     // A command that may have been applied keeps its session, since its retry must be recognized as a duplicate. Any
     // other returns to the session stage for a new one.
-    if (call.slot !== undefined && !call.isUncertain) this.#links.respond(call, response);
+    if (call.session.slot !== undefined && !call.retry.isUncertain) this.#links.respond(call, response);
     else this.send(call);
   }
 

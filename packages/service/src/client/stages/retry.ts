@@ -1,17 +1,18 @@
-import { type ChannelError, RaftError, TimeoutError } from '@raft/core';
+import { type ChannelError, RaftError, TimeoutError, type Timer } from '@raft/core';
 import { OutOfOrderError } from '@raft/core/internal';
 import { HistoryChangedError } from '../../errors.js';
 import type { ErrorResponse } from '../../wire/response.js';
 import { assert } from '../assert.js';
 import type { ClientCall } from '../call.js';
+import type { History } from '../known-history.js';
 import type { Lifetime } from '../lifetime.js';
 import type { ResolvedClientOptions } from '../options.js';
-import { type Part, partsByOutcome, singleParts } from '../parts.js';
-import { isBatchAnswer, isError } from '../request.js';
-import { decideRetry, isMaybeDone, isRefusedCall, isRefusedRequest } from '../retry-policy.js';
+import { type Part, partsByOutcome, singleParts, sliceAnswer } from '../parts.js';
+import { type Answer, type BatchAnswer, isBatchAnswer, isError } from '../request.js';
+import { decideRetry, isMaybeDone, isRefusedCall, isRefusedRequest, reasonOf } from '../retry-policy.js';
 import type { Servers } from '../servers.js';
-import { batchUnsupported } from './connection.js';
-import { failure, type Links, type Outcome, type Stage } from './stage.js';
+import { type Attempt, batchUnsupported, type SentAttempt } from './connection.js';
+import { failure, type Links, type Outcome } from './stage.js';
 
 /**
  * Minimum attempt timeout in milliseconds. An idempotent request fails over after half of its remaining time without a
@@ -19,23 +20,75 @@ import { failure, type Links, type Outcome, type Stage } from './stage.js';
  */
 const minAttemptMs = 100;
 
+/**
+ * Maximum attempt timeout of a command in a session, in milliseconds. Later commands wait for it, so a long timeout must
+ * not keep them from failing over. A slower response is still accepted.
+ */
+const maxCommandAttemptMs = 2500;
+
 /** These errors mean that the command was applied, which resolves any uncertainty from earlier attempts. */
 const appliedCodes: ReadonlySet<string> = new Set(['RAFT_COMMAND_REJECTED', 'RAFT_RESULT_FORGOTTEN']);
 
+/** Only the retry stage writes this. */
+export class RetryState {
+  /** The attempt whose response is awaited. The response to any other is ignored. */
+  attempt: Attempt | undefined;
+  /** Set during a backoff. */
+  timer: Timer | undefined;
+  failures = 0;
+  /** Attempts that were rejected for their history id. */
+  historyRejections = 0;
+  /** Attempts that a server received and refused to handle. */
+  refusals = 0;
+  /** Why the last attempt failed. */
+  lastError: RaftError | undefined;
+  /** Whether an attempt may have applied the write. */
+  isUncertain = false;
+  /**
+   * The server's timeout in the last attempt, if that was rejected only for its order, and otherwise 0. The next attempt
+   * gets at least as much. Without this, a steady stream of writes could fail forever: the oldest is always about to
+   * expire, so the server sheds it and rejects all later ones, which have aged just as much when their turn comes.
+   */
+  reservedMs = 0;
+  /** The response to a timed-out attempt. It is still valid, because sessions deduplicate commands. */
+  late: LateAnswer | undefined;
+  /** The calls that have replaced this one. */
+  parts: { readonly from: number; readonly part: ClientCall }[] | undefined;
+
+  part(): RetryState {
+    return Object.assign(new RetryState(), this, { refusals: 0, late: undefined, parts: undefined });
+  }
+}
+
+interface LateAnswer {
+  readonly answer: Answer;
+  /** The history in which the attempt was made. */
+  readonly sentIn: History | undefined;
+}
+
 export type RetryOptions = Pick<ResolvedClientOptions, 'backoffMs' | 'random'>;
+
+export interface RetryLinks extends Pick<Links, 'respond'> {
+  readonly send: (attempt: Attempt) => void;
+}
 
 /**
  * Makes attempts until one succeeds or the deadline passes, and keeps track of whether a write may have been applied.
  * Splits a batch whose commands cannot continue together. Returns an error response only if an earlier stage can recover
  * from it: a changed history, an expired session, or a command that is out of order.
  */
-export class RetryStage implements Stage {
+export class RetryStage {
   readonly #options: RetryOptions;
   readonly #servers: Pick<Servers, 'count' | 'switchFrom'>;
   readonly #lifetime: Lifetime;
-  readonly #links: Links;
+  readonly #links: RetryLinks;
 
-  constructor(options: RetryOptions, servers: Pick<Servers, 'count' | 'switchFrom'>, lifetime: Lifetime, links: Links) {
+  constructor(
+    options: RetryOptions,
+    servers: Pick<Servers, 'count' | 'switchFrom'>,
+    lifetime: Lifetime,
+    links: RetryLinks,
+  ) {
     this.#options = options;
     this.#servers = servers;
     this.#lifetime = lifetime;
@@ -43,84 +96,119 @@ export class RetryStage implements Stage {
   }
 
   send(call: ClientCall): void {
+    const state = stateOf(call);
+    if (state.late?.sentIn !== call.history.sentIn) state.late = undefined;
     // Back off if one address keeps leading to different clusters.
-    if (call.historyRejections > 1 && call.lastError instanceof HistoryChangedError) this.#backOff(call, 'here');
+    if (state.historyRejections > 1 && state.lastError instanceof HistoryChangedError) this.#backOff(call, 'here');
     else this.#attempt(call);
   }
 
-  receive(call: ClientCall, outcome: Outcome): void {
-    assert(call.timer === undefined, 'a call does not wait while an attempt is in flight');
-    call.onLateAnswer = undefined;
-    if (isError(outcome)) this.#failed(call, outcome);
+  receive(sent: Readonly<SentAttempt>, outcome: Outcome): void {
+    const { call } = sent.attempt;
+    assert(call.retry.attempt === sent.attempt, 'an attempt has one outcome');
+    stateOf(call).attempt = undefined;
+    this.#handle(call, outcome, sent);
+  }
+
+  /** `sent` is undefined for a late response. */
+  #handle(call: ClientCall, outcome: Outcome, sent: Readonly<SentAttempt> | undefined): void {
+    if (isError(outcome)) this.#failed(call, outcome, sent);
     else if (outcome === batchUnsupported) this.#split(call, singleParts(call.size));
-    else if (isBatchAnswer(outcome) && outcome.answers.some(isError)) this.#split(call, partsByOutcome(outcome));
+    else if (isBatchAnswer(outcome) && outcome.answers.some(isError)) this.#split(call, partsByOutcome(outcome), sent);
     else this.#links.respond(call, outcome);
   }
 
-  /** An idempotent request gets only part of the remaining time, to allow for failover. */
   #attempt(call: ClientCall): void {
-    if (call.lateAnswer !== undefined) return this.#useLateAnswer(call);
+    const state = stateOf(call);
+    if (state.late !== undefined) return this.#useLateAnswer(call, state.late.answer);
     const leftMs = call.deadline - this.#lifetime.clock.now();
-    const error = this.#lifetime.interruption(call.signal) ?? (leftMs > 0 ? undefined : timeoutError(call, -leftMs));
+    const error =
+      this.#lifetime.interruption(call.limits.signal) ?? (leftMs > 0 ? undefined : timeoutError(call, -leftMs));
     if (error !== undefined) return this.#fail(call, error);
-    assert(!call.isUncertain || call.isRetrySafe, 'a write that may have been applied is retried only in a session');
-    call.attempt++;
-    call.leftMs = leftMs;
-    call.attemptMs = call.isRetrySafe
-      ? Math.min(leftMs, Math.max(minAttemptMs, call.request.attemptMs ?? leftMs / 2))
-      : leftMs;
-    call.onLateAnswer = this.#useLateAnswer;
-    this.#links.send(call);
+    assert(!state.isUncertain || call.isRetrySafe, 'a write that may have been applied is retried only in a session');
+    const { sentIn } = call.history;
+    const acceptsLate = call.session.slot !== undefined || call.request.attemptMs !== undefined;
+    state.attempt = {
+      call,
+      timeoutMs: attemptMs(call, leftMs),
+      leftMs,
+      serverTimeoutMs: Math.max(leftMs, state.reservedMs),
+      onLateAnswer: acceptsLate ? (answer) => this.#answeredLate(call, { answer, sentIn }) : undefined,
+    };
+    this.#links.send(state.attempt);
+  }
+
+  /** Ignores a response in which nothing succeeded, because a later attempt may still succeed. */
+  #answeredLate(call: ClientCall, late: LateAnswer): void {
+    const { answer, sentIn } = late;
+    if (isBatchAnswer(answer) ? answer.answers.every(isError) : isError(answer)) return;
+    const state = stateOf(call);
+    if (state.parts !== undefined) {
+      for (const { from, part } of state.parts) {
+        this.#answeredLate(part, { answer: sliceAnswer(answer as BatchAnswer, from, from + part.size), sentIn });
+      }
+    } else if (sentIn === call.history.sentIn) {
+      // A call that is waiting in an earlier stage uses the response when it returns.
+      if (state.attempt === undefined && state.timer === undefined) state.late = late;
+      else this.#useLateAnswer(call, answer);
+    }
   }
 
   /** Abandons the current attempt or backoff in favor of the response to an earlier attempt. */
-  readonly #useLateAnswer = (call: ClientCall): void => {
-    const answer = call.lateAnswer!;
-    call.lateAnswer = undefined;
-    call.attempt++;
-    call.stopWaiting();
-    this.receive(call, answer);
-  };
+  #useLateAnswer(call: ClientCall, answer: Answer): void {
+    const state = stateOf(call);
+    state.timer?.cancel();
+    state.timer = state.attempt = state.late = undefined;
+    this.#handle(call, answer, undefined);
+  }
 
-  #failed(call: ClientCall, response: ErrorResponse): void {
+  #failed(call: ClientCall, response: ErrorResponse, sent: Readonly<SentAttempt> | undefined): void {
     const { error, maybeDone } = response;
-    const { request, slot } = call;
+    const { request } = call;
+    const state = stateOf(call);
     if (call.size > 1 && isRefusedRequest(error)) return this.#splitRefused(call, error);
     if (request.type === 'propose' && appliedCodes.has(error.code)) return this.#links.respond(call, failure(error));
-    if (request.kind !== 'read') call.isUncertain ||= isMaybeDone(error, maybeDone);
+    if (request.kind !== 'read') state.isUncertain ||= isMaybeDone(error, maybeDone);
     // A new client learns the history id from a rejection. Nothing has changed, so a timeout must not report a change.
-    if (error instanceof HistoryChangedError && call.historyId === 0)
-      call.lastError ??= new TimeoutError(`the first exchange with ${call.address} left no time for the request`);
-    else call.lastError = error;
+    if (error instanceof HistoryChangedError && call.history.id === 0)
+      state.lastError ??= new TimeoutError(
+        `the first exchange with ${sent?.address ?? 'a server'} left no time for the request`,
+      );
+    else state.lastError = error;
     if (error instanceof HistoryChangedError) {
-      call.historyRejections++;
+      state.historyRejections++;
       return this.#links.respond(call, response);
     }
     // The oldest command cannot be out of order. If a server says so anyway, back off as for any overload.
-    const isOutOfOrder = error instanceof OutOfOrderError && !call.wasOldest;
-    if (slot !== undefined && (isOutOfOrder || error.code === 'RAFT_SESSION_EXPIRED')) {
+    const wasOldest = sent?.wasOldest === true && call.session.order === sent.attempt.call.session.order;
+    const isOutOfOrder = error instanceof OutOfOrderError && !wasOldest;
+    const hasLostSession = error.code === 'RAFT_SESSION_EXPIRED';
+    state.reservedMs = isOutOfOrder ? (sent?.attempt.serverTimeoutMs ?? 0) : 0;
+    if (call.session.slot !== undefined && (isOutOfOrder || hasLostSession)) {
+      if (hasLostSession) state.failures = 0;
       return this.#links.respond(call, response);
     }
-    if (request.needsUpgrade === true && isRefusedCall(error) && ++call.refusals > this.#servers.count) {
+    if (request.needsUpgrade === true && isRefusedCall(error) && ++state.refusals > this.#servers.count) {
       const message = `the cluster refused a ${request.type} request; upgrade all servers to a version that supports it (${error.message})`;
       return this.#fail(call, new RaftError('RAFT_CHANNEL_REFUSED', message, { cause: error }));
     }
-    const decision = decideRetry(error, call.isUncertain, call.isRetrySafe);
+    const decision = decideRetry(error, state.isUncertain, call.isRetrySafe);
     if (decision.type === 'fail') return this.#fail(call, decision.error);
     request.onRetry?.(error);
-    if (decision.where === 'elsewhere') this.#servers.switchFrom(call.address, decision.hint);
+    if (decision.where === 'elsewhere' && sent !== undefined) this.#servers.switchFrom(sent.address, decision.hint);
     this.#backOff(call, decision.where);
   }
 
   #backOff(call: ClientCall, where: 'here' | 'elsewhere'): void {
-    const { request, signal, deadline } = call;
+    const { request, deadline } = call;
+    const { signal } = call.limits;
+    const state = stateOf(call);
     // A request with short attempts has a tight deadline, which the usual backoff could use up.
-    const pauseMs = Math.min(this.#pauseMs(call.failures++, where), (request.attemptMs ?? Infinity) / 4);
-    const isDue = pauseMs === 0 || call.lateAnswer !== undefined || this.#lifetime.interruption(signal) !== undefined;
+    const pauseMs = Math.min(this.#pauseMs(state.failures++, where), (request.attemptMs ?? Infinity) / 4);
+    const isDue = pauseMs === 0 || state.late !== undefined || this.#lifetime.interruption(signal) !== undefined;
     if (isDue) return this.#attempt(call);
-    call.onLateAnswer = this.#useLateAnswer;
-    call.timer = this.#lifetime.wakeAt(Math.min(this.#lifetime.clock.now() + pauseMs, deadline), signal, () => {
-      call.timer = undefined;
+    state.timer = this.#lifetime.wakeAt(Math.min(this.#lifetime.clock.now() + pauseMs, deadline), signal, () => {
+      state.timer = undefined;
       this.#attempt(call);
     });
   }
@@ -142,29 +230,41 @@ export class RetryStage implements Stage {
    */
   #splitRefused(call: ClientCall, error: ChannelError): void {
     if (error.delivered === 'maybe') {
-      call.isUncertain = true;
+      stateOf(call).isUncertain = true;
       if (!call.isRetrySafe) return this.#fail(call, error);
     }
-    call.lastError = error;
+    stateOf(call).lastError = error;
     this.#split(call, singleParts(call.size));
   }
 
   /** Replaces a batch's call with one call for each part, in order. */
-  #split(call: ClientCall, parts: readonly Part[]): void {
+  #split(call: ClientCall, parts: readonly Part[], sent?: Readonly<SentAttempt>): void {
     for (const { from, to, response } of parts) {
-      if (response === undefined) this.#attempt(call.part(from, to));
-      else this.receive(call.part(from, to), response);
+      const part = call.part(from, to);
+      (stateOf(call).parts ??= []).push({ from, part });
+      if (response === undefined) this.#attempt(part);
+      else this.#handle(part, response, sent);
     }
   }
 
   #fail(call: ClientCall, error: RaftError): void {
-    call.onLateAnswer = undefined;
     this.#links.respond(call, failure(call.finalError(error)));
   }
 }
 
-function timeoutError({ timeoutMs, overtimeMs, lastError }: ClientCall, lateMs: number): TimeoutError {
-  const limitMs = timeoutMs + (lateMs >= overtimeMs ? overtimeMs : 0);
-  const reason = lastError?.message ?? 'no server was contacted';
+function stateOf(call: ClientCall): RetryState {
+  return call.retry;
+}
+
+/** An idempotent request gets only part of the remaining time, to allow for failover. */
+function attemptMs({ isRetrySafe, request, session }: ClientCall, leftMs: number): number {
+  if (!isRetrySafe) return leftMs;
+  const halfMs = session.slot === undefined ? leftMs / 2 : Math.min(leftMs / 2, maxCommandAttemptMs);
+  return Math.min(leftMs, Math.max(minAttemptMs, request.attemptMs ?? halfMs));
+}
+
+function timeoutError({ limits, overtimeMs, retry: { lastError } }: ClientCall, lateMs: number): TimeoutError {
+  const limitMs = limits.timeoutMs + (lateMs >= overtimeMs ? overtimeMs : 0);
+  const reason = lastError === undefined ? 'no server was contacted' : reasonOf(lastError);
   return new TimeoutError(`timed out after ${limitMs} ms: ${reason}`, { reason, cause: lastError });
 }

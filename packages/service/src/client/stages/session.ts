@@ -1,4 +1,4 @@
-import { RaftError, TimeoutError } from '@raft/core';
+import { RaftError, TimeoutError, type Timer } from '@raft/core';
 import { OutOfOrderError } from '@raft/core/internal';
 import { HistoryChangedError } from '../../errors.js';
 import { assert } from '../assert.js';
@@ -15,6 +15,26 @@ const maxLostSessions = 3;
 
 /** How often a waiting call in overtime checks whether the transfer ahead of it is still in progress. */
 const overtimeStepMs = 250;
+
+/** Only the session stage writes this. */
+export class SessionState {
+  /** The position of the first command among all commands of the client, from 1. */
+  order = 0;
+  /** Set while the commands hold sequence numbers. */
+  slot: Slot | undefined;
+  lostSessions = 0;
+  /** When the commands left this stage, and the bytes that were in flight then. */
+  sentAt = 0;
+  bytesAhead = 0;
+  /** The overtime that was added to the deadline while the call waited behind a large transfer. */
+  extensionMs = 0;
+  /** Set while the call waits in this stage. */
+  timer: Timer | undefined;
+
+  part(from: number, to: number): SessionState {
+    return Object.assign(new SessionState(), this, { order: this.order + from, slot: this.slot?.slice(from, to) });
+  }
+}
 
 /**
  * Gives commands their sequence numbers, so that each is applied at most once and in call order.
@@ -51,10 +71,10 @@ export class SessionStage implements Stage {
 
   send(call: ClientCall): void {
     if (call.request.kind !== 'command') return this.#links.send(call);
-    call.order = this.#nextOrder;
+    stateOf(call).order = this.#nextOrder;
     this.#nextOrder += call.size;
     // An unused sequence number would make the server reject the commands after it.
-    const interruption = this.#lifetime.interruption(call.signal);
+    const interruption = this.#lifetime.interruption(call.limits.signal);
     if (interruption !== undefined) return this.#fail(call, interruption);
     if (this.#waiting.length === 0 && this.#maySend(call, undefined)) return this.#pass(call);
     this.#wait(call);
@@ -67,8 +87,8 @@ export class SessionStage implements Stage {
     const hasSucceeded = !isError(outcome) && !isFailure(outcome);
     this.#hasFailed = !hasSucceeded;
     if (this.#sent === 0) this.#explicitUntil = 0;
-    const latencyMs = hasSucceeded ? this.#lifetime.clock.now() - call.sentAt : undefined;
-    this.#bytes.remove(call.request.bytes ?? 0, call.bytesAhead, latencyMs);
+    const latencyMs = hasSucceeded ? this.#lifetime.clock.now() - call.session.sentAt : undefined;
+    this.#bytes.remove(call.request.bytes ?? 0, call.session.bytesAhead, latencyMs);
     assert(this.#sent >= 0, 'each command that was sent returns once');
     if (isError(outcome)) this.#recover(call, outcome.error);
     else this.#end(call, outcome);
@@ -79,18 +99,17 @@ export class SessionStage implements Stage {
     if (error instanceof OutOfOrderError) return this.#wait(call);
     if (!(error instanceof HistoryChangedError)) {
       assert(error.code === 'RAFT_SESSION_EXPIRED', 'later stages handle all other errors');
-      this.#keeper?.drop(call.slot?.session);
+      this.#keeper?.drop(call.session.slot?.session);
       // A new session cannot deduplicate the command, so retry only if no earlier attempt could have succeeded.
-      if (call.isUncertain || ++call.lostSessions === maxLostSessions) return this.#fail(call, error);
-      call.failures = 0;
+      if (call.retry.isUncertain || ++stateOf(call).lostSessions === maxLostSessions) return this.#fail(call, error);
     }
-    assert(!call.isUncertain, 'a command that may have been applied keeps its sequence number');
+    assert(!call.retry.isUncertain, 'a command that may have been applied keeps its sequence number');
     this.#release(call);
     this.#wait(call);
   }
 
   /** `previous` is the slot of the call that was sent just before this one. */
-  #maySend({ slot, size, request }: ClientCall, previous: Slot | undefined): boolean {
+  #maySend({ session: { slot }, size, request }: ClientCall, previous: Slot | undefined): boolean {
     const session = slot?.session ?? this.#keeper?.current;
     if (this.#sent > 0 && session !== this.#sentIn) return false;
     if (slot !== undefined) return slot.isOldest || slot.follows(previous);
@@ -100,32 +119,33 @@ export class SessionStage implements Stage {
   }
 
   #pass(call: ClientCall): void {
-    call.slot ??= this.#keeper?.current?.take(call.size);
-    assert(this.#sent === 0 || call.slot?.session === this.#sentIn, 'the commands in flight share one session');
-    this.#sentIn = call.slot?.session;
+    const state = stateOf(call);
+    state.slot ??= this.#keeper?.current?.take(call.size);
+    assert(this.#sent === 0 || state.slot?.session === this.#sentIn, 'the commands in flight share one session');
+    this.#sentIn = state.slot?.session;
     this.#sent += call.size;
     if (call.overtimeMs === 0) this.#explicitUntil = Math.max(this.#explicitUntil, call.deadline);
-    call.sentAt = this.#lifetime.clock.now();
-    call.bytesAhead = this.#bytes.add(call.request.bytes ?? 0);
+    state.sentAt = this.#lifetime.clock.now();
+    state.bytesAhead = this.#bytes.add(call.request.bytes ?? 0);
     this.#links.send(call);
   }
 
   #wait(call: ClientCall): void {
-    const interruption = this.#lifetime.interruption(call.signal);
+    const interruption = this.#lifetime.interruption(call.limits.signal);
     if (interruption !== undefined) return this.#fail(call, interruption);
     const waiting = this.#waiting;
     let at = waiting.length;
-    while (at > 0 && waiting[at - 1]!.order > call.order) at--;
+    while (at > 0 && waiting[at - 1]!.session.order > call.session.order) at--;
     waiting.splice(at, 0, call);
     this.#setTimer(call);
   }
 
   #setTimer(call: ClientCall): void {
-    call.timer = this.#lifetime.wakeAt(call.deadline, call.signal, () => {
-      const interruption = this.#lifetime.interruption(call.signal);
+    stateOf(call).timer = this.#lifetime.wakeAt(call.deadline, call.limits.signal, () => {
+      const interruption = this.#lifetime.interruption(call.limits.signal);
       const now = this.#lifetime.clock.now();
       // Earlier commands outlive this call's deadline only while their channel sees progress, so let them decide.
-      if (this.#isBehindTransfer && now >= this.#explicitUntil) call.extendTo(now + overtimeStepMs);
+      if (this.#isBehindTransfer && now >= this.#explicitUntil) extendTo(call, now + overtimeStepMs);
       if (interruption === undefined && call.deadline > now) return this.#setTimer(call);
       this.#giveUp(call, interruption ?? this.#timeoutError(call));
       this.#resume();
@@ -141,17 +161,17 @@ export class SessionStage implements Stage {
   #resume(): void {
     const waiting = this.#waiting;
     if (waiting.length === 0 || this.#isResuming || this.#lifetime.isClosed) return;
-    if (this.#sent === 0 && waiting[0]!.slot !== undefined) this.#closeGaps();
+    if (this.#sent === 0 && !needsSlot(waiting[0]!)) this.#closeGaps();
     // Wait until half of the slots are free, so that waiting commands resume in large groups.
-    if (waiting[0]!.slot === undefined && (this.#keeper?.current?.freeSlots ?? maxSlots) < maxSlots / 2) return;
+    if (needsSlot(waiting[0]!) && (this.#keeper?.current?.freeSlots ?? maxSlots) < maxSlots / 2) return;
     this.#isResuming = true;
     const restartsTimeouts = this.#isBehindTransfer;
     for (let previous: Slot | undefined; waiting.length > 0 && this.#maySend(waiting[0]!, previous);) {
       const call = waiting.shift()!;
-      call.stopWaiting();
-      if (restartsTimeouts) call.extendTo(this.#lifetime.clock.now() + call.timeoutMs);
+      call.session.timer?.cancel();
+      if (restartsTimeouts) extendTo(call, this.#lifetime.clock.now() + call.limits.timeoutMs);
       this.#pass(call);
-      previous = call.slot;
+      previous = call.session.slot;
     }
     this.#isResuming = false;
     this.#openIfNeeded();
@@ -163,10 +183,11 @@ export class SessionStage implements Stage {
    *
    * The server cannot skip the gaps, because another attempt of a refused command may still reach the log. New numbers
    * are safe: the first acknowledges all old ones, so the session table rejects such an attempt. A command that may have
-   * been applied needs its number for deduplication, and so the others keep theirs until it has completed.
+   * been applied needs its number for deduplication, and so the others keep theirs until it has completed. The
+   * connection stage then fills the gaps, if it can.
    */
   #closeGaps(): void {
-    if (this.#waiting.some(({ isUncertain }) => isUncertain)) return;
+    if (this.#waiting.some(({ retry }) => retry.isUncertain)) return;
     for (const call of this.#waiting) this.#release(call);
   }
 
@@ -181,7 +202,7 @@ export class SessionStage implements Stage {
     });
   }
 
-  #timeoutError({ timeoutMs, slot }: ClientCall): TimeoutError {
+  #timeoutError({ limits: { timeoutMs }, session: { slot } }: ClientCall): TimeoutError {
     const keeper = this.#keeper;
     let reason = 'earlier writes of this client have not completed';
     if (keeper !== undefined && slot === undefined) {
@@ -198,7 +219,7 @@ export class SessionStage implements Stage {
     const at = this.#waiting.indexOf(call);
     assert(at >= 0, 'only a waiting call has a timer in this stage');
     this.#waiting.splice(at, 1);
-    call.stopWaiting();
+    call.session.timer?.cancel();
     this.#fail(call, error);
   }
 
@@ -207,18 +228,28 @@ export class SessionStage implements Stage {
   }
 
   #end(call: ClientCall, outcome: Outcome): void {
-    this.#release(call);
+    this.#release(call, isFailure(outcome));
     this.#links.respond(call, outcome);
   }
 
-  #release(call: ClientCall): void {
-    if (call.slot === undefined) return;
-    call.slot.session.release(call.slot);
-    call.slot = undefined;
+  #release(call: ClientCall, hasFailed = false): void {
+    const state = stateOf(call);
+    if (state.slot === undefined) return;
+    state.slot.session.release(state.slot, hasFailed);
+    state.slot = undefined;
     this.#keeper?.used();
   }
 }
 
-function needsSlot({ slot }: ClientCall): boolean {
-  return slot === undefined;
+function stateOf(call: ClientCall): SessionState {
+  return call.session;
+}
+
+function needsSlot({ session }: ClientCall): boolean {
+  return session.slot === undefined;
+}
+
+/** Moves the deadline toward `at`, as far as the overtime allows. */
+function extendTo(call: ClientCall, at: number): void {
+  stateOf(call).extensionMs += Math.max(0, Math.min(at - call.deadline, call.overtimeMs));
 }

@@ -3,6 +3,7 @@ import type { Answer } from '../request.js';
 
 /**
  * One step on a call's way to a server. The stages are batching, session, history, retry and connection, in this order.
+ * Between the last two, the unit is one attempt instead of a call.
  *
  * A stage that passes a call on gets exactly one outcome for each of its commands. They may arrive in several parts if
  * a later stage has split the batch. Stages use callbacks, because a promise per stage would add about 10% each to the
