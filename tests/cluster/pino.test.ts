@@ -43,10 +43,11 @@ describe('pino prints the message, code, stack and cause of an error', () => {
     const cluster = await joinCluster({ id: '1', peers: { 1: address }, directory, logger: member.logger });
     onTestFinished(() => cluster.close());
     const client = await connectCluster({ discover: address, logger: remote.logger });
+    onTestFinished(() => client.close());
     const lines = Promise.all([member.next('job_failed'), remote.next('job_failed')]);
     cluster.whileLeader(fail);
     client.kv.whileLeader('job', fail);
-    expect(await lines.finally(() => client.close())).toMatchObject([{ error: printed }, { error: printed }]);
+    expect(await lines).toMatchObject([{ error: printed }, { error: printed }]);
   });
 
   it('from a node and a client', async () => {
@@ -63,10 +64,11 @@ describe('pino prints the message, code, stack and cause of an error', () => {
     });
     onTestFinished(() => node.stop());
     const client = new KvClient({ peers: ['1'], connector: network.connector(), logger: remote.logger });
+    onTestFinished(() => client.close());
     const lines = Promise.all([server.next('callback_failed'), remote.next('job_failed')]);
     node.on('commit', fail);
     client.whileLeader('job', fail);
-    expect(await lines.finally(() => client.close())).toMatchObject([{ error: printed }, { error: printed }]);
+    expect(await lines).toMatchObject([{ error: printed }, { error: printed }]);
   });
 });
 

@@ -25,7 +25,7 @@ describe('log calls', () => {
       'log_dropped',
       ...calls.flatMap(({ event }) => event ?? []),
     ]);
-    const documented = [...read('docs/logging.md').matchAll(/^\| `(\w+)`/gm)].map(([, name]) => name);
+    const documented = [...read('docs/logging.md').matchAll(/^\| `(\w+)`/gm)].map(([, name]) => name!);
     expect(documented.sort()).toEqual([...logged].sort());
   });
 
