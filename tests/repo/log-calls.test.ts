@@ -8,13 +8,10 @@ const sources = repositoryFiles()
   .filter(({ text }) => /\blog(ger)?\b/i.test(text));
 const calls = sources.flatMap(({ path, text }) => logCalls(path, text));
 
-/** The file with a warning that does not have an event name yet. */
-const unnamed = /\/sessions\/client-session\.ts/;
-
 describe('log calls', () => {
   it('give every warning and error an event name, and pass the error that they quote', () => {
     expect(calls.length).toBeGreaterThan(100);
-    expect(calls.filter(({ place, problem }) => problem !== undefined && !unnamed.test(place))).toEqual([]);
+    expect(calls.filter(({ problem }) => problem !== undefined)).toEqual([]);
   });
 
   it('use exactly the documented event names', () => {

@@ -170,7 +170,10 @@ export class ClientSession<Command, Result> implements Session<Command, Result> 
         await this.keepAlive({ timeoutMs: Math.min(this.#host.keepAliveMs, DEFAULT_TIMEOUT_MS) });
       } catch (error) {
         if (!this.#isStopped)
-          this.#host.logger('warn', `keep-alive for session ${this.id} failed; will retry`, { error });
+          this.#host.logger('warn', `keep-alive for session ${this.id} failed; will retry`, {
+            event: 'keep_alive_failed',
+            error,
+          });
       }
     }
     if (!this.#isStopped) this.#arm();
