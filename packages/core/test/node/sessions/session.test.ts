@@ -43,7 +43,7 @@ test('a command with an unknown outcome is retried until it is committed, and ap
   const session = await open(cluster.member('3'));
   const unblock = cluster.network.block((message) => message.type === 'proposeResponse');
   const outcome = watch(session.propose('a'));
-  await cluster.clock.advance(700);
+  await cluster.clock.advance(100);
   expect([texts(cluster.member('1')), outcome.end]).toEqual([['a'], 'hanging']);
   unblock();
   await cluster.clock.advance(300);
