@@ -175,7 +175,11 @@ async function observe(members, from) {
     const calls = work.endsWith('cron') ? series.map((runs) => waitsBetween(runs, from)) : series;
     return Math.max(...calls.map((some) => recoveredAt(some, { slowMs: slowMs[work], until })));
   }
-  return { electedAt: records.flatMap(({ electedAt }) => electedAt), recovered };
+  const failed = records.flatMap(({ samples }) => samples.filter(({ error }) => error !== undefined));
+  failed.sort((a, b) => a.startedAt - b.startedAt);
+  /** @param {Work} work */
+  const lastError = (work) => failed.findLast((sample) => sample.work === work)?.error;
+  return { electedAt: records.flatMap(({ electedAt }) => electedAt), recovered, lastError };
 }
 
 /**
@@ -184,7 +188,11 @@ async function observe(members, from) {
  * @param {{ from: number, limit: number, expiresAt?: number, ignoresElections?: boolean }} expected
  * @returns {Result}
  */
-function summarize(fault, { electedAt, recovered }, { from, limit, expiresAt = 0, ignoresElections = false }) {
+function summarize(
+  fault,
+  { electedAt, recovered, lastError },
+  { from, limit, expiresAt = 0, ignoresElections = false },
+) {
   /** @param {number} ms */
   const seconds = (ms) => Math.round(Math.max(0, ms) / 100) / 10;
   // A second election counts as part of the recovery.
@@ -197,7 +205,8 @@ function summarize(fault, { electedAt, recovered }, { from, limit, expiresAt = 0
     result.row[`${work}, s`] = at === Infinity ? 'never' : seconds(at - start);
     if (at <= dueAt) continue;
     const outcome = at === Infinity ? 'did not recover' : `took ${seconds(at - start)} s to recover`;
-    result.failures.push(`${fault}: ${work} ${outcome} (the limit is ${seconds(dueAt - start)} s)`);
+    const cause = lastError(work) === undefined ? '' : `; last error: ${lastError(work)}`;
+    result.failures.push(`${fault}: ${work} ${outcome} (the limit is ${seconds(dueAt - start)} s)${cause}`);
   }
   return result;
 }
