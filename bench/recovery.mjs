@@ -23,7 +23,7 @@ const absenceMs = ttlMs + 6000;
  * A call that takes longer than this has not recovered. For cron, this is the time between two runs.
  * @type {Record<Work, number>}
  */
-const slowMs = { writes: 1000, lock: 1500, cron: 1800, 'shared lock': 2000, 'shared cron': 1800 };
+const slowMs = { writes: 1000, lock: 1500, cron: 2000, 'shared lock': 2000, 'shared cron': 2000 };
 const works = /** @type {Work[]} */ (Object.keys(slowMs));
 
 /** @type {Record<string, (cluster: Cluster, leader: Member) => Promise<Result[]>>} */
@@ -172,7 +172,10 @@ async function observe(members, from) {
     const byMember = records.map(({ samples }) => samples.filter((sample) => sample.work === work));
     // Only one member at a time runs the shared job.
     const series = work === 'shared cron' ? [byMember.flat()] : byMember;
-    const calls = work.endsWith('cron') ? series.map((runs) => waitsBetween(runs, from)) : series;
+    // A member that restarts makes no calls until it has joined, so the wait for its first result counts too.
+    const calls = series.map((some) =>
+      work.endsWith('cron') ? waitsBetween(some, from) : [{ startedAt: from, endedAt: some[0]?.endedAt }, ...some],
+    );
     return Math.max(...calls.map((some) => recoveredAt(some, { slowMs: slowMs[work], until })));
   }
   const failed = records.flatMap(({ samples }) => samples.filter(({ error }) => error !== undefined));

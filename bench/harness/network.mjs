@@ -58,7 +58,11 @@ export async function startNetwork(listeners, roundTripMs) {
 
   /** @type {(near: Socket, target: string, hello: Buffer) => Promise<void>} */
   async function open(near, target, hello) {
-    near.pause().unshift(hello);
+    // Keep reading, or an attempt that its member has abandoned would go unnoticed, and reach the target late.
+    const early = [hello];
+    /** @param {Buffer} chunk */
+    const collect = (chunk) => void early.push(chunk);
+    near.on('data', collect);
     const ends = Object.keys(listeners).filter((id) => id === target || hello.includes(id));
     // The TCP handshake takes one round trip.
     await travel(ends, performance.now(), synTimeoutMs);
@@ -66,6 +70,7 @@ export async function startNetwork(listeners, roundTripMs) {
     if (near.destroyed) return;
     const [host, port] = listeners[target].split(':');
     const far = track(connect({ host, port: Number(port), noDelay: true }));
+    near.off('data', collect).pause().unshift(Buffer.concat(early));
     relay(near, far, ends);
     relay(far, near, ends);
   }
