@@ -36,12 +36,11 @@ export class SteadyClient {
     this.#name = name;
     this.#rng = rng;
     this.#scene = scene;
-    const serverAt = (address: string): MemberProcess => scene.members.find((one) => addressOf(one.name) === address)!;
     this.#kv = new KvClient({
       ...(home === undefined
         ? {
             peers: rng.shuffled(scene.profile.ids).map(addressOf),
-            connector: remoteConnector(scene.network, { name, process }, serverAt),
+            connector: remoteConnector({ name, process }, scene),
           }
         : { peers: { [home.name]: 'local' }, connector: embeddedConnector(home), refreshMs: 0 }),
       owner: name,

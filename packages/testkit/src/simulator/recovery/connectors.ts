@@ -1,8 +1,10 @@
-import type { Address, Call, CallHandler, Connector } from '@raft/core';
+import type { Call, CallHandler, Connector } from '@raft/core';
 import { kvV1 } from '@raft/proto';
 import { LocalChannel } from '@raft/service/internal';
+import { addressOf } from './member.js';
 import { Connection, tcpTimeouts } from './network.js';
-import type { Host, TcpNetwork } from './network.js';
+import type { Host } from './network.js';
+import type { RecoveryScene } from './scene.js';
 
 /** The process of a member, with its key-value service. */
 export interface Server extends Host {
@@ -12,6 +14,9 @@ export interface Server extends Host {
 /** Appending this to a request sets its `forward` field. */
 const forwardField = kvV1.Request.encode({ forward: true }).finish();
 
+const describe = (message: object): string =>
+  JSON.stringify(message, (key, value: unknown) => (key === 'key' || key === 'value' ? undefined : value));
+
 /** Connects a client to the member in its own process, as `joinCluster` does. A follower forwards its writes. */
 export function embeddedConnector({ service, process }: Server): Connector {
   const forwarding: CallHandler = (call) =>
@@ -20,10 +25,13 @@ export function embeddedConnector({ service, process }: Server): Connector {
 }
 
 /** Connects a client on its own host to any member, with one connection per channel. */
-export function remoteConnector(network: TcpNetwork, host: Host, serverAt: (address: Address) => Server): Connector {
+export function remoteConnector(host: Host, scene: RecoveryScene): Connector {
+  const { network } = scene;
+  let requests = 0;
   return {
     connect(address) {
-      const server = serverAt(address);
+      const server = scene.members.find(({ name }) => addressOf(name) === address)!;
+      const note = (text: () => string): void => scene.note(() => `${host.name} ${text()}`);
       const unsent: (() => void)[] = [];
       const served = new Set<Call>();
       const cancel = (call: Call): void => void (served.delete(call) && call.oncancel?.());
@@ -35,9 +43,15 @@ export function remoteConnector(network: TcpNetwork, host: Host, serverAt: (addr
         dropped: () => served.forEach(cancel),
       });
       const carry: CallHandler = (call) => {
+        const number = ++requests;
+        note(() => `sends request ${number} to ${server.name}: ${describe(kvV1.Request.decode(call.payload))}`);
+        const receive = (response: Uint8Array): void => {
+          note(() => `gets response ${number}: ${describe(kvV1.Response.decode(response))}`);
+          call.respond(response);
+        };
         const remote: Call = {
           payload: call.payload,
-          respond: (response) => void (served.delete(remote) && connection.toClient(() => call.respond(response))),
+          respond: (response) => void (served.delete(remote) && connection.toClient(() => receive(response))),
           fail: (message) => void (served.delete(remote) && connection.toClient(() => call.fail(message))),
           oncancel: undefined,
         };

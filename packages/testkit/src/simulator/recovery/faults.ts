@@ -67,8 +67,10 @@ function partition(scene: RecoveryScene, victim: MemberProcess, rng: Rng): () =>
   const isBetweenMembers = ({ client }: Connection): boolean => scene.members.some((member) => member === client);
   const hidesFromClients = rng.chance(0.5);
   scene.note(() => `** remote clients ${hidesFromClients ? 'cannot' : 'can'} reach ${victim.name}`);
-  for (const { home, progress } of scene.clients)
-    if (home === undefined && hidesFromClients) progress.excuse(scene.bounds.silentServerMs);
+  // A remote client may be using the victim, which turns it away only after noticing that it is cut off.
+  const { silentServerMs, recoveryMs } = scene.bounds;
+  const remoteMs = hidesFromClients ? silentServerMs : scene.profile.electionTimeoutMs.max + recoveryMs;
+  for (const { home, progress } of scene.clients) if (home === undefined) progress.excuse(remoteMs);
   return scene.network.block((one) => touches(one, victim) && (hidesFromClients || isBetweenMembers(one)));
 }
 

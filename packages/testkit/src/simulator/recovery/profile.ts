@@ -26,7 +26,7 @@ export function drawRecoveryProfile(rng: Rng, nodes: number | undefined): Recove
     roundTripMs,
     electionTimeoutMs: { min, max: 2 * min },
     // A backlog needs several calls per round trip. Where that would cost too much CPU time, the rate is low.
-    gapMs: ((roundTripMs < 40 ? 100 : rng.pick([20, 40, 80])) * count) / 3,
+    gapMs: ((roundTripMs < 40 ? 150 : Math.max(30, roundTripMs * rng.between(0.2, 0.7))) * count) / 3,
     faults: Array.from({ length: 2 }, () => ({
       name: rng.pick(faultNames),
       atMs: rng.between(0, 500),

@@ -86,6 +86,7 @@ export class PeerTransport implements Transport {
     const { network } = this.#scene;
     const { name, process } = this.host;
     const remote = this.#scene.transportOf(peer.id);
+    const dialedAt = process.now();
     let openedAt = Infinity;
     const connection: Connection = new Connection(network, this.host, remote.host, tcpTimeouts.peerSilenceMs, {
       // A peer that connects is reachable, so the rest of the backoff is skipped.
@@ -99,7 +100,7 @@ export class PeerTransport implements Transport {
         peer.link = undefined;
         if (process.now() - openedAt >= STABLE_MS) peer.failures = 0;
         const pauseMs = Math.min(backoffMs.max, backoffMs.min * 2 ** peer.failures++) * network.rng.between(0.5, 1);
-        peer.retry = process.setTimer(process.now() + pauseMs, () => this.#dial(peer));
+        peer.retry = process.setTimer((connection.isOpen ? process.now() : dialedAt) + pauseMs, () => this.#dial(peer));
         if (connection.isOpen) this.#lost(peer.id);
         else peer.queue.length = 0;
       },
