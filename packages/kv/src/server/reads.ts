@@ -62,36 +62,36 @@ export class KvReads {
     return this.#lastLong.body;
   }
 
-  list(body: Uint8Array, { forward, call, ...options }: RouteOptions): Promise<Body> {
+  list(body: Uint8Array, { call, ...options }: RouteOptions): Promise<Body> {
     const { prefix, after, limit, level: levelField } = decodeMessage(kvV1.ListRequest, body, 'list request');
     checkStartKey(prefix.length, this.#limits);
     checkStartKey(after.length, this.#limits);
     const level = readLevelFrom(levelField);
-    if (!forward) this.#context.role.checkHasLeader(level);
+    if (!options.forward) this.#context.role.checkHasLeader(level);
     const query = { type: 'list' as const, prefix, after: after.length === 0 ? undefined : after };
     return this.#listPage(limit === 0 ? query : { ...query, limit }, level, options, call);
   }
 
-  getMany(body: Uint8Array, { forward, call, ...options }: RouteOptions): Promise<Body> {
+  getMany(body: Uint8Array, { call, ...options }: RouteOptions): Promise<Body> {
     checkRepeated(body, ['keys'], maxKeys);
     const { keys, level: levelField } = decodeMessage(kvV1.GetManyRequest, body, 'get many request');
     for (const key of keys) checkKeyBytes(key.length, this.#limits);
     const level = readLevelFrom(levelField);
-    if (!forward) this.#context.role.checkHasLeader(level);
+    if (!options.forward) this.#context.role.checkHasLeader(level);
     return this.#listPage({ type: 'getMany', keys }, level, options, call);
   }
 
-  listLeases(body: Uint8Array, { forward, call, ...options }: RouteOptions): Promise<Body> {
+  listLeases(body: Uint8Array, { call, ...options }: RouteOptions): Promise<Body> {
     const { after } = decodeMessage(kvV1.ListLeasesRequest, body, 'list leases request');
-    if (!forward) this.#context.role.checkHasLeader('linearizable');
+    if (!options.forward) this.#context.role.checkHasLeader('linearizable');
     return this.#listPage({ type: 'listLeases', after, withLabels: true }, 'linearizable', options, call);
   }
 
-  listLocks(body: Uint8Array, { forward, call, ...options }: RouteOptions): Promise<Body> {
+  listLocks(body: Uint8Array, { call, ...options }: RouteOptions): Promise<Body> {
     const { prefix, after } = decodeMessage(kvV1.ListLocksRequest, body, 'list locks request');
     checkStartKey(prefix.length, this.#limits);
     checkStartKey(after.length, this.#limits);
-    if (!forward) this.#context.role.checkHasLeader('linearizable');
+    if (!options.forward) this.#context.role.checkHasLeader('linearizable');
     return this.#listPage({ type: 'listLocks', prefix, after }, 'linearizable', options, call);
   }
 

@@ -19,6 +19,9 @@ export interface LeaderHint {
 /** Maximum open channels to servers known only from leader hints. Beyond this, the oldest is closed. */
 const maxHintedChannels = 8;
 
+/** A response may take this many round trips if the connection is new and the server forwards the request. */
+const roundTripsPerResponse = 8;
+
 /**
  * Chooses the server for the next request: the leader if known, otherwise round-robin. Keeps one channel per server in
  * use.
@@ -45,6 +48,10 @@ export class Servers {
   #relay: Address | undefined;
   /** Discovered servers (not in `peers`) that have responded. */
   readonly #reached = new Set<Address>();
+  /** The last two measurements. The shorter one counts, because a measurement may span an outage. */
+  #roundTripsMs: readonly number[] = [];
+  /** When the first attempt was sent that has timed out at the target since its last successful response. */
+  #silentSince: number | undefined;
 
   /** Throws {@link InvalidArgumentError} if `peers` is empty. */
   constructor(peers: Peers, connector: Connector, token?: string) {
@@ -117,6 +124,7 @@ export class Servers {
    */
   switchFrom(address: Address, hint?: LeaderHint): void {
     if (this.#target !== address) return;
+    this.#silentSince = undefined;
     this.#updateSeeds();
     const last = this.#hintedLeader;
     // An older server does not forward requests: it names the same unreachable leader again.
@@ -124,6 +132,26 @@ export class Servers {
     this.#relay = hint === undefined && last?.leader === address ? last.follower : undefined;
     this.#hintedLeader = hinted === undefined || hinted === address ? undefined : { leader: hinted, follower: address };
     this.#target = this.#relay ?? this.#hintedLeader?.leader ?? this.#nextRoundRobin(address);
+  }
+
+  /**
+   * Fails over after an attempt has timed out, unless the server has had too little time to respond. A call that is
+   * about to expire has short attempts, and must not take all other calls away from a healthy leader.
+   */
+  timedOut(address: Address, sentAt: number, now: number): void {
+    if (this.#target !== address) return;
+    this.#silentSince = Math.min(this.#silentSince ?? sentAt, sentAt);
+    const roundTripMs = this.#roundTripsMs.length === 0 ? 0 : Math.min(...this.#roundTripsMs);
+    if (now - this.#silentSince >= roundTripsPerResponse * roundTripMs) this.switchFrom(address);
+  }
+
+  /** Call this after each successful response. */
+  responded(address: Address): void {
+    if (this.#target === address) this.#silentSince = undefined;
+  }
+
+  measured(roundTripMs: number): void {
+    this.#roundTripsMs = [...this.#roundTripsMs.slice(-1), roundTripMs];
   }
 
   /** Whether the server is a follower that forwards requests to a leader which cannot be reached from here. */
@@ -134,6 +162,7 @@ export class Servers {
   /** Sends future requests to this server, which is known to be the leader and reachable. */
   useLeader(address: Address): void {
     this.#relay = undefined;
+    this.#silentSince = undefined;
     this.#target = address;
   }
 

@@ -15,7 +15,7 @@ import { Access } from './access.js';
 import { HistoryGuard } from './history-guard.js';
 import { LeaderWait } from './leader-wait.js';
 import type { ClusterNode } from './node.js';
-import { NodeRole } from './node-role.js';
+import { needsLeader, NodeRole } from './node-role.js';
 import { checkServiceOptions, type ServiceOptions } from './options.js';
 import type { RouteOptions } from './route.js';
 import { ResponseThrottle } from './throttle.js';
@@ -141,11 +141,13 @@ export class ServiceContext {
   /** Calls `read` at the granted level. Throws {@link NotLeaderError} and {@link HistoryChangedError}. */
   read<Answer>(
     level: ReadLevel,
-    { timeoutMs, signal }: CallOptions,
+    { timeoutMs, signal, forward }: CallOptions & { readonly forward?: boolean | undefined },
     read: (options: ReadOptions) => Promise<Answer>,
   ): Promise<Answer> {
     if (level !== 'local') this.role.checkMember();
     const granted = level === 'lease' && this.options.leaseReads !== true ? 'linearizable' : level;
+    if (forward === false && signal === undefined && needsLeader(level))
+      return this.role.whileLeaderKnown((leaderKnown) => read({ timeoutMs, signal: leaderKnown, level: granted }));
     const options = { timeoutMs, signal, level: granted };
     // Only the leader checks the index: a follower may simply lag, and must be able to wait without a leader.
     if (typeof level === 'object' && 'atLeast' in level && this.role.isLeader && !this.history.has(level.atLeast)) {

@@ -1,5 +1,7 @@
-import { NotLeaderError, type ReadLevel } from '@raft/core';
+import { AbortedError, NotLeaderError, type ReadLevel } from '@raft/core';
 import type { ClusterNode } from './node.js';
+
+export const needsLeader = (level: ReadLevel): boolean => level === 'linearizable' || level === 'lease';
 
 /**
  * Tracks whether the node is the leader, knows a leader, and is a member. Every request needs this information, and
@@ -11,6 +13,8 @@ export class NodeRole {
   #isLeader: boolean | undefined;
   #hasLeader = false;
   #isRemoved = false;
+  /** Aborted and replaced whenever the node loses its leader. */
+  #leaderKnown = new AbortController();
 
   constructor(node: ClusterNode) {
     this.#node = node;
@@ -42,8 +46,17 @@ export class NodeRole {
    */
   checkHasLeader(level: ReadLevel): void {
     if (this.#isLeader === undefined) this.#follow();
-    if (!this.#hasLeader && (level === 'linearizable' || level === 'lease')) throw this.notLeader();
+    if (!this.#hasLeader && needsLeader(level)) throw this.notLeader();
   }
+
+  /** Runs a read that has passed {@link checkHasLeader}, and rejects in the same way if the leader is lost meanwhile. */
+  whileLeaderKnown<Answer>(read: (signal: AbortSignal) => Promise<Answer>): Promise<Answer> {
+    return read(this.#leaderKnown.signal).catch(this.#explainAbort);
+  }
+
+  readonly #explainAbort = (error: unknown): never => {
+    throw error instanceof AbortedError ? this.notLeader() : error;
+  };
 
   notLeader(): NotLeaderError {
     const { leaderId, membership } = this.#node.status();
@@ -54,6 +67,9 @@ export class NodeRole {
     this.#node.on('role', ({ role, leaderId }) => {
       this.#isLeader = role === 'leader';
       this.#hasLeader = leaderId !== undefined;
+      if (this.#hasLeader) return;
+      this.#leaderKnown.abort();
+      this.#leaderKnown = new AbortController();
     });
     const updateRemoved = (): void => {
       this.#isRemoved = this.#node.status().removed;

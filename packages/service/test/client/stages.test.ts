@@ -220,7 +220,7 @@ describe('the retry stage', () => {
     const made = neighbors();
     const options = { backoffMs: { min: 20, max: 20 }, random: () => 0 };
     const links = { ...made.links, send: ({ call }: Attempt) => made.links.send(call) };
-    const stage = new RetryStage(options, { count: 3, switchFrom() {} }, made.lifetime, links);
+    const stage = new RetryStage(options, { count: 3, switchFrom() {}, timedOut() {} }, made.lifetime, links);
     const call = callOf('a');
     Object.assign(call.session, { slot: new SessionWindow(1, false).take(1) });
     const fail = (error: RaftError, wasOldest = false) =>

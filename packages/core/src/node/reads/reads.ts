@@ -109,16 +109,20 @@ export class Reads<Query, Answer> {
     return request;
   }
 
-  /** Sends one request per level for all queued reads. Called once per step. */
-  request(raft: Raft, now: number): void {
+  /**
+   * Sends one request per level for all queued reads. Called once per step. If the leader has responded in this step
+   * (`hasResponse`), a follower is about to send its next batch, so the reads must not wait for the limit and miss it.
+   */
+  request(raft: Raft, now: number, hasResponse: boolean): void {
     for (const request of this.#next.values()) {
       if (request.reads.size === 0) this.#next.delete(request.level);
-      else if (this.#maySend(request, raft, now)) this.#send(request, raft, now);
+      else if (this.#maySend(request, raft, now, hasResponse)) this.#send(request, raft, now);
     }
   }
 
-  #maySend({ level }: ReadRequest<Query, Answer>, raft: Raft, now: number): boolean {
+  #maySend({ level }: ReadRequest<Query, Answer>, raft: Raft, now: number, hasResponse: boolean): boolean {
     if (this.#forward && !this.#backoff.maySend(raft, now)) return false;
+    if (hasResponse) return true;
     let inflight = 0;
     for (const request of this.#inflight.values()) if (request.level === level) inflight++;
     return inflight < MAX_REQUESTS;

@@ -248,13 +248,17 @@ export class Driver<Command, Result, Query, Answer> {
   /** Passes the Raft core the messages and inputs received since the last step, followed by caller requests. */
   #deliver(now: number): void {
     const { raft } = this;
-    for (const message of this.steps.takeMessages()) if (!this.admin.receive(message)) raft.receive(message, now);
+    let hasReadIndex = false;
+    for (const message of this.steps.takeMessages()) {
+      hasReadIndex ||= message.type === 'readIndexResponse';
+      if (!this.admin.receive(message)) raft.receive(message, now);
+    }
     for (const input of this.steps.takeInputs()) input(now);
     raft.applying(this.#applier.waitingSince, now);
     this.#wakeThrottle.step(raft, now, this.#host.calls.size > 0);
     if (now >= raft.deadline) raft.tick(now);
     this.proposals.propose(raft, now);
-    this.reads.request(raft, now);
+    this.reads.request(raft, now, hasReadIndex);
     this.transfers.step(raft, now);
     this.changes.step(raft, now);
     this.#sessionExpiry.propose(raft, now, this.appliedIndex);

@@ -1,4 +1,5 @@
 import { type CallOptions, type Channel, ChannelError, RaftError } from '@raft/core';
+import { OutOfOrderError } from '@raft/core/internal';
 import type { RequestHeader } from '../../wire/request.js';
 import type { ErrorResponse } from '../../wire/response.js';
 import { assert } from '../assert.js';
@@ -11,6 +12,7 @@ import { decodeServerResponse } from '../responses.js';
 import { isRefusedCall } from '../retry-policy.js';
 import type { Servers } from '../servers.js';
 import type { Slot } from '../session-window.js';
+import { StrandedCommands } from '../stranded-commands.js';
 import { failure, type Outcome } from './stage.js';
 
 /** The outcome of a batch that was not sent, because the server may not know batches. */
@@ -61,6 +63,7 @@ export class ConnectionStage {
   readonly #parts: ConnectionParts;
   readonly #respond: (sent: Readonly<SentAttempt>, outcome: Outcome) => void;
   readonly #batchSupport: BatchSupport;
+  readonly #stranded = new StrandedCommands<SentAttempt>();
 
   constructor(parts: ConnectionParts, respond: (sent: Readonly<SentAttempt>, outcome: Outcome) => void) {
     this.#parts = parts;
@@ -79,10 +82,30 @@ export class ConnectionStage {
       response = Promise.reject(error);
     }
     if (response === undefined) return this.#respond(sent, batchUnsupported);
+    if (attempt.call.session.slot !== undefined) this.#stranded.add(sent);
     response.then(
-      (bytes) => isCurrent(attempt) && this.#respond(sent, this.#answered(sent, bytes)),
-      (error: unknown) => isCurrent(attempt) && this.#respond(sent, this.#failed(sent, error)),
+      (bytes) => {
+        this.#stranded.delete(sent);
+        if (!isCurrent(attempt)) return;
+        const outcome = this.#answered(sent, bytes);
+        if (!isError(outcome) || outcome.error instanceof OutOfOrderError) this.#retryStranded(sent.address);
+        this.#respond(sent, outcome);
+      },
+      (error: unknown) => {
+        this.#stranded.delete(sent);
+        if (isCurrent(attempt)) this.#respond(sent, this.#failed(sent, error));
+      },
     );
+  }
+
+  /** Once the server that the client has switched to works, commands need not wait for the previous one any longer. */
+  #retryStranded(address: string): void {
+    if (address !== this.#parts.servers.target) return;
+    for (const sent of this.#stranded.takeAllBut(address)) {
+      if (!isCurrent(sent.attempt)) continue;
+      const message = `no response from ${sent.address} before the client switched to ${address}`;
+      this.#respond(sent, this.#failed(sent, new ChannelError('RAFT_TIMEOUT', message, 'maybe')));
+    }
   }
 
   /** Sends a request to the given server. Resolves with its response, which may be an error. */
@@ -162,7 +185,9 @@ export class ConnectionStage {
   #answered({ attempt, address }: SentAttempt, bytes: Uint8Array): Outcome {
     try {
       const response = decodeServerResponse(this.#parts.protocol, bytes, address, attempt.call.request);
-      if (!isError(response)) this.#parts.discovery.onAnswer(address);
+      if (isError(response)) return response;
+      this.#parts.servers.responded(address);
+      this.#parts.discovery.onAnswer(address);
       return response;
     } catch (error) {
       return failure(error);

@@ -1,4 +1,4 @@
-import { type ChannelError, RaftError, TimeoutError, type Timer } from '@raft/core';
+import { ChannelError, RaftError, TimeoutError, type Timer } from '@raft/core';
 import { OutOfOrderError } from '@raft/core/internal';
 import { HistoryChangedError } from '../../errors.js';
 import type { ErrorResponse } from '../../wire/response.js';
@@ -10,7 +10,7 @@ import type { ResolvedClientOptions } from '../options.js';
 import { type Part, partsByOutcome, singleParts, sliceAnswer } from '../parts.js';
 import { type Answer, type BatchAnswer, isBatchAnswer, isError } from '../request.js';
 import { decideRetry, isMaybeDone, isRefusedCall, isRefusedRequest, reasonOf } from '../retry-policy.js';
-import type { Servers } from '../servers.js';
+import type { LeaderHint, Servers } from '../servers.js';
 import { type Attempt, batchUnsupported, type SentAttempt } from './connection.js';
 import { failure, type Links, type Outcome } from './stage.js';
 
@@ -79,13 +79,13 @@ export interface RetryLinks extends Pick<Links, 'respond'> {
  */
 export class RetryStage {
   readonly #options: RetryOptions;
-  readonly #servers: Pick<Servers, 'count' | 'switchFrom'>;
+  readonly #servers: Pick<Servers, 'count' | 'switchFrom' | 'timedOut'>;
   readonly #lifetime: Lifetime;
   readonly #links: RetryLinks;
 
   constructor(
     options: RetryOptions,
-    servers: Pick<Servers, 'count' | 'switchFrom'>,
+    servers: Pick<Servers, 'count' | 'switchFrom' | 'timedOut'>,
     lifetime: Lifetime,
     links: RetryLinks,
   ) {
@@ -195,8 +195,15 @@ export class RetryStage {
     const decision = decideRetry(error, state.isUncertain, call.isRetrySafe);
     if (decision.type === 'fail') return this.#fail(call, decision.error);
     request.onRetry?.(error);
-    if (decision.where === 'elsewhere' && sent !== undefined) this.#servers.switchFrom(sent.address, decision.hint);
+    if (decision.where === 'elsewhere' && sent !== undefined) this.#failOver(sent, error, decision.hint);
     this.#backOff(call, decision.where);
+  }
+
+  #failOver({ address, attempt }: Readonly<SentAttempt>, error: RaftError, hint: LeaderHint | undefined): void {
+    if (!(error instanceof ChannelError && error.code === 'RAFT_TIMEOUT'))
+      return this.#servers.switchFrom(address, hint);
+    const now = this.#lifetime.clock.now();
+    this.#servers.timedOut(address, now - attempt.timeoutMs, now);
   }
 
   #backOff(call: ClientCall, where: 'here' | 'elsewhere'): void {
