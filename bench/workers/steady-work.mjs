@@ -5,7 +5,7 @@ import { now } from '../harness/processes.mjs';
 
 /**
  * A call, or for a cron job, the moment at which a run started. `endedAt` is absent while a call is pending.
- * @typedef {{ work: Work, startedAt: number, endedAt?: number, error?: string }} Sample
+ * @typedef {{ work: Work, startedAt: number, endedAt?: number | undefined, error?: string }} Sample
  */
 
 /**
