@@ -224,7 +224,7 @@ try {
   execFileSync(process.execPath, [join(root, 'scripts/build.mjs')], { stdio: 'inherit' });
   prepare();
   const simulates = killers.some(({ name }) => name.startsWith('simulator'));
-  const before = simulates ? (simulate() ?? simulateOnFiles()) : undefined;
+  const before = simulates ? (simulate() ?? simulate('recovery') ?? simulateOnFiles()) : undefined;
   if (before !== undefined) throw new Error(`the simulator fails without any mutant: ${before}`);
   const [part, parts] = values.part.split('/').map(Number);
   const chosen = mutants()

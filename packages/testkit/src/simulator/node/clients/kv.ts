@@ -180,5 +180,7 @@ function parse({ index, command, result }: AppliedCommand): Parsed | [] {
   if (remove !== undefined && remove !== null) return { name: undefined, write: { index, key, value: null } };
   const value = textOf(set?.value ?? compareAndSet?.value);
   const isDone = set !== undefined && set !== null ? true : (result as { readonly swapped: boolean }).swapped;
+  // A KvClient fills the gaps in its session with a compare-and-set that must never match.
+  if (key === '\0' && !isDone) return [];
   return { name: value, write: isDone ? { index, key, value } : undefined };
 }
