@@ -24,7 +24,7 @@ export async function caughtUp(
       if (!(cause instanceof TimeoutError || cause instanceof NotLeaderError || cause instanceof OverloadedError))
         throw cause;
       if (realTime.now() + retryMs >= deadline) {
-        const reason = 'this instance has not caught up with a leader; is a majority of the cluster running?';
+        const reason = `this instance has not caught up with a leader (${cause.message})`;
         throw new TimeoutError(`not ready after ${timeoutMs} ms: ${reason}`, { reason, cause });
       }
     }

@@ -23,6 +23,7 @@ export function forwardingConnector(open: (token: string | undefined) => Channel
     connect(address, { token } = {}) {
       const channel = open(token);
       return {
+        isInProcess: channel instanceof LocalChannel,
         request(payload, options) {
           if (address === localAddress) return channel.request(Buffer.concat([payload, forwardField]), options);
           const message = `cluster.kv reaches only its own node, not ${address}; use raft-client for other members`;

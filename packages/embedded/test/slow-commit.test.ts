@@ -7,7 +7,8 @@ import { virtualClock } from '../../kv/test/support/clock.js';
 import { watch } from '../../kv/test/support/outcome.js';
 import { localAddress, localConnector } from '../src/local-connector.js';
 
-it('gets and keeps a lock on a follower when a commit takes longer than a tenth of the TTL', async () => {
+/** An embedded client on a follower, with a round trip of 150 ms. */
+async function start() {
   const time = virtualClock();
   const clock: Clock = { ...time, defer: (task) => void time.setTimer(time.now(), task) };
   const network = memoryNetwork({ clock, faults: { delayMs: { min: 75, max: 75 } } });
@@ -34,7 +35,37 @@ it('gets and keeps a lock on a follower when a commit takes longer than a tenth 
     kv.close();
     await Promise.all([time.advance(1000), ...nodes.map((node) => node.stop())]);
   });
+  return { time, clock, network, nodes, id, kv };
+}
 
+it('appends a write once while the follower is slow to learn of its commit', async () => {
+  const { time, network, nodes, id, kv } = await start();
+  const first = watch(kv.set('k', 'first'));
+  await time.advance(3000);
+  const unblock = network.block(
+    (message) => message.to === id && message.type === 'appendEntries' && message.entries.length > 0,
+  );
+  const second = watch(kv.set('k', 'second'));
+  await time.advance(4000);
+  unblock();
+  await time.advance(900);
+  expect(second.value).toEqual({ revision: first.value!.revision + 1 });
+  expect(Math.max(...nodes.map((node) => node.status().lastIndex))).toBe(first.value!.revision + 1);
+});
+
+it('reports that a write was not applied if no leader was known', async () => {
+  const { time, network, id, kv } = await start();
+  watch(kv.set('k', 'first'));
+  await time.advance(3000);
+  network.isolate(id);
+  await time.advance(5000);
+  const write = watch(kv.set('k', 'second'));
+  await time.advance(5000);
+  expect(write.error).toMatchObject({ code: 'RAFT_TIMEOUT', message: expect.stringContaining('leader') });
+});
+
+it('gets and keeps a lock on a follower when a commit takes longer than a tenth of the TTL', async () => {
+  const { time, clock, kv } = await start();
   const job = () => new Promise((resolve) => clock.setTimer(clock.now() + 4000, () => resolve('kept')));
   const call = watch(kv.withLock('l', job, { ttlMs: 2000 }));
   await time.advance(8000);

@@ -3,6 +3,7 @@ import type { Call, Caller, CallHandler, Channel, ChannelErrorCode, Clock, Reque
 
 /** A channel to a handler in the same process. It has no send queue, so it is never busy. */
 export class LocalChannel implements Channel {
+  readonly isInProcess = true;
   closed = false;
   readonly #handler: CallHandler;
   readonly #caller: Caller;

@@ -10,6 +10,11 @@ export interface SeedingConnector extends Connector {
   seeds(): readonly Address[];
 }
 
+/** A channel that may lead to a node in the same process, and then cannot lose a request. */
+export interface ServerChannel extends Channel {
+  readonly isInProcess?: boolean | undefined;
+}
+
 /** The leader as a follower knows it. */
 export interface LeaderHint {
   readonly leaderId: NodeId | undefined;
@@ -108,7 +113,7 @@ export class Servers {
     this.#learnedIndex = 0;
   }
 
-  channel(address: Address): Channel {
+  channel(address: Address): ServerChannel {
     const open = this.#channels.get(address);
     if (open !== undefined && !open.closed) return open;
     if (open === undefined) this.#closeOldestHinted();

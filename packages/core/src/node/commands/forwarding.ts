@@ -23,7 +23,7 @@ export interface ForwardingOptions {
 const MAX_MESSAGE_COMMANDS = 65_536;
 /** How many retry delays later calls wait for a call that spans messages. The bound matters if a response is lost. */
 const MAX_HOLD_DELAYS = 10;
-const MAX_RESPONSE_TIMEOUT_MS = 60_000;
+const MAX_RESPONSE_TIMEOUT_MS = 5000;
 /** The response timeout allows for a link this slow, so that retries do not pile up behind a large message. */
 const MIN_BYTES_PER_MS = 64;
 

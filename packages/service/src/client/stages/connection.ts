@@ -143,8 +143,11 @@ export class ConnectionStage {
     const channel = servers.channel(address);
     sent.wasOldest = slot?.isOldest === true;
     if (slot !== undefined) this.#fillGap(channel, slot, header);
+    // A node reports when it may have lost a command of a session. Retrying sooner at the node in this process would only
+    // append duplicates, and most of them while it is catching up.
+    const awaitsNode = slot !== undefined && channel.isInProcess === true;
     return channel.request(request.encode(header), {
-      timeoutMs: Math.min(attempt.timeoutMs, leftMs),
+      timeoutMs: awaitsNode ? leftMs : Math.min(attempt.timeoutMs, leftMs),
       // Once a response starts arriving, allow it all the remaining time. Restarting on another server would be slower.
       receivingTimeoutMs: leftMs,
       movingTimeoutMs: leftMs + call.overtimeMs,
