@@ -65,7 +65,7 @@ function perform(
   const options = { timeoutMs, signal };
   const performHere = (left: CallOptions): Promise<ResponseBody> => operation(context, body, left);
   if (at === 'here') return performHere(options);
-  if (at === 'log') return context.throughLeader(forward, options, performHere);
+  if (at === 'log') return context.forSession(forward, options, performHere);
   if (!forward) context.role.checkLeader();
   const { connector } = context.options;
   if (!forward || connector === undefined) return performHere(options);

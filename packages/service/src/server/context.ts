@@ -96,10 +96,21 @@ export class ServiceContext {
     // until this node has applied its backlog.
     if (forward && shed === false) return propose(proposeOptions);
     if (session === undefined) return this.throughLeader(forward, proposeOptions, propose);
-    // A session resolves an unknown outcome by retrying, so its commands need no proof that the leader is alive. The
-    // wait would take several round trips, and a command that failed it would hold up all later ones of its session.
+    return this.forSession(forward, proposeOptions, propose);
+  }
+
+  /**
+   * Like {@link throughLeader}, for the commands of a session and for opening, keeping and closing it. The client
+   * resolves an unknown outcome by retrying, so they need no proof that the leader is alive. The wait would take several
+   * round trips, and a request that failed it would hold up all later commands of its session.
+   */
+  forSession<Options extends CallOptions, T>(
+    forward: boolean,
+    options: Options,
+    perform: (options: Options) => Promise<T>,
+  ): Promise<T> {
     const mayStart = forward ? this.role.hasLeader : this.role.isLeader;
-    return this.#startOrWait(this.#sessionWait, mayStart, forward, proposeOptions, propose);
+    return this.#startOrWait(this.#sessionWait, mayStart, forward, options, perform);
   }
 
   /**
