@@ -153,6 +153,8 @@ export class Servers {
   /** Call this after each successful response. */
   responded(address: Address): void {
     if (this.#target === address) this.#silentSince = undefined;
+    // The leader is reachable, so a connection that breaks later is no reason to use a relay.
+    if (this.#hintedLeader?.leader === address) this.#hintedLeader = undefined;
   }
 
   measured(roundTripMs: number): void {
