@@ -1,5 +1,6 @@
 import { InvalidArgumentError } from '@raft/core';
 import { DecodeError } from '@raft/proto';
+import { WireReader } from '@raft/proto/wire';
 import { commandRoutes, type CommandType, detached, type ServiceContext } from '@raft/service/internal';
 import { LeaseNotFoundError } from '../errors.js';
 import { checkKeyBytes, checkValueBytes, type KvLimits } from '../limits.js';
@@ -51,8 +52,8 @@ export function writeRoutes(
     types: {
       set: verbatim(BodyTag.set),
       delete: verbatim(BodyTag.delete),
-      compareAndSet: { ...verbatim(BodyTag.compareAndSet), mayBeLarge: true },
-      transaction: { ...reencoded(BodyTag.transaction, checkTransaction), mayBeLarge: true },
+      compareAndSet: { ...verbatim(BodyTag.compareAndSet), mayBeLarge: () => true },
+      transaction: { ...reencoded(BodyTag.transaction, checkTransaction), mayBeLarge: hasGet },
       grantLease: reencoded(BodyTag.grantLease, checkGrantLease),
       grantPermit: reencoded(BodyTag.grantPermit, checkGrantPermit),
       // Otherwise a burst of writes would cost every client its leases and locks.
@@ -67,6 +68,29 @@ export function writeRoutes(
     bytesOf: resultBytes,
     compactIndexOf: (result) => (result.type === 'set' ? result.revision : 0),
   });
+}
+
+const successTag = 0x12;
+const failureTag = 0x1a;
+const getTag = 0x0a;
+
+/** Whether a TransactionRequest has a get, the only operation that returns a stored value. */
+function hasGet(body: Uint8Array): boolean {
+  const reader = new WireReader(body);
+  while (!reader.done) {
+    const tag = reader.varint();
+    if (tag !== successTag && tag !== failureTag) {
+      reader.skip(tag % 8);
+      continue;
+    }
+    const operation = new WireReader(body.subarray(reader.span(), reader.position));
+    while (!operation.done) {
+      const field = operation.varint();
+      if (field === getTag) return true;
+      operation.skip(field % 8);
+    }
+  }
+  return false;
 }
 
 /** Only these responses may contain stored values. */

@@ -62,7 +62,7 @@ export function callHandler(
       bytes: call.payload.length,
       isUrgent,
       window,
-      mayBeLarge: route?.mayBeLarge === true,
+      mayBeLarge: window !== undefined && mayBeLarge(request!),
       blockedMs: 0,
       isCanceled: false,
     };
@@ -161,6 +161,15 @@ export function callHandler(
   }
 
   return receive;
+}
+
+function mayBeLarge({ type: route, body }: ParsedRequest<Route>): boolean {
+  try {
+    return route.mayBeLarge?.(body) === true;
+  } catch {
+    // The error recurs when the call starts. In a batch, the other commands still run.
+    return true;
+  }
 }
 
 function resultDiscarded(): RaftError {

@@ -8,7 +8,9 @@ import type { ServiceContext } from './context.js';
 import { describeService, type Route, type Routes, shortResponseBytes } from './route.js';
 
 /** One type of request that is appended to the log. */
-export interface CommandType<Command> extends Pick<Route, 'tag' | 'isUrgent' | 'mayBeLarge'> {
+export interface CommandType<Command> extends Pick<Route, 'tag' | 'isUrgent'> {
+  /** Whether the result may contain stored values or an application's result. Throws {@link DecodeError}. */
+  mayBeLarge?(body: Uint8Array): boolean;
   /**
    * Validates a request and adds its command to `batch`. `request` is the body with its tag and length, and the body
    * begins at `bodyStart`. Throws {@link RaftError} and {@link DecodeError}.
@@ -59,7 +61,13 @@ export function commandRoutes<Command, Result, Reply>(
     return batch;
   }
 
-  const singleRoute = ({ tag, isUrgent = false, mayBeLarge = false }: CommandType<Command>): Route<Batch> => ({
+  function mayBeLarge(request: Uint8Array): boolean {
+    const reader = new WireReader(request);
+    const type = typesByTag.get(reader.varint());
+    return type?.mayBeLarge?.(request.subarray(reader.span())) === true;
+  }
+
+  const singleRoute = ({ tag, isUrgent = false }: CommandType<Command>): Route<Batch> => ({
     tag,
     isUrgent,
     mayBeLarge,
@@ -85,6 +93,7 @@ export function commandRoutes<Command, Result, Reply>(
     role: 'write',
     kind: 'command',
     countOf: countBatch,
+    mayBeLarge: (body) => parseBatch(body).some(mayBeLarge),
     perform(body, options) {
       const batch = check(parseBatch(body));
       return batch.propose(options) ?? Promise.resolve(batch);
@@ -157,6 +166,6 @@ function encodeEach<Reply>(batch: Outcomes<Reply>, encoding: Encoding<Reply>, co
 }
 
 function resultOmitted(): RaftError {
-  const message = `the command was applied, but the results of its batch exceed ${maxBatchBytes} bytes; retry it in its session to get the result`;
+  const message = `the result was omitted because the results of its batch exceed ${maxBatchBytes} bytes; retry in the same session`;
   return new RaftError('RAFT_OVERLOADED', message, { maybeDone: true });
 }

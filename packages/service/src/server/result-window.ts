@@ -1,4 +1,4 @@
-import type { Call, Clock, Timer } from '@raft/core';
+import type { Call, Clock } from '@raft/core';
 import type { ResponseThrottle } from './throttle.js';
 
 const MiB = 1024 * 1024;
@@ -12,13 +12,14 @@ const maxReadBytes = windowBytes / 2;
 /** A new client can start 16 commands before the size of any result is known. */
 const initialExpectedBytes = windowBytes / 16;
 
+/** Small results say nothing certain about the next ones, so at most 128 commands with an unknown result size run. */
+const minExpectedBytes = windowBytes / 128;
+
 /** The part of the expected size that remains after a smaller result. Large and small results are often mixed. */
 const decay = 3 / 4;
 
-/** The limit on unsent results, and the lower limit for a client that has taken none of them for `stallMs`. */
+/** The limit on unsent results. Only results of megabytes each can reach it. */
 const maxBytes = 256 * MiB;
-const maxStalledBytes = 2 * windowBytes;
-const stallMs = 250;
 
 /** Passed to `deliver` instead of a result that was discarded. */
 export const discarded: unique symbol = Symbol('discarded');
@@ -43,9 +44,8 @@ interface UnsentResult {
  * Bounds the results that wait for one client's connection, for requests whose result size is known only afterward.
  *
  * A read can run again, so its result is simply discarded if too many are waiting. A command cannot, so the window
- * delays commands instead, in call order, and assumes that their results will be as large as the recent ones. Small
- * results therefore do not limit pipelining. If a burst of results is far larger than expected, discarding is the last
- * resort for commands too. Their client retries, and gets the results that the session table still has.
+ * delays commands instead, in call order, and assumes that their results will be as large as the recent ones. Discarding
+ * is the last resort for commands too. Their client retries, and gets the results that the session table still has.
  */
 export class ResultWindow<Request extends WindowedCall> {
   readonly #clock: Clock;
@@ -53,14 +53,12 @@ export class ResultWindow<Request extends WindowedCall> {
   readonly #start: (request: Request) => void;
   /** The commands that have not started, in call order, with their arrival times. */
   readonly #blocked = new Map<Request, number>();
-  /** Oldest first. */
   readonly #unsent = new Map<Request, UnsentResult>();
   #unsentBytes = 0;
   /** The number of started commands that may have a large result and have none yet. */
   #running = 0;
   #expectedBytes = initialExpectedBytes;
   #isStarting = false;
-  #stallTimer: Timer | undefined;
 
   constructor(clock: Clock, throttle: ResponseThrottle, start: (request: Request) => void) {
     this.#clock = clock;
@@ -78,7 +76,8 @@ export class ResultWindow<Request extends WindowedCall> {
   finish(command: Request, bytes: number | undefined): void {
     if (!command.mayBeLarge) return;
     this.#running--;
-    if (bytes !== undefined) this.#expectedBytes = Math.max(bytes, Math.floor(this.#expectedBytes * decay));
+    if (bytes !== undefined)
+      this.#expectedBytes = Math.max(minExpectedBytes, bytes, Math.floor(this.#expectedBytes * decay));
     this.#startBlocked();
   }
 
@@ -91,16 +90,12 @@ export class ResultWindow<Request extends WindowedCall> {
     this.#unsentBytes += result.bytes;
     this.#throttle.schedule(request.call, result.bytes, () => {
       if (!this.#unsent.has(request)) return;
-      // The client is reading, so restart the timer.
-      this.#stallTimer?.cancel();
-      this.#stallTimer = undefined;
       this.#remove(request);
       result.deliver(result.reply);
-      this.#update();
+      this.#startBlocked();
     });
     if (!this.#unsent.has(request)) return;
     if (this.#unsentBytes > (result.isRead ? maxReadBytes : maxBytes)) this.#discard(request, result);
-    this.#update();
   }
 
   /** Forgets a request that its client has canceled. A command that has started still has to {@link finish}. */
@@ -108,8 +103,7 @@ export class ResultWindow<Request extends WindowedCall> {
     this.#blocked.delete(request);
     this.#remove(request);
     // A closing connection cancels its calls one by one, and the later ones must not start in between.
-    if (this.#blocked.size > 0) queueMicrotask(() => this.#update());
-    else this.#update();
+    if (this.#blocked.size > 0) queueMicrotask(() => this.#startBlocked());
   }
 
   get #isOpen(): boolean {
@@ -134,29 +128,9 @@ export class ResultWindow<Request extends WindowedCall> {
     this.#isStarting = false;
   }
 
-  #update(): void {
-    if (this.#unsentBytes > maxStalledBytes) {
-      this.#stallTimer ??= this.#clock.setTimer(this.#clock.now() + stallMs, () => this.#onStall());
-    } else {
-      this.#stallTimer?.cancel();
-      this.#stallTimer = undefined;
-    }
-    this.#startBlocked();
-  }
-
-  /** Discards the newest results, because the session table evicts those last. */
-  #onStall(): void {
-    this.#stallTimer = undefined;
-    for (const [request, result] of [...this.#unsent].toReversed()) {
-      if (this.#unsentBytes <= maxStalledBytes) break;
-      if (this.#unsent.has(request)) this.#discard(request, result);
-    }
-    this.#startBlocked();
-  }
-
   #discard(request: Request, result: UnsentResult): void {
     // A command's only result is kept whatever its size, or a retry could never succeed.
-    if (result.reply === discarded || (!result.isRead && this.#unsentBytes === result.bytes)) return;
+    if (!result.isRead && this.#unsentBytes === result.bytes) return;
     this.#unsentBytes -= result.bytes;
     result.reply = discarded;
     if (result.isRead) return;

@@ -33,8 +33,11 @@ export interface Route<Reply = unknown> extends Permission {
   readonly kind: 'read' | 'change' | 'command';
   /** The request goes ahead of queued calls. Only for small requests with a deadline. */
   readonly isUrgent?: boolean;
-  /** The route is a command whose result may be large, so a client can run only a limited number at a time. */
-  readonly mayBeLarge?: boolean;
+  /**
+   * Whether the body is a command whose result may be large. A client can run only a limited number of those at a time.
+   * Throws {@link DecodeError}.
+   */
+  mayBeLarge?(body: Uint8Array): boolean;
   /** The number of requests that the body counts as in the call queue. Default 1. Throws {@link DecodeError}. */
   countOf?(body: Uint8Array): number;
   /** Throws, or rejects with a {@link DecodeError}, only before it has changed anything. */

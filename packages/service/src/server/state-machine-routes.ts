@@ -18,7 +18,7 @@ const maxDepth = 500;
 export function proposeType<Command>(format: ValueFormat, wrap: (command: unknown) => Command): CommandType<Command> {
   return {
     tag: 0xaa,
-    mayBeLarge: true,
+    mayBeLarge: () => true,
     check(request, bodyStart, batch) {
       const { command } = decodeMessage(kvV1.ProposeRequest, request.subarray(bodyStart), 'propose request');
       batch.add(wrap(validCommand(command, format)), 0);

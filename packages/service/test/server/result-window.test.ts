@@ -55,13 +55,13 @@ it('delays commands while their results are unread, and then starts them in call
   expect(node.proposed[39]!.options?.timeoutMs).toBe(4000);
 });
 
-it('pipelines commands once their results have been small', async () => {
+it('runs at most 128 commands at a time once their results have been small', async () => {
   const { node, propose } = setUp(small);
   propose(16);
   await settled();
   node.onPropose = () => new Promise(() => {});
   propose(1000);
-  expect(node.proposed).toHaveLength(1016);
+  expect(node.proposed).toHaveLength(16 + 128);
 });
 
 it('does not delay other clients', async () => {
@@ -106,31 +106,31 @@ it('frees the results of canceled calls, whether they arrive before or after the
   expect(node.proposed).toHaveLength(16 + 8 + 8);
 });
 
-it('keeps unexpectedly large results for a client that reads them', async () => {
-  const { clock, propose, receiveAll, mislead } = setUp(large);
+it('keeps unexpectedly large results for a client that pauses, and starts no more commands', async () => {
+  const { clock, node, propose, receiveAll, mislead } = setUp(large);
   await mislead();
-  const calls = propose(40);
-  await clock.advance(249);
+  const calls = propose(140);
+  await clock.advance(4000);
+  expect(node.proposed).toHaveLength(100 + 128);
   await receiveAll();
-  expect([calls.map(outcomeOf), clock.timers]).toEqual([times(40, MiB), 0]);
-});
-
-it('keeps only 16 MiB of unexpectedly large results for a client that has stalled', async () => {
-  const { clock, propose, receiveAll, mislead } = setUp(large);
-  await mislead();
-  const calls = propose(40);
-  await clock.advance(250);
-  await receiveAll();
-  expect(calls.map(outcomeOf)).toEqual([...times(16, MiB), ...times(24, 'RAFT_OVERLOADED')]);
-  expect(calls[39]!.response?.error?.maybeDone).toBe(true);
+  expect(calls.map(outcomeOf)).toEqual(times(140, MiB));
 });
 
 it('never keeps more than 256 MiB of results', async () => {
-  const { propose, mislead } = setUp(large);
+  const { node, propose, mislead } = setUp(large);
   await mislead();
-  const calls = propose(260);
+  const huge = new Uint8Array(4 * MiB);
+  node.onPropose = async () => huge;
+  const calls = propose(68);
   await settled();
-  expect(calls.map(outcomeOf)).toEqual([...times(256, undefined), ...times(4, 'RAFT_OVERLOADED')]);
+  expect(calls.map(outcomeOf)).toEqual([...times(64, undefined), ...times(4, 'RAFT_OVERLOADED')]);
+  expect(calls[67]!.response?.error?.maybeDone).toBe(true);
+});
+
+it('counts a batch of proposals in progress as one command', () => {
+  const { node, send } = setUp(large);
+  times(20, encodeBatch({ timeoutMs: 5000 }, times(2, proposal('c')))).forEach(send);
+  expect(node.proposed).toHaveLength(16 * 2);
 });
 
 it('counts the results of batches, but only those that fit in the response', async () => {
