@@ -65,7 +65,8 @@ export async function startMember(options: JoinOptions, given: ResolvedOptions):
   const storage =
     directory === undefined ? memoryStorage() : (await import('@raft/storage-file')).fileStorage({ directory, logger });
   const startAutopilot = discovery && (await loadAutopilot());
-  const resolved = discovery === undefined ? given : await identify(given, discovery, storage).catch(explainStartError);
+  const explain = (error: unknown): never => explainStartError(error, options.shared === true);
+  const resolved = discovery === undefined ? given : await identify(given, discovery, storage).catch(explain);
   const { id, network } = resolved;
   const members = network && createMemberConnector(resolved);
 
@@ -84,7 +85,7 @@ export async function startMember(options: JoinOptions, given: ResolvedOptions):
     logger: network === undefined ? logger : warningOfNewCluster(logger),
     ...(join !== true && discovery === undefined && { bootstrap: network?.peers ?? { [id]: localAddress } }),
     ...(electionTimeoutMs !== undefined && { electionTimeoutMs }),
-  }).catch(explainStartError);
+  }).catch(explain);
 
   const stopped = new AbortController();
   let autopilot: Autopilot | undefined;
@@ -135,8 +136,8 @@ const sharingAdvice =
   'To run several workers on one machine, as pm2 and node:cluster do, give all of them the same directory and shared: true';
 
 /** Adds the most likely cause to the error for a directory or a port that belongs to another node. */
-function explainStartError(error: unknown): never {
-  if (error instanceof TransportError && error.code === 'RAFT_ADDRESS_IN_USE') {
+function explainStartError(error: unknown, isShared: boolean): never {
+  if (!isShared && error instanceof TransportError && error.code === 'RAFT_ADDRESS_IN_USE') {
     throw new TransportError(error.code, `${error.message}. ${sharingAdvice}`, { cause: error.cause });
   }
   if (error instanceof StorageError && error.code === 'RAFT_STORAGE_IN_USE') {

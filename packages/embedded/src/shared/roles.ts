@@ -59,14 +59,15 @@ export class Roles {
 
   /** Throws like `joinCluster`, and {@link TimeoutError} if the holder of the lock does not respond. */
   async find(search: Search): Promise<Host | Guest> {
-    try {
-      if (!search.isTakeover) await this.#meetingPoint.create();
-      return await this.#find(search);
-    } catch (cause) {
-      if (cause instanceof RaftError || !(cause instanceof Error && 'syscall' in cause)) throw cause;
-      throw new StorageError('RAFT_STORAGE_IO', `cannot share ${this.#directory}: ${cause.message}`, { cause });
-    }
+    if (!search.isTakeover) await this.#meetingPoint.create().catch(this.#throwAsStorageError);
+    return this.#find(search);
   }
+
+  /** Takes an error of the meeting point, and never one that may come from the state machine. */
+  readonly #throwAsStorageError = (cause: unknown): never => {
+    if (cause instanceof RaftError || !(cause instanceof Error && 'syscall' in cause)) throw cause;
+    throw new StorageError('RAFT_STORAGE_IO', `cannot share ${this.#directory}: ${cause.message}`, { cause });
+  };
 
   async #find(search: Search): Promise<Host | Guest> {
     const startedAt = realTime.now();
@@ -104,7 +105,7 @@ export class Roles {
   async #tryHosting({ isTakeover, state }: Search): Promise<Host | undefined> {
     if (this.#tooOld !== undefined || this.#machine?.isBusy === true) return undefined;
     try {
-      const unlock = await this.#meetingPoint.tryLock();
+      const unlock = await this.#meetingPoint.tryLock().catch(this.#throwAsStorageError);
       return unlock && (await this.#host(unlock, isTakeover, state().appVersion));
     } catch (error) {
       if (isTakeover && this.survives(error)) return undefined;
@@ -112,7 +113,7 @@ export class Roles {
     }
   }
 
-  /** Takes the error of a node in this process. Returns true if the process can go on and look for a new role. */
+  /** Takes an error in starting or releasing a node in this process. Returns true if the process can go on and look for a new role. */
   survives(error: unknown): boolean {
     if (!isTemporaryFailure(error)) return this.#stopHostingIfTooOld(error);
     const now = realTime.now();
@@ -147,10 +148,10 @@ export class Roles {
     const { closeGraceMs = 5000 } = this.#options;
     let member: Member;
     try {
-      await meetingPoint.clear();
+      await meetingPoint.clear().catch(this.#throwAsStorageError);
       member = await this.#startMember();
     } catch (error) {
-      await unlock();
+      await unlock().catch(this.#throwAsStorageError);
       throw error;
     }
     const options = {
@@ -164,7 +165,7 @@ export class Roles {
       needsSnapshot: () => this.#machine?.needsSnapshot === true,
       logger,
     };
-    const host = await Host.start(options);
+    const host = await Host.start(options).catch(this.#throwAsStorageError);
     logger('info', `this process (pid ${process.pid}) now hosts the node`, { event: 'hosting' });
     return host;
   }

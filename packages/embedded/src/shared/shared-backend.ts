@@ -146,7 +146,7 @@ class SharedBackend implements Backend {
       for (const channel of this.#channels) channel.close();
       this.#channels.clear();
       if ('leave' in next) return role.close(next.leave);
-      if (next.error !== undefined && !this.#roles.survives(next.error)) this.#fail(next.error);
+      if (next.error !== undefined) this.#fail(next.error);
       role = await this.#replace(role, next.shouldDefer);
     }
   }
@@ -155,7 +155,7 @@ class SharedBackend implements Backend {
     try {
       await role.release().catch((error: unknown) => {
         // The directory is unlocked even if the storage could not write its last record.
-        if (!this.#roles.survives(error)) throw error;
+        if (this.#failure !== undefined || !this.#roles.survives(error)) throw error;
       });
       if (this.#failure !== undefined) return undefined;
       const search = { isTakeover: true, shouldDefer, state: () => this.#state, deadline: () => this.#deadline };

@@ -201,6 +201,32 @@ it('retries a takeover until its port is free', async () => {
   expect(fatal).toEqual([]);
 });
 
+function throwDiskFull(): never {
+  throw Object.assign(new Error('cannot write the export'), { code: 'ENOSPC', syscall: 'write' });
+}
+
+it('reports the failure of a running node, even if its cause is a full disk', async () => {
+  const { optionsOf, hosts } = await machine();
+  const fatal: unknown[] = [];
+  const stateMachine = () => ({ ...counter(0), apply: throwDiskFull });
+  const a = closeLater(await joinCluster({ ...optionsOf('a'), stateMachine, onFatal: (error) => fatal.push(error) }));
+  const proposing = a.app.propose(['add']).catch((error: unknown) => error);
+  await expect.poll(() => fatal, soon).toMatchObject([{ cause: { code: 'ENOSPC' } }]);
+  expect(hosts).toEqual(['a']);
+  await a.close();
+  expect(await proposing).toBeInstanceOf(Error);
+});
+
+it('does not retry a takeover that the state machine fails', async () => {
+  const { optionsOf } = await machine();
+  const fatal: unknown[] = [];
+  const a = closeLater(await joinCluster({ ...optionsOf('a'), stateMachine: counter(0) }));
+  const stateMachine = { ...counter(0), attach: throwDiskFull };
+  closeLater(await joinCluster({ ...optionsOf('b'), stateMachine, onFatal: (error) => fatal.push(error) }));
+  await a.close();
+  await expect.poll(() => fatal, soon).toMatchObject([{ message: expect.stringContaining('cannot write the export') }]);
+});
+
 it('takes over without creating a file, which a full disk would have no block for', async () => {
   const { worker, directory } = await machine();
   const [a, b] = [await worker('a'), await worker('b')];
@@ -274,6 +300,12 @@ it('names the option when the directory or the port is in use', async () => {
   const message = expect.stringContaining('shared: true');
   await expect(start({ directory })).rejects.toMatchObject({ code: 'RAFT_STORAGE_IN_USE', message });
   await expect(start(common)).rejects.toMatchObject({ code: 'RAFT_ADDRESS_IN_USE', message });
+  const withoutAdvice = expect.not.stringContaining('shared: true');
+  await expect(joinCluster({ ...common, directory: await temporaryDirectory(), shared: true })).rejects.toMatchObject({
+    code: 'RAFT_ADDRESS_IN_USE',
+    message: withoutAdvice,
+  });
+  // The process that holds the directory lacks the option.
   await expect(joinCluster({ directory, shared: true })).rejects.toMatchObject({
     code: 'RAFT_STORAGE_IN_USE',
     message,
