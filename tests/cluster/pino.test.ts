@@ -97,7 +97,7 @@ describe('a logged error', () => {
   it('may refer to itself', async () => {
     const error = new Error('loop');
     Object.assign(error, { cause: error, self: error });
-    expect(await print(error)).toMatchObject({ stack, cause: 'loop', self: '[Circular]' });
+    expect(await print(error)).toEqual({ type: 'Error', message: 'loop', stack, cause: 'loop' });
   });
 
   it('keeps its own toJSON, also as a cause', async () => {

@@ -10,9 +10,7 @@ const MAX_ERRORS = 16;
  */
 export function withErrorJson(error: unknown, log: () => void): void {
   if (!isError(error) || 'toJSON' in error) return log();
-  let json: unknown;
-  // Return the same object each time, so that a serializer can detect a property that refers back to the error.
-  const toJSON = (): unknown => (json ??= plainError(error, new Set()));
+  const toJSON = (): unknown => plainError(error, new Set());
   // This has no effect on a frozen error.
   Reflect.defineProperty(error, 'toJSON', { value: toJSON, configurable: true });
   try {
@@ -22,18 +20,30 @@ export function withErrorJson(error: unknown, log: () => void): void {
   }
 }
 
-/** `seen` holds the errors that have been converted, because causes can form a cycle. */
+/**
+ * Omits properties that hold objects: they can be circular, and an HTTP client's error has the request with its
+ * credentials. `seen` holds the errors that have been converted, because causes can form a cycle.
+ */
 function plainError(error: Error & { code?: unknown; errors?: unknown }, seen: Set<Error>): object {
   seen.add(error);
   const nested = (inner: unknown): unknown => {
-    if (!isError(inner)) return inner;
-    if (seen.has(inner) || seen.size >= MAX_ERRORS) return inner.message;
+    if (inner === undefined || isJsonPrimitive(inner)) return inner;
+    if (!isError(inner)) return typeof inner === 'bigint' ? String(inner) : `[${typeof inner}]`;
+    if (seen.has(inner) || seen.size >= MAX_ERRORS) return String(inner.message);
     // An error with its own `toJSON` may be hiding credentials.
     return 'toJSON' in inner ? inner : plainError(inner, seen);
   };
   const { name, message, code, stack, cause, errors } = error;
-  const inner = { cause: nested(cause), errors: Array.isArray(errors) ? errors.map(nested) : errors };
-  return { type: name, ...(error as object), message, code, stack, ...inner };
+  const fields = Object.entries({ type: name, ...(error as object), message, code, stack });
+  return {
+    ...Object.fromEntries(fields.filter(([, value]) => isJsonPrimitive(value))),
+    cause: nested(cause),
+    ...(Array.isArray(errors) && { errors: errors.map(nested) }),
+  };
+}
+
+function isJsonPrimitive(value: unknown): boolean {
+  return value === null || typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean';
 }
 
 /** Errors from another realm, as under Jest, fail `instanceof Error`. */

@@ -221,13 +221,16 @@ export class SessionExpiredError extends RaftError {
   }
 }
 
-/** The command was applied or acknowledged before, and its result is no longer kept. It was not applied again. */
+/**
+ * The command was applied before, and its result is no longer kept. Or the client has acknowledged it, which it can also
+ * do for a command that was never applied. In both cases, this attempt changed nothing.
+ */
 export class ResultForgottenError extends RaftError {
   constructor(sessionId: LogIndex, sequence: number, why: 'acknowledged' | 'not kept') {
     super(
       'RAFT_RESULT_FORGOTTEN',
       why === 'acknowledged'
-        ? `the result of command ${sequence} in session ${sessionId} was discarded after the client acknowledged it; do not retry the command`
+        ? `command ${sequence} in session ${sessionId} was ignored because the client has acknowledged it; an earlier attempt may or may not have been applied, so check before retrying`
         : `command ${sequence} in session ${sessionId} was applied, but its result was not stored; read the state to see its effect`,
       { maybeDone: true },
     );

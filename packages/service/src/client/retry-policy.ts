@@ -6,6 +6,7 @@ import {
   type RaftError,
   UnknownOutcomeError,
 } from '@raft/core';
+import { withMessage } from '../wire/errors.js';
 import type { LeaderHint } from './servers.js';
 
 /** The next step after an attempt that failed. */
@@ -65,7 +66,10 @@ export function isRefusedCall(error: RaftError): boolean {
  */
 export function unknownOutcome(error: RaftError): RaftError {
   const saysSo = error instanceof UnknownOutcomeError || (error.code === 'RAFT_TRANSFER_FAILED' && error.maybeDone);
-  return saysSo ? error : new UnknownOutcomeError(error.message, { cause: error });
+  if (saysSo) return error;
+  const unknown = new UnknownOutcomeError(error.message, { cause: error });
+  // The message of a forgotten result already says whether the command is known to be applied.
+  return error.code === 'RAFT_RESULT_FORGOTTEN' ? withMessage(unknown, error.message) : unknown;
 }
 
 /** Why an attempt failed, without a statement about its outcome, which the call as a whole may not share. */
