@@ -115,8 +115,8 @@ export class LockQueue {
    * grant outlasts its timeout, after which its failed attempts are reported.
    */
   #grantOptions(options: WaitOptions, report: (error: RaftError) => void): WaitOptions {
-    if (this.#dispatcher.sessionId === undefined) return options;
-    const { clock } = this.#dispatcher.options;
+    const { clock, sessions } = this.#dispatcher.options;
+    if (!sessions) return options;
     const overdueAt = clock.now() + options.timeoutMs;
     const onRetry = (error: RaftError): void => {
       if (clock.now() >= overdueAt && !options.signal.aborted) report(error);

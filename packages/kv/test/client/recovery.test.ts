@@ -33,6 +33,19 @@ describe.each([12_000, 25_000, 55_000])('after an outage of %i ms, which is long
     expect(call.value).toBe('ran');
   });
 
+  it('a lock is not blocked by a late grant that was the first write of its client', async () => {
+    const cluster = await virtualCluster();
+    const holder = cluster.connect();
+    let restoreQuorum: (() => void) | undefined;
+    holder.onSend = ({ grantLease }) => void (grantLease && (restoreQuorum ??= loseQuorum(cluster)));
+    const call = watch(holder.client.withLock('l', () => 'ran', { ttlMs }));
+    await cluster.advance(outageMs);
+    expect(call.settled).toBe(false);
+    restoreQuorum!();
+    await cluster.advance(2000);
+    expect(call.value).toBe('ran');
+  });
+
   it('a lock is not blocked by a renewal that committed late', async () => {
     const cluster = await virtualCluster();
     const { client, sent } = cluster.connect();

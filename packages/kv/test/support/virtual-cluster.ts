@@ -12,6 +12,8 @@ export interface TestClient {
   /** The requests that the client has sent. */
   readonly sent: kvV1.Request[];
   readonly warnings: string[];
+  /** Called just before a request is sent. */
+  onSend: (request: kvV1.Request) => void;
   /** Responses to the requests that this selects are lost. */
   losesResponse: (request: kvV1.Request) => boolean;
   /** Added to the client's clock readings without firing timers, as after a blocked event loop. */
@@ -86,6 +88,7 @@ export async function virtualCluster(time: VirtualClock = virtualClock()): Promi
         channel.request = async (payload, requestOptions) => {
           const decoded = kvV1.Request.decode(payload);
           result.sent.push(decoded);
+          result.onSend(decoded);
           const response = await request(payload, requestOptions);
           if (kvV1.Response.decode(response).error || !result.losesResponse(decoded)) return response;
           throw new ChannelError('RAFT_CHANNEL_LOST', 'the response was lost', 'maybe');
@@ -96,6 +99,7 @@ export async function virtualCluster(time: VirtualClock = virtualClock()): Promi
     const result: TestClient = {
       sent: [],
       warnings: [],
+      onSend: () => {},
       losesResponse: () => false,
       blockedMs: 0,
       client: new KvClient({

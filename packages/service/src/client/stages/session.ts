@@ -196,8 +196,11 @@ export class SessionStage implements Stage {
     if (keeper === undefined || keeper.current !== undefined || !this.#waiting.some(needsSlot)) return;
     keeper.open((error) => {
       // After a timeout, each command keeps waiting until its own deadline.
-      const isFinal = error !== undefined && !(error instanceof RaftError && error.code === 'RAFT_TIMEOUT');
-      if (isFinal) for (const call of this.#waiting.filter(needsSlot)) this.#giveUp(call, error);
+      const isTimeout = error instanceof RaftError && error.code === 'RAFT_TIMEOUT';
+      for (const call of error === undefined ? [] : this.#waiting.filter(needsSlot)) {
+        if (isTimeout) call.request.onRetry?.(error);
+        else this.#giveUp(call, error);
+      }
       this.#resume();
     });
   }
