@@ -42,11 +42,10 @@ export class Discovery {
     const usualMs = address === this.#refreshedBy ? refreshMs : Math.min(refreshMs, minRefreshMs);
     const intervalMs = isRelay ? seekLeaderMs : usualMs;
     if (intervalMs === 0 || this.#isClosed || clock.now() - this.#refreshedAt < intervalMs) return;
-    const sentAt = (this.#refreshedAt = clock.now());
+    this.#refreshedAt = clock.now();
     this.#fetchStatus(address, {}).then(
       ({ status }) => {
         this.#refreshedBy = address;
-        this.#servers.measured(clock.now() - sentAt);
         if (refreshMs > 0) this.#servers.learn(status.membership);
         if (isRelay) this.#seekLeader(address, status);
       },

@@ -27,6 +27,9 @@ const maxHintedChannels = 8;
 /** A response may take this many round trips if the connection is new and the server forwards the request. */
 const roundTripsPerResponse = 8;
 
+/** Limits the wait for such a response, because the only measurement of a round trip may have spanned an outage. */
+const maxSilenceMs = 2400;
+
 /**
  * Chooses the server for the next request: the leader if known, otherwise round-robin. Keeps one channel per server in
  * use.
@@ -47,14 +50,14 @@ export class Servers {
   #target: Address;
   /** The round-robin position. Leader hints do not change it, because a stale hint could trap the client in a loop. */
   #position = 0;
-  /** The latest leader hint, kept until the client knows whether that leader is reachable. */
-  #hintedLeader: { readonly leader: Address; readonly follower: Address } | undefined;
+  /** The latest leader hint, with the follower that gave it. */
+  #hintedLeader: { readonly leader: Address; readonly follower: Address; hasResponded?: true } | undefined;
   /** A follower whose leader cannot be reached from here. It forwards the requests that only the leader serves. */
   #relay: Address | undefined;
   /** Discovered servers (not in `peers`) that have responded. */
   readonly #reached = new Set<Address>();
-  /** The last two measurements. The shorter one counts, because a measurement may span an outage. */
-  #roundTripsMs: readonly number[] = [];
+  /** The shortest time that a successful response has taken. The others may include waits on the server. */
+  #roundTripMs: number | undefined;
   /** When the first attempt was sent that has timed out at the target since its last successful response. */
   #silentSince: number | undefined;
 
@@ -129,6 +132,13 @@ export class Servers {
    */
   switchFrom(address: Address, hint?: LeaderHint): void {
     if (this.#target !== address) return;
+    // A reset connection to a leader that has been reachable is no reason to use a relay. Unlike a timeout, it is
+    // noticed quickly, so trying the leader again costs little.
+    if (this.#hintedLeader?.hasResponded) this.#hintedLeader = undefined;
+    this.#switch(address, hint);
+  }
+
+  #switch(address: Address, hint?: LeaderHint): void {
     this.#silentSince = undefined;
     this.#updateSeeds();
     const last = this.#hintedLeader;
@@ -146,19 +156,15 @@ export class Servers {
   timedOut(address: Address, sentAt: number, now: number): void {
     if (this.#target !== address) return;
     this.#silentSince = Math.min(this.#silentSince ?? sentAt, sentAt);
-    const roundTripMs = this.#roundTripsMs.length === 0 ? 0 : Math.min(...this.#roundTripsMs);
-    if (now - this.#silentSince >= roundTripsPerResponse * roundTripMs) this.switchFrom(address);
+    const allowedMs = Math.min(roundTripsPerResponse * (this.#roundTripMs ?? 0), maxSilenceMs);
+    if (now - this.#silentSince >= allowedMs) this.#switch(address);
   }
 
   /** Call this after each successful response. */
-  responded(address: Address): void {
+  responded(address: Address, afterMs: number): void {
+    this.#roundTripMs = Math.min(this.#roundTripMs ?? afterMs, afterMs);
     if (this.#target === address) this.#silentSince = undefined;
-    // The leader is reachable, so a connection that breaks later is no reason to use a relay.
-    if (this.#hintedLeader?.leader === address) this.#hintedLeader = undefined;
-  }
-
-  measured(roundTripMs: number): void {
-    this.#roundTripsMs = [...this.#roundTripsMs.slice(-1), roundTripMs];
+    if (this.#hintedLeader?.leader === address) this.#hintedLeader.hasResponded = true;
   }
 
   /** Whether the server is a follower that forwards requests to a leader which cannot be reached from here. */

@@ -189,7 +189,8 @@ export class ConnectionStage {
     try {
       const response = decodeServerResponse(this.#parts.protocol, bytes, address, attempt.call.request);
       if (isError(response)) return response;
-      this.#parts.servers.responded(address);
+      const sentAt = attempt.call.deadline - attempt.leftMs;
+      this.#parts.servers.responded(address, this.#parts.lifetime.clock.now() - sentAt);
       this.#parts.discovery.onAnswer(address);
       return response;
     } catch (error) {
