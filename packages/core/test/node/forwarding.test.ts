@@ -370,7 +370,7 @@ test('a forwarded batch is released when all of its callers give up, even if the
   let id = 0;
   const raft = { term: 2, leaderId: '1', forward: () => ++id } as unknown as Raft;
   const forwarding = new Forwarding(
-    { maxMessageBytes: 100, maxInflightBytes: 1000, retryDelayMs: 100 },
+    { maxMessageBytes: 100, maxInflightBytes: 1000, retryDelayMs: 100, minResponseTimeoutMs: 500 },
     new SessionOrder(),
   );
   const payload = { type: EntryType.command, data: [new Uint8Array(40)] };

@@ -15,6 +15,7 @@ function proposed(count: number) {
   const clock = virtualClock();
   const proposals = new Proposals(new PendingCalls(clock), {
     ...limits,
+    minResponseTimeoutMs: 500,
     forward: true,
     isDiskFull: () => false,
     noLeader: () => undefined,

@@ -51,12 +51,11 @@ export class NodeRole {
 
   /** Runs a read that has passed {@link checkHasLeader}, and rejects in the same way if the leader is lost meanwhile. */
   whileLeaderKnown<Answer>(read: (signal: AbortSignal) => Promise<Answer>): Promise<Answer> {
-    return read(this.#leaderKnown.signal).catch(this.#explainAbort);
+    const { signal } = this.#leaderKnown;
+    return read(signal).catch((error: unknown) => {
+      throw signal.aborted && error instanceof AbortedError ? this.notLeader() : error;
+    });
   }
-
-  readonly #explainAbort = (error: unknown): never => {
-    throw error instanceof AbortedError ? this.notLeader() : error;
-  };
 
   notLeader(): NotLeaderError {
     const { leaderId, membership } = this.#node.status();
