@@ -17,12 +17,13 @@ export interface Bounds {
 }
 
 export function boundsOf({ roundTripMs, electionTimeoutMs }: RecoveryProfile): Bounds {
-  const resetMs = 200 + 4 * roundTripMs;
-  const recoveryMs = backoffMs.max + resetMs;
+  const reconnectMs = 200 + 4 * roundTripMs;
+  const recoveryMs = backoffMs.max + reconnectMs;
   return {
     // A follower confirms its leader, waits for its previous message, forwards the write, and learns of the commit.
     callMs: 250 + 6 * roundTripMs,
-    resetMs,
+    // Writes that were sent behind a lost one are rejected, and are sent again only after that one has committed.
+    resetMs: reconnectMs + 3 * roundTripMs,
     recoveryMs,
     silentServerMs: tcpTimeouts.clientSilenceMs + tcpTimeouts.handshakeMs + recoveryMs,
     electionMs: recoveryMs + 6 * electionTimeoutMs.max,

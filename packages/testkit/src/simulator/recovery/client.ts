@@ -4,11 +4,10 @@ import type { Process } from '../shared/process.js';
 import type { Rng } from '../shared/rng.js';
 import { must } from '../shared/violation.js';
 import { embeddedConnector, remoteConnector } from './connectors.js';
-import { addressOf } from './member.js';
-import type { MemberProcess } from './member.js';
 import { Progress } from './progress.js';
 import type { PendingCall } from './progress.js';
-import type { RecoveryScene } from './scene.js';
+import { addressOf } from './scene.js';
+import type { Member, RecoveryScene } from './scene.js';
 
 const CRON_PERIOD_MS = 1000;
 const DEFAULT_TIMEOUT_MS = 5000;
@@ -20,7 +19,7 @@ const DEFAULT_TIMEOUT_MS = 5000;
 export class SteadyClient {
   readonly process: Process;
   /** The member in whose process the client is embedded. Undefined for a remote client. */
-  readonly home: MemberProcess | undefined;
+  readonly home: Member | undefined;
   readonly progress: Progress;
   readonly #name: string;
   readonly #rng: Rng;
@@ -28,7 +27,7 @@ export class SteadyClient {
   readonly #kv: KvClient;
   #calls = 0;
 
-  constructor(name: string, home: MemberProcess | undefined, rng: Rng, scene: RecoveryScene) {
+  constructor(name: string, home: Member | undefined, rng: Rng, scene: RecoveryScene) {
     const process = home?.process ?? scene.createProcess();
     this.process = process;
     this.home = home;

@@ -1,15 +1,10 @@
 import type { Call, CallHandler, Connector } from '@raft/core';
 import { kvV1 } from '@raft/proto';
 import { LocalChannel } from '@raft/service/internal';
-import { addressOf } from './member.js';
 import { Connection, tcpTimeouts } from './network.js';
 import type { Host } from './network.js';
-import type { RecoveryScene } from './scene.js';
-
-/** The process of a member, with its key-value service. */
-export interface Server extends Host {
-  readonly service: CallHandler;
-}
+import { addressOf } from './scene.js';
+import type { Member, RecoveryScene } from './scene.js';
 
 /** Appending this to a request sets its `forward` field. */
 const forwardField = kvV1.Request.encode({ forward: true }).finish();
@@ -18,7 +13,7 @@ const describe = (message: object): string =>
   JSON.stringify(message, (key, value: unknown) => (key === 'key' || key === 'value' ? undefined : value));
 
 /** Connects a client to the member in its own process, as `joinCluster` does. A follower forwards its writes. */
-export function embeddedConnector({ service, process }: Server): Connector {
+export function embeddedConnector({ service, process }: Member): Connector {
   const forwarding: CallHandler = (call) =>
     service(Object.assign(call, { payload: Buffer.concat([call.payload, forwardField]) }));
   return { connect: () => new LocalChannel(forwarding, undefined, process) };

@@ -1,10 +1,26 @@
 import type { Rng } from '../shared/rng.js';
+import type { SteadyClient } from './client.js';
+import type { Leadership } from './leadership.js';
 import type { MemberProcess } from './member.js';
 import type { Connection } from './network.js';
+import type { RecoveryFaultName } from './profile.js';
 import type { RecoveryScene } from './scene.js';
 
+/** The simulation as its faults see it. */
+export interface FaultScene extends RecoveryScene {
+  /** The clients whose process is running. */
+  readonly clients: readonly SteadyClient[];
+  readonly leadership: Leadership;
+  readonly members: readonly MemberProcess[];
+  /** Starts a new process of the member, with an embedded client. */
+  restart(member: MemberProcess): void;
+  runFor(ms: number): Promise<void>;
+  /** Runs until every client that a fault does not cut off has had to serve calls for a while. */
+  demandProgress(): Promise<void>;
+}
+
 /** Injects a fault into a healthy cluster, tells the checks whom it affects, and resolves when it has ended. */
-type RecoveryFault = (scene: RecoveryScene, rng: Rng, lastsMs: number) => Promise<void>;
+type RecoveryFault = (scene: FaultScene, rng: Rng, lastsMs: number) => Promise<void>;
 
 /** No data moves on any connection. */
 const stall: RecoveryFault = async (scene, _rng, lastsMs) => {
@@ -43,7 +59,7 @@ const touches = ({ client, server }: Connection, member: MemberProcess): boolean
 const loseMember =
   (
     role: 'leader' | 'follower',
-    begin: (scene: RecoveryScene, victim: MemberProcess, rng: Rng) => () => void,
+    begin: (scene: FaultScene, victim: MemberProcess, rng: Rng) => () => void,
   ): RecoveryFault =>
   async (scene, rng, lastsMs) => {
     const { agenda, bounds, leadership } = scene;
@@ -63,7 +79,7 @@ const loseMember =
     for (const { home, progress } of scene.clients) if (home === victim) progress.excuse(bounds.recoveryMs);
   };
 
-function partition(scene: RecoveryScene, victim: MemberProcess, rng: Rng): () => void {
+function partition(scene: FaultScene, victim: MemberProcess, rng: Rng): () => void {
   const isBetweenMembers = ({ client }: Connection): boolean => scene.members.some((member) => member === client);
   const hidesFromClients = rng.chance(0.5);
   scene.note(() => `** remote clients ${hidesFromClients ? 'cannot' : 'can'} reach ${victim.name}`);
@@ -74,7 +90,7 @@ function partition(scene: RecoveryScene, victim: MemberProcess, rng: Rng): () =>
   return scene.network.block((one) => touches(one, victim) && (hidesFromClients || isBetweenMembers(one)));
 }
 
-function kill(scene: RecoveryScene, victim: MemberProcess): () => void {
+function kill(scene: FaultScene, victim: MemberProcess): () => void {
   victim.process.kill();
   victim.disk.crash();
   for (const connection of scene.network.connections) if (touches(connection, victim)) connection.close();
@@ -83,7 +99,7 @@ function kill(scene: RecoveryScene, victim: MemberProcess): () => void {
   return () => scene.restart(victim);
 }
 
-export const faultTable: Readonly<Record<string, RecoveryFault>> = {
+export const faultTable: Readonly<Record<RecoveryFaultName, RecoveryFault>> = {
   stalls: stall,
   resetsOfOne: resets((connections, rng) => [rng.pick(connections)]),
   resetsOfAll: resets((connections) => connections),
@@ -92,5 +108,3 @@ export const faultTable: Readonly<Record<string, RecoveryFault>> = {
   leadersKilled: loseMember('leader', kill),
   followersKilled: loseMember('follower', kill),
 };
-
-export const faultNames: readonly string[] = Object.keys(faultTable);

@@ -1,15 +1,14 @@
 import { must } from '../shared/violation.js';
-import type { MemberProcess } from './member.js';
-import type { RecoveryScene } from './scene.js';
+import type { Member, RecoveryScene } from './scene.js';
 
 /** Knows whether the cluster really has a leader with a quorum, and checks that faults end in a lasting one. */
 export class Leadership {
   /** The leader of the highest term among the members that are not cut off. */
-  leader: MemberProcess | undefined;
+  leader: Member | undefined;
   /** When it was elected. Infinite while there is none. */
   electedAt: number = Infinity;
   readonly #scene: RecoveryScene;
-  #cutOff: MemberProcess | undefined;
+  #cutOff: Member | undefined;
   /** Until when a fault may keep the leader from its quorum, and until when it excuses an election. */
   #disruptedUntil = 0;
   #electsUntil = 0;
@@ -31,7 +30,7 @@ export class Leadership {
   }
 
   /** Sets the member that is down or partitioned away. */
-  cutOff(member: MemberProcess | undefined): void {
+  cutOff(member: Member | undefined): void {
     if (member !== undefined && member === this.leader) this.disrupt(0);
     this.#cutOff = member;
     this.update();

@@ -1,26 +1,22 @@
 import { createNode } from '@raft/core';
-import type { Address, CallHandler, NodeId, NodeStatus } from '@raft/core';
+import type { CallHandler, NodeId } from '@raft/core';
 import { kvService, KvStateMachine } from '@raft/kv';
 import type { NodeDisk } from '../node/cluster/disk.js';
 import { SimulatedStorage } from '../node/cluster/storage.js';
 import type { Process } from '../shared/process.js';
 import type { Rng } from '../shared/rng.js';
-import type { Server } from './connectors.js';
-import type { RecoveryScene } from './scene.js';
+import { addressOf } from './scene.js';
+import type { Member, RecoveryScene } from './scene.js';
 import { PeerTransport } from './transport.js';
 
-export const addressOf = (id: NodeId): Address => `node-${id}:1`;
-
 /** One process of a member: a node with default options, and its key-value service. */
-export class MemberProcess implements Server {
+export class MemberProcess implements Member {
   readonly name: NodeId;
   readonly process: Process;
   readonly disk: NodeDisk;
   readonly transport: PeerTransport;
   readonly service: CallHandler;
-  /** From the node's last `role` event. */
-  view: Pick<NodeStatus, 'role' | 'term' | 'leaderId'> = { role: 'follower', term: 0, leaderId: undefined };
-  /** Since when the node has known a leader without interruption. Infinite while it knows none. */
+  view: Member['view'] = { role: 'follower', term: 0, leaderId: undefined };
   knowsLeaderSince: number = Infinity;
 
   constructor(id: NodeId, disk: NodeDisk, rng: Rng, scene: RecoveryScene) {

@@ -2,7 +2,18 @@ import type { NodeId } from '@raft/core';
 import type { PlannedFault } from '../shared/fault-schedule.js';
 import { nodeIds } from '../shared/profile.js';
 import type { Range, Rng } from '../shared/rng.js';
-import { faultNames } from './faults.js';
+
+export const faultNames = [
+  'stalls',
+  'resetsOfOne',
+  'resetsOfAll',
+  'leadersPartitioned',
+  'followersPartitioned',
+  'leadersKilled',
+  'followersKilled',
+] as const;
+
+export type RecoveryFaultName = (typeof faultNames)[number];
 
 /** The parameters of one run, all drawn from its seed. All other options of nodes and clients keep their defaults. */
 export interface RecoveryProfile {
@@ -13,7 +24,7 @@ export interface RecoveryProfile {
   /** Milliseconds between the calls of each client. */
   readonly gapMs: number;
   /** They follow each other, so `atMs` is the pause before each. */
-  readonly faults: readonly PlannedFault[];
+  readonly faults: readonly (PlannedFault & { readonly name: RecoveryFaultName })[];
 }
 
 /** The cluster has at least three members, so that it tolerates the loss of one. */

@@ -1,7 +1,6 @@
 import { messageOf, must } from '../shared/violation.js';
 import { refute } from './causes.js';
-import type { MemberProcess } from './member.js';
-import type { RecoveryScene } from './scene.js';
+import type { Member, RecoveryScene } from './scene.js';
 
 export interface PendingCall {
   readonly name: string;
@@ -18,14 +17,14 @@ export class Progress {
   succeeded = 0;
   readonly #scene: RecoveryScene;
   readonly #name: string;
-  readonly #home: MemberProcess | undefined;
+  readonly #home: Member | undefined;
   readonly #pending = new Set<PendingCall>();
   /** When the last fault stopped affecting this client, and when its time to recover ends. */
   #faultEndedAt = Infinity;
   #excusedUntil = 0;
 
   /** `home` is the member of an embedded client. */
-  constructor(name: string, home: MemberProcess | undefined, scene: RecoveryScene) {
+  constructor(name: string, home: Member | undefined, scene: RecoveryScene) {
     this.#name = name;
     this.#home = home;
     this.#scene = scene;

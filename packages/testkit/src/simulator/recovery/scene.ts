@@ -1,34 +1,35 @@
-import type { NodeId } from '@raft/core';
+import type { Address, CallHandler, NodeId, NodeStatus } from '@raft/core';
 import type { EventQueue } from '../shared/event-queue.js';
 import type { Process } from '../shared/process.js';
 import type { Trace } from '../shared/trace.js';
 import type { Bounds } from './bounds.js';
-import type { SteadyClient } from './client.js';
-import type { Leadership } from './leadership.js';
-import type { MemberProcess } from './member.js';
-import type { TcpNetwork } from './network.js';
+import type { Host, TcpNetwork } from './network.js';
 import type { RecoveryProfile } from './profile.js';
 import type { PeerTransport } from './transport.js';
 
-/** The simulation as its members, clients and faults see it. */
+export const addressOf = (id: NodeId): Address => `node-${id}:1`;
+
+/** One process of a member, as clients and checks see it. */
+export interface Member extends Host {
+  readonly service: CallHandler;
+  /** From the node's last `role` event. */
+  readonly view: Pick<NodeStatus, 'role' | 'term' | 'leaderId'>;
+  /** Since when the node has known a leader without interruption. Infinite while it knows none. */
+  readonly knowsLeaderSince: number;
+}
+
+/** The simulation as its members, clients and checks see it. */
 export interface RecoveryScene {
   readonly agenda: EventQueue;
   readonly bounds: Bounds;
-  /** The clients whose process is running. */
-  readonly clients: readonly SteadyClient[];
-  readonly leadership: Leadership;
+  readonly leadership: { readonly electedAt: number; readonly quorumSince: number; update(): void };
   /** The current process of each member, or its last one. */
-  readonly members: readonly MemberProcess[];
+  readonly members: readonly Member[];
   readonly network: TcpNetwork;
   readonly profile: RecoveryProfile;
   readonly trace: Trace;
   createProcess(): Process;
-  /** Starts a new process of the member, with an embedded client. */
-  restart(member: MemberProcess): void;
   transportOf(id: NodeId): PeerTransport;
-  runFor(ms: number): Promise<void>;
-  /** Runs until every client that a fault does not cut off has had to serve calls for a while. */
-  demandProgress(): Promise<void>;
   note(text: () => string): void;
   violated(error: unknown): void;
 }

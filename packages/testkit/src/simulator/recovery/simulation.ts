@@ -11,13 +11,13 @@ import { Trace } from '../shared/trace.js';
 import { boundsOf } from './bounds.js';
 import type { Bounds } from './bounds.js';
 import { SteadyClient } from './client.js';
-import { faultNames, faultTable } from './faults.js';
+import { faultTable } from './faults.js';
+import type { FaultScene } from './faults.js';
 import { Leadership } from './leadership.js';
 import { MemberProcess } from './member.js';
 import { TcpNetwork } from './network.js';
-import { drawRecoveryProfile } from './profile.js';
+import { drawRecoveryProfile, faultNames } from './profile.js';
 import type { RecoveryProfile } from './profile.js';
-import type { RecoveryScene } from './scene.js';
 import type { PeerTransport } from './transport.js';
 
 /** How often the checks look for calls that have not ended. */
@@ -38,7 +38,7 @@ export async function simulateRecovery(options: RunOptions): Promise<RunResult> 
 
 const turn = (): Promise<void> => new Promise((resolve) => systemClock().defer(resolve));
 
-class RecoverySimulation implements RecoveryScene {
+class RecoverySimulation implements FaultScene {
   readonly agenda = new EventQueue();
   readonly leadership: Leadership = new Leadership(this);
   readonly members: MemberProcess[];
@@ -105,7 +105,7 @@ class RecoverySimulation implements RecoveryScene {
       await this.runFor(atMs);
       this.note(() => `** fault ${number}: ${name}`);
       this.#coverage.counts[name]!++;
-      await faultTable[name]!(this, new Rng(seed), lastsMs);
+      await faultTable[name](this, new Rng(seed), lastsMs);
       this.note(() => `** end of fault ${number}: ${name}`);
       await this.demandProgress();
     }
