@@ -146,7 +146,7 @@ class SharedBackend implements Backend {
       for (const channel of this.#channels) channel.close();
       this.#channels.clear();
       if ('leave' in next) return role.close(next.leave);
-      if (next.error !== undefined) this.#fail(next.error);
+      if (next.error !== undefined && !this.#roles.survives(next.error)) this.#fail(next.error);
       role = await this.#replace(role, next.shouldDefer);
     }
   }

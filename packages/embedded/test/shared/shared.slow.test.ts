@@ -205,7 +205,7 @@ function throwDiskFull(): never {
   throw Object.assign(new Error('cannot write the export'), { code: 'ENOSPC', syscall: 'write' });
 }
 
-it('reports the failure of a running node, even if its cause is a full disk', async () => {
+it('reports the failure of a state machine, even if its cause is a full disk', async () => {
   const { optionsOf, hosts } = await machine();
   const fatal: unknown[] = [];
   const stateMachine = () => ({ ...counter(0), apply: throwDiskFull });
