@@ -10,7 +10,7 @@ import { median } from './harness/report.mjs';
 
 export const description = `Runs the Raft core, the message codec and the log encoder on batches of 64 entries of 256 bytes. Reports
 the time and the heap allocation per entry, and the time relative to a fixed reference loop, which depends less on the
-machine. tests/process/micro.test.ts compares these with an earlier commit.`;
+machine. tests/process/micro.long.test.ts compares these with an earlier commit.`;
 
 export const flags = { rounds: count(30, 'rounds of 100 samples'), build: buildFlag };
 

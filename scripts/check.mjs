@@ -4,7 +4,7 @@
 import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 
-const tests = ['layering and repository conventions', 'vitest run --project quick --reporter=dot tests/repo'];
+const tests = ['layering and repository conventions', 'vitest run --reporter=dot tests/repo'];
 const build = ['build', 'node scripts/build.mjs'];
 // Steps run in parallel, so start the slowest first.
 const steps = [

@@ -140,7 +140,7 @@ function verifyTests() {
 }
 
 function simulateOnFiles() {
-  return runTests(['packages/testkit/test/simulator/own-storage.slow.test.ts', '--testNamePattern=in files'], 'slow')
+  return runTests(['packages/testkit/test/simulator/own-storage.long.test.ts', '--testNamePattern=in files'], 'slow')
     ?.what;
 }
 

@@ -96,7 +96,7 @@ function runSoakTest(options) {
  * @param {object} options
  */
 function runTest(test, variable, options) {
-  const command = ['run', '--project', 'process', '--reporter=default', `tests/process/${test}.test.ts`];
+  const command = ['run', '--reporter=default', `tests/process/${test}.long.test.ts`];
   const env = { ...process.env, [variable]: JSON.stringify(options) };
   return spawnSync('vitest', command, { stdio: 'inherit', env }).status ?? 1;
 }

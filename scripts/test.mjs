@@ -1,15 +1,32 @@
-// pnpm test [FILE|FOLDER …] [-t NAME]   runs the given tests, or by default the quick tests (see vitest.config.ts)
-// pnpm test --all                       runs every test, as CI does; same as pnpm test:all
-import { spawnSync } from 'node:child_process';
-import { createRequire } from 'node:module';
-import { join } from 'node:path';
-import { build } from './build.mjs';
+// pnpm test                             runs the quick tests: *.test.ts
+// pnpm test --all                       also runs *.slow.test.ts, as .ci/run does; same as pnpm test:all
+// pnpm test FILE|FOLDER … [-t NAME]     runs the given tests of any tier
+// pnpm test:long [FILE|FOLDER …]        runs every test, or the given ones, at full size and with a new seed
+import { randomInt } from 'node:crypto';
+import { relative } from 'node:path';
+import { parseCLI, startVitest } from 'vitest/node';
 
-const wanted = process.argv.slice(2);
-const all = wanted.indexOf('--all');
-if (all >= 0) wanted.splice(all, 1);
-else if (wanted.length === 0) wanted.push('--project=quick');
+const args = process.argv.slice(2);
+const isLong = args.includes('--long');
+const { filter, options } = parseCLI(['vitest', 'run', ...args.filter((arg) => arg !== '--long' && arg !== '--all')]);
 
-if (!build({ quiet: true })) process.exit(1);
-const vitest = join(createRequire(import.meta.url).resolve('vitest/package.json'), '../vitest.mjs');
-process.exitCode = spawnSync(process.execPath, [vitest, 'run', ...wanted], { stdio: 'inherit' }).status ?? 1;
+if (isLong) {
+  process.env['RAFT_LONG'] = '1';
+  process.env['RAFT_SEED'] ??= String(randomInt(1_000_000_000));
+}
+const seed = process.env['RAFT_SEED'];
+if (seed !== undefined) console.log(`RAFT_SEED=${seed}`);
+
+const isSelected = filter.length > 0 || options.testNamePattern !== undefined;
+const skippedTiers = args.includes('--all') ? ['long'] : isLong || isSelected ? [] : ['slow', 'long'];
+const cliExclude = [...(options.exclude ?? []), ...skippedTiers.map((tier) => `**/*.${tier}.test.ts`)];
+const globalSetup = ['./scripts/build-for-tests.mjs'];
+const vitest = await startVitest('test', filter, { ...options, exclude: cliExclude, globalSetup, run: true });
+
+const failed = vitest.state.getTestModules().filter((module) => module.state() === 'failed');
+if (failed.length > 0) console.log('To repeat the failures:');
+for (const { moduleId } of failed) {
+  const command = `pnpm ${isLong ? 'test:long' : 'test'} ${relative(process.cwd(), moduleId)}`;
+  console.log(`  ${seed === undefined ? '' : `RAFT_SEED=${seed} `}${command}`);
+}
+await vitest.exit();

@@ -20,7 +20,7 @@ import { Kind } from '../src/format/keys.js';
 import { contentOf, entries, identity } from './support/model.js';
 import type { Content } from './support/model.js';
 
-// Opening saves LevelDB's WALs until their contents are confirmed to be in the database. See faults.slow.test.ts for
+// Opening saves LevelDB's WALs until their contents are confirmed to be in the database. See faults.long.test.ts for
 // tests that make LevelDB actually skip them.
 
 let root: string;

@@ -56,7 +56,7 @@ export function worlds(
         for (const storage of made) await storage.close();
         rmSync(root, { recursive: true });
       },
-      // Copying the files while no write is in flight is equivalent to killing the process. See crash.slow.test.ts for
+      // Copying the files while no write is in flight is equivalent to killing the process. See crash.long.test.ts for
       // kills during writes.
       async crash() {
         await made.at(-1)?.append({ entries: [] });

@@ -12,7 +12,7 @@ import { contentOf, identity } from './support/model.js';
 import { WriterProcess } from './support/writer-process.js';
 
 // These tests use real failures: killed processes, file system shutdowns and a full file system. See
-// faults.slow.test.ts for faults in individual operations.
+// faults.long.test.ts for faults in individual operations.
 
 /** RAFT_CRASHES=N sets the number of process kills and the number of shutdowns of each file system. */
 const given = process.env['RAFT_CRASHES'];
