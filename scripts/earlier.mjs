@@ -28,8 +28,9 @@ export function knowsCommit(commit) {
  * this checkout, so they must be compatible with the versions in the earlier lockfile.
  * @param {string} commit
  * @param {string} directory
+ * @param {{ serverOnly?: boolean }} options `serverOnly` skips the libraries if the server runs without them.
  */
-export function buildEarlier(commit, directory) {
+export function buildEarlier(commit, directory, { serverOnly = false } = {}) {
   mkdirSync(directory);
   execFileSync('tar', ['-x', '-C', directory], { input: git('archive', commit) });
   mkdirSync(join(directory, 'node_modules/@raft'), { recursive: true });
@@ -46,6 +47,14 @@ export function buildEarlier(commit, directory) {
     if (existsSync(join(root, links)))
       cpSync(join(root, links), join(directory, links), { recursive: true, verbatimSymlinks: true });
   }
+  // The server's bundle is made from the sources, so it does not need the compiler, which takes most of the time.
+  const bundler = join(directory, 'scripts/bundle.mjs');
+  if (!serverOnly || !existsSync(bundler)) compile(commit, directory);
+  if (existsSync(bundler)) run(commit, join(directory, 'apps/server'), bundler);
+}
+
+/** @type {(commit: string, directory: string) => void} */
+function compile(commit, directory) {
   const compiler = join(dirname(createRequire(import.meta.url).resolve('typescript/package.json')), 'bin/tsc');
   const projects = ['apps/server', 'packages/embedded'].filter((folder) => existsSync(join(directory, folder)));
   // The commit's types were checked when it was made.
@@ -59,8 +68,6 @@ export function buildEarlier(commit, directory) {
     for (const folder of libraries.filter((each) => existsSync(join(directory, each, 'dist'))))
       run(commit, join(directory, folder), libraryBundler);
   }
-  const bundler = join(directory, 'scripts/bundle.mjs');
-  if (existsSync(bundler)) run(commit, join(directory, 'apps/server'), bundler);
 }
 
 /** @type {(commit: string, cwd: string, ...command: string[]) => void} */

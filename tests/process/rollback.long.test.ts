@@ -1,32 +1,28 @@
 import assert from 'node:assert';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { kvV1 } from '@raft/proto';
 import { tcpConnector } from '@raft/transport-tcp';
 import { expect, it } from 'vitest';
-import { buildEarlier, knowsCommit } from '../../scripts/earlier.mjs';
 import { freeBasePort } from '../support/ports.js';
 import { ServerCluster } from './support/cluster.js';
+import { useBuilds } from './support/releases.js';
 
 /** The last commit that supports only command version 1. */
 const release = '1eaaa8ee';
 const lock = Buffer.from('lock');
 const ttlMs = 600_000;
+const builds = useBuilds();
 
-it(`can be rolled back to ${release} until a semaphore is used`, { timeout: 240_000 }, async (context) => {
-  if (process.env['RAFT_RELEASES'] !== 'all') context.skip('builds another release; set RAFT_RELEASES=all');
-  if (!knowsCommit(release)) context.skip(`this clone does not contain commit ${release}`);
-  const directory = await mkdtemp(join(tmpdir(), 'raft-rollback-'));
-  const old = join(directory, release);
+it(`can be rolled back to ${release} until a semaphore is used`, async (context) => {
+  const old = await builds.get(release, context);
+  const directory = `${old}-data`;
   const basePort = await freeBasePort();
   const cluster = new ServerCluster({ transport: 'tcp', storage: 'simplefile', directory, basePort });
 
   async function send(id: string, request: kvV1.Request.$Properties): Promise<kvV1.Response> {
     const channel = tcpConnector().connect(cluster.addresses[Number(id) - 1]!);
     try {
-      const payload = kvV1.Request.encode({ ...request, forward: true, timeoutMs: 20_000 }).finish();
-      return kvV1.Response.decode(await channel.request(payload, { timeoutMs: 20_000 }));
+      const payload = kvV1.Request.encode({ ...request, forward: true, timeoutMs: 60_000 }).finish();
+      return kvV1.Response.decode(await channel.request(payload, { timeoutMs: 60_000 }));
     } finally {
       channel.close();
     }
@@ -39,15 +35,14 @@ it(`can be rolled back to ${release} until a semaphore is used`, { timeout: 240_
   async function replace(id: string, root?: string): Promise<void> {
     await cluster.stop(id);
     cluster.start(id, root);
-    await cluster.leader();
+    await cluster.leader(60_000);
     await cluster.converged();
   }
   const permit = { grantPermit: { ttlMs, lock: Buffer.from('semaphore'), permits: 2, owner: 'c' } };
 
   try {
-    buildEarlier(release, old);
     cluster.startAll();
-    await cluster.leader();
+    await cluster.leader(60_000);
     // One lease is in the snapshots, and the other and its renewal are only in the logs.
     const holder = await grant('a');
     await cluster.converged();
@@ -65,11 +60,11 @@ it(`can be rolled back to ${release} until a semaphore is used`, { timeout: 240_
 
     for (const id of ['1', '2']) await replace(id);
     await send('1', { transferLeadership: { target: '3' } });
-    expect(await cluster.leader()).toBe('3');
+    expect(await cluster.leader(60_000)).toBe('3');
     expect((await send('1', permit)).error?.message).toContain('still at version 1: the leader, node 3');
 
     await replace('3');
-    const leader = await cluster.leader();
+    const leader = await cluster.leader(60_000);
     const follower = cluster.ids.find((id) => id !== leader)!;
     const holds = async (): Promise<unknown> => (await send(follower, permit)).grantLease?.holdsLock;
     expect([await holds(), await holds(), await holds()]).toEqual([true, true, false]);
@@ -83,6 +78,5 @@ it(`can be rolled back to ${release} until a semaphore is used`, { timeout: 240_
     expect((await cluster.start('3', old).ended).code).not.toBe(0);
   } finally {
     await cluster.killAll();
-    await rm(directory, { recursive: true, force: true });
   }
 });

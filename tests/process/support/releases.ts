@@ -1,0 +1,152 @@
+import { execFile } from 'node:child_process';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { KvClient } from '@raft/kv';
+import { grpcConnector } from '@raft/transport-grpc';
+import { tcpConnector } from '@raft/transport-tcp';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { TestContext } from 'vitest';
+import { knowsCommit } from '../../../scripts/earlier.mjs';
+import { read } from '../../repo/files.js';
+import { freeBasePort } from '../../support/ports.js';
+import { isLong } from '../../support/tier.js';
+import { ServerCluster } from './cluster.js';
+import { Ledger, verifyLedger, writeLoad } from './load.js';
+
+export interface Release {
+  readonly commit: string;
+  /** The highest command version that the release supports. */
+  readonly commandVersion: number;
+}
+
+/** Each release must be compatible with the data and the nodes of all earlier ones. */
+export const releases: readonly Release[] = (read('tests/process/releases.txt').match(/^[^#\n].*/gm) ?? []).map(
+  (line) => {
+    const [, commit, version] = /^(\w+) (\d+)$/.exec(line) ?? [];
+    if (commit === undefined) throw new Error(`invalid release "${line}": expected a commit and a command version`);
+    return { commit, commandVersion: Number(version) };
+  },
+);
+
+export interface Builds {
+  /**
+   * Builds a commit on first use, and returns its directory. Directories whose paths start with that path are deleted
+   * along with it. Skips the test if the clone lacks the commit.
+   */
+  get(commit: string, context: TestContext): Promise<string>;
+}
+
+/** Provides builds of earlier servers to the tests of a file. `withLibraries` lists commits whose packages are needed too. */
+export function useBuilds({ withLibraries = [] }: { readonly withLibraries?: readonly string[] } = {}): Builds {
+  const started = new Map<string, Promise<unknown>>();
+  let directory: string;
+  beforeAll(async () => {
+    directory = await mkdtemp(join(tmpdir(), 'raft-releases-'));
+  });
+  afterAll(async () => rm(directory, { recursive: true, force: true }));
+  return {
+    async get(commit, context) {
+      if (!knowsCommit(commit)) context.skip(`this clone does not contain commit ${commit}`);
+      const root = join(directory, commit);
+      if (!started.has(commit)) started.set(commit, build(commit, root, !withLibraries.includes(commit)));
+      await started.get(commit);
+      return root;
+    },
+  };
+}
+
+/** Uses a child process, because `buildEarlier` is synchronous and would block the test worker. */
+async function build(commit: string, root: string, serverOnly: boolean): Promise<void> {
+  const script = `
+    import { buildEarlier } from ${JSON.stringify(new URL('../../../scripts/earlier.mjs', import.meta.url))};
+    buildEarlier(...${JSON.stringify([commit, root, { serverOnly }])});`;
+  await promisify(execFile)(process.execPath, ['--input-type=module', '-e', script]);
+}
+
+const valueBytes = 100;
+const moreWrites = 200;
+const timeoutMs = 60_000;
+/** The load also runs while nodes restart, so its rate determines most of the test's CPU time. */
+const pauseMs = isLong ? 2 : 40;
+
+/** A call that needs command version 1, and one that needs version 2. */
+const versionedCalls: readonly ((client: KvClient) => Promise<unknown>)[] = [
+  async (client) => client.increment('counter'),
+  async (client) => client.withLock('semaphore', () => {}, { permits: 2 }),
+];
+
+/** Defines the tests that upgrade a cluster from a release to the current code, and then roll it back. */
+export function describeRollingUpgrade({ commit, commandVersion }: Release, builds: Builds): void {
+  const pinned = ['--command-version', String(commandVersion)];
+  // The flag enables the version and its snapshot format from the start. Releases with version 0 reject the flag.
+  const oldFlags = commandVersion === 0 ? [] : pinned;
+
+  describe(`three servers of ${commit} with data`, () => {
+    it.for([
+      { transport: 'tcp', storage: 'simplefile', connector: tcpConnector },
+      { transport: 'grpc', storage: 'level', connector: grpcConnector },
+    ] as const)(
+      `can be upgraded with --command-version ${commandVersion} and rolled back one by one under load, over $transport with $storage`,
+      { timeout: 360_000 },
+      async ({ transport, storage, connector }, context) => {
+        const old = await builds.get(commit, context);
+        const cluster = new ServerCluster({
+          transport,
+          storage,
+          directory: `${old}-${storage}`,
+          basePort: await freeBasePort(),
+          // Use a low threshold so that every version takes snapshots.
+          flags: ['--snapshot-threshold', '300', '--retained-entries', '10'],
+        });
+        const peers = Object.fromEntries(cluster.ids.map((id, at) => [id, cluster.addresses[at] ?? '']));
+        const client = new KvClient({ peers, connector: connector(), timeoutMs });
+        const ledger = new Ledger();
+        const load = writeLoad(client, ledger, { callers: 8, valueBytes, pauseMs });
+        let rounds = 0;
+        const useCluster = async (): Promise<void> => {
+          await cluster.leader(timeoutMs);
+          await ledger.moreAcknowledged(moreWrites);
+          for (const call of versionedCalls.slice(0, commandVersion)) await call(client);
+          rounds += 1;
+        };
+        const replaceAll = async (root: string | undefined, flags: readonly string[]): Promise<void> => {
+          for (const id of cluster.ids) {
+            await cluster.stop(id);
+            cluster.start(id, root, flags);
+            // The other two are a quorum, so progress alone does not show that this node has opened its data.
+            await expect.poll(async () => (await cluster.status(id))?.leaderId, { interval: 200 }).toBeTruthy();
+            await useCluster();
+          }
+        };
+        const uuids = async (): Promise<Set<unknown>> =>
+          new Set(await Promise.all(cluster.ids.map(async (id) => (await cluster.status(id))?.clusterUuid)));
+        try {
+          for (const id of cluster.ids) cluster.start(id, old, oldFlags);
+          await useCluster();
+          await expect.poll(async () => (await cluster.status('1'))?.snapshotIndex).toBeGreaterThan(0);
+          ledger.longestGap();
+          await replaceAll(undefined, pinned);
+          for (const call of versionedCalls.slice(commandVersion))
+            await expect(call(client)).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
+          // A cluster without a UUID gets one once all members are upgraded.
+          await expect.poll(uuids).toEqual(new Set([expect.stringMatching(/^[0-9a-f-]{36}$/)]));
+          await replaceAll(old, oldFlags);
+          const gapMs = Math.round(ledger.longestGap());
+          await load.stop();
+          await cluster.converged();
+          await verifyLedger(client, ledger, valueBytes);
+          if (commandVersion > 0) expect(await client.increment('counter')).toMatchObject({ value: rounds + 1 });
+          console.log(
+            `${commit}, ${transport}, ${storage}: ${ledger.acknowledged.size} writes acknowledged, none lost; longest gap ${gapMs} ms`,
+          );
+        } finally {
+          await load.stop().catch(() => 'already reported by the assertions above');
+          await client[Symbol.asyncDispose]();
+          await cluster.killAll();
+        }
+      },
+    );
+  });
+}
