@@ -57,14 +57,14 @@ function group() {
 }
 
 describe('automatic membership over TCP', () => {
-  it('passes the cluster from blue to green instances, and logs no warning', { timeout: 30_000 }, async () => {
+  it('passes the cluster from blue to green instances, and logs no warning', async () => {
     const { startReady, lines } = group();
     const blue = await startReady(3);
     const { clusterUuid } = blue[0]!.node.status();
     const green = await startReady(3);
     // A learner is not connected to the other learners, except while it checks them.
     expect(await green[0]!.node.check()).toMatchObject({ ok: true, members: { length: 6 } });
-    await vi.waitFor(() => expect(Object.keys(green[0]!.transport.stats().peers)).toHaveLength(3), { timeout: 10_000 });
+    await vi.waitFor(() => expect(Object.keys(green[0]!.transport.stats().peers)).toHaveLength(3));
     await Promise.all(blue.map(({ close }) => close()));
     await green[0]!.pilot.ready();
     expect(green[0]!.node.status()).toMatchObject({
@@ -76,7 +76,7 @@ describe('automatic membership over TCP', () => {
     expect(lines.filter(({ level }) => level === 'warn' || level === 'error')).toEqual([]);
   });
 
-  it('refuses an instance that has another cluster token, and says why', { timeout: 30_000 }, async () => {
+  it('refuses an instance that has another cluster token, and says why', async () => {
     const { start } = group();
     const member = await start({ bootstrapExpect: 1 });
     await member.pilot.ready();

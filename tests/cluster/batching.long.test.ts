@@ -16,7 +16,7 @@ const keys = 64;
 
 const text = (found: KvValue | undefined): string | null => (found ? Buffer.from(found.value).toString() : null);
 
-test('a history of 256 callers on one client is linearizable across two failovers', { timeout: 90_000 }, async () => {
+test('a history of 256 callers on one client is linearizable across two failovers', async () => {
   const network = memoryNetwork();
   /** The node that still applies commands, but whose responses are lost. */
   let muted = '';
@@ -111,7 +111,6 @@ test('a history of 256 callers on one client is linearizable across two failover
     await eventually(
       () => batchedWhileMuted > 0 && leader.node.status().appliedIndex === leader.node.status().lastIndex,
       'a batch is applied without a response',
-      30_000,
     );
     await leader.stop();
   }

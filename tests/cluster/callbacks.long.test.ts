@@ -187,12 +187,12 @@ for (const make of [fileStorage, levelStorage]) {
 }
 
 describe.for(Object.keys(cases))('%s', (name) => {
-  it.for(Object.keys(failures))('is reported if it %s', { timeout: 30_000 }, async (how) => {
+  it.for(Object.keys(failures))('is reported if it %s', async (how) => {
     const printed = vi.spyOn(console, 'error').mockImplementation(() => {});
     onTestFinished(() => printed.mockRestore());
     await cases[name]!(failures[how] as Failing);
     await expect
-      .poll(() => inspect(printed.mock.calls, { depth: 6 }), { timeout: 5000 })
+      .poll(() => inspect(printed.mock.calls, { depth: 6 }))
       .toMatch(/bug in the application|must be synchronous/);
   });
 });

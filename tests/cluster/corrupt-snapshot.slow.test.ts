@@ -186,7 +186,7 @@ describe.each<[string, (id: NodeId) => Storage, Corrupt]>([
       expect.stringMatching(new RegExp(`cannot send the snapshot to ${laggard}: .*; taking a new one`, 's')),
     );
     await holds(made, 40);
-  }, 180_000);
+  });
 
   test('on a follower is requested again if it is corrupted during installation', async () => {
     const made = await start();
@@ -198,7 +198,7 @@ describe.each<[string, (id: NodeId) => Storage, Corrupt]>([
       'the corruption is detected',
     );
     await holds(made, 40);
-  }, 180_000);
+  });
 
   test('on a starting node is replaced with a snapshot from another replica', async () => {
     const made = await start();
@@ -218,5 +218,5 @@ describe.each<[string, (id: NodeId) => Storage, Corrupt]>([
     );
     await write(made, 40, 45);
     await holds(made, 45);
-  }, 180_000);
+  });
 });

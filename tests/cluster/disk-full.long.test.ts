@@ -86,24 +86,20 @@ async function set(peers: string, transport: string, key: string): Promise<Outco
 }
 
 describe.each(['tcp', 'grpc'])('raft-client over %s', (transport) => {
-  test.each([1, 3])(
-    'reports that the disk is full: %i servers',
-    async (size) => {
-      const disk = { isFull: false };
-      const peers = await start(transport, size, disk);
-      expect((await set(peers, transport, 'before')).code).toBe(0);
-      await keepLeader(peers, transport);
-      disk.isFull = true;
-      const met = await set(peers, transport, 'met');
-      // Either the command reached a log, or only its session did and the command was never proposed.
-      expect([1, 3]).toContain(met.code);
-      const refused = await set(peers, transport, 'refused');
-      expect(refused).toMatchObject({ code: 1, error: { code: 'RAFT_STORAGE_FULL' } });
-      expect(refused.error.message).toBe("the leader's disk is full; free some space and try again");
-      disk.isFull = false;
-      await eventually(() => servers.every((server) => !server.status().diskFull), 'all servers detect the free space');
-      expect((await set(peers, transport, 'after')).code).toBe(0);
-    },
-    180_000,
-  );
+  test.each([1, 3])('reports that the disk is full: %i servers', async (size) => {
+    const disk = { isFull: false };
+    const peers = await start(transport, size, disk);
+    expect((await set(peers, transport, 'before')).code).toBe(0);
+    await keepLeader(peers, transport);
+    disk.isFull = true;
+    const met = await set(peers, transport, 'met');
+    // Either the command reached a log, or only its session did and the command was never proposed.
+    expect([1, 3]).toContain(met.code);
+    const refused = await set(peers, transport, 'refused');
+    expect(refused).toMatchObject({ code: 1, error: { code: 'RAFT_STORAGE_FULL' } });
+    expect(refused.error.message).toBe("the leader's disk is full; free some space and try again");
+    disk.isFull = false;
+    await eventually(() => servers.every((server) => !server.status().diskFull), 'all servers detect the free space');
+    expect((await set(peers, transport, 'after')).code).toBe(0);
+  });
 });

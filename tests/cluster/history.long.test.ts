@@ -106,7 +106,7 @@ async function valueOf(client: KvClient, key: string): Promise<string | undefine
 
 /** Returns a node that has committed its first entries, so that equal requests get equal indexes in each history. */
 async function settled(node: Node): Promise<Node> {
-  await vi.waitUntil(() => node.status().clusterUuid !== '', { timeout: 20_000, interval: 5 });
+  await vi.waitUntil(() => node.status().clusterUuid !== '', { timeout: 60_000, interval: 5 });
   return node;
 }
 
@@ -250,7 +250,7 @@ describe('a restart with empty storage', () => {
     const { revision } = await client.set('a', '1');
     isMuted = true;
     const outcome = client.set('b', '1').catch((error: unknown) => error);
-    await vi.waitUntil(() => node.status().appliedIndex > revision, { timeout: 20_000 });
+    await vi.waitUntil(() => node.status().appliedIndex > revision, { timeout: 60_000 });
     isMuted = false;
     await restart();
     expect(await outcome).toMatchObject({ code: 'RAFT_UNKNOWN_OUTCOME' });

@@ -74,5 +74,4 @@ it.each([
     expect(await next).toMatchObject([true, { succeeded: false }, { succeeded: true, results: [{ value: 2 }] }]);
     expect(await holder.leases().next()).toMatchObject({ done: true });
   },
-  60_000,
 );

@@ -11,7 +11,6 @@ import { describe, test, vi } from 'vitest';
 import type { TestContext } from 'vitest';
 
 const identity = { clusterId: 'c', nodeId: '1', groupId: 'g' };
-const waitOptions = { timeout: 10_000 };
 const hardState = { term: 1, votedFor: undefined, commitIndex: 0 };
 
 function newDirectory({ onTestFinished, skip }: TestContext): string {
@@ -67,7 +66,7 @@ function replaceWithCopy(path: string): void {
   renameSync(`${path}.copy`, path);
 }
 
-describe.concurrent.each(kinds)('$name', { timeout: 30_000 }, ({ make, activeLog }) => {
+describe.concurrent.each(kinds)('$name', ({ make, activeLog }) => {
   const gone = /the data directory .*data was deleted or moved/;
   const cases: [string, (directory: string) => void, RegExp][] = [
     ['directory is deleted', (path) => rmSync(path, { recursive: true }), /was deleted or moved/],
@@ -82,7 +81,7 @@ describe.concurrent.each(kinds)('$name', { timeout: 30_000 }, ({ make, activeLog
     const { log, append } = await open(context, make, directory);
     await append();
     change(directory);
-    await vi.waitFor(() => context.expect(log).toEqual([context.expect.stringMatching(reason)]), waitOptions);
+    await vi.waitFor(() => context.expect(log).toEqual([context.expect.stringMatching(reason)]));
     await context.expect(append()).rejects.toMatchObject({ code: 'RAFT_STORAGE_IO' });
   });
 
@@ -93,7 +92,7 @@ describe.concurrent.each(kinds)('$name', { timeout: 30_000 }, ({ make, activeLog
     await first.storage.close();
     const { log } = await open(context, make, directory);
     replaceWithCopy(activeLog(directory));
-    await vi.waitFor(() => context.expect(log.join()).toMatch(/\d+\.log was replaced/), waitOptions);
+    await vi.waitFor(() => context.expect(log.join()).toMatch(/\d+\.log was replaced/));
   });
 
   test('does not report the files that it removes itself', async (context) => {
@@ -119,19 +118,19 @@ describe.concurrent.each(kinds)('$name', { timeout: 30_000 }, ({ make, activeLog
     context.onTestFinished(() => node.stop());
     await node.read({ type: 'get', key: Uint8Array.of(1), maxBytes: 0 });
     renameSync(directory, `${directory}.old`);
-    await vi.waitFor(() => context.expect(errors).toEqual([context.expect.stringMatching(gone)]), waitOptions);
+    await vi.waitFor(() => context.expect(errors).toEqual([context.expect.stringMatching(gone)]));
   });
 });
 
-test('simplefile reports a deleted segment that is not the active one', { timeout: 30_000 }, async (context) => {
+test('simplefile reports a deleted segment that is not the active one', async (context) => {
   const directory = newDirectory(context);
   const { log, append } = await open(context, kinds[0]!.make, directory);
   for (let count = 0; count < 3; count++) await append(600_000);
   rmSync(join(directory, '0000000001.log'));
-  await vi.waitFor(() => context.expect(log.join()).toContain('0000000001.log was deleted or moved'), waitOptions);
+  await vi.waitFor(() => context.expect(log.join()).toContain('0000000001.log was deleted or moved'));
 });
 
-test('level notifies every open group', { timeout: 30_000 }, async (context) => {
+test('level notifies every open group', async (context) => {
   const directory = newDirectory(context);
   const database = levelDatabase({ directory });
   const failed: string[] = [];
@@ -141,5 +140,5 @@ test('level notifies every open group', { timeout: 30_000 }, async (context) => 
     context.onTestFinished(() => storage.close());
   }
   rmSync(join(directory, 'db'), { recursive: true });
-  await vi.waitFor(() => context.expect(failed).toEqual(['a', 'b']), waitOptions);
+  await vi.waitFor(() => context.expect(failed).toEqual(['a', 'b']));
 });

@@ -107,7 +107,6 @@ describe.each(durable)('loss of an acknowledged entry X (%s)', (_, storage) => {
       await made.start('1');
       await leadsWithX(made);
     },
-    180_000,
   );
 
   test('a node whose directory was deleted does not help to elect the node without X', async () => {
@@ -117,7 +116,7 @@ describe.each(durable)('loss of an acknowledged entry X (%s)', (_, storage) => {
     expect(await leaderOrNone(made, ['2', '3'])).toBeUndefined();
     await made.start('1');
     await leadsWithX(made);
-  }, 180_000);
+  });
 });
 
 describe('loss of an acknowledged entry X (inmemory)', () => {
@@ -149,5 +148,5 @@ describe('loss of an acknowledged entry X (inmemory)', () => {
     );
     await made.stop('1');
     await leadsWithX(made);
-  }, 180_000);
+  });
 });

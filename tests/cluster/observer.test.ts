@@ -41,7 +41,7 @@ test('an observer reports only on the watched node until it is stopped, even if 
   });
   expect(await leader.propose(['add'])).toBe(2);
   const all = ['synced', 'applied', `trip to ${follower.id}`, `sent by ${leader.id}`];
-  await expect.poll(() => seen, { timeout: 5000 }).toEqual(new Set(all));
+  await expect.poll(() => seen).toEqual(new Set(all));
   expect(logger).toHaveBeenCalled();
   stop();
   seen.clear();

@@ -8,6 +8,8 @@ import { encodeSet } from '@raft/kv';
 import { fileStorage, inspectFileStorage } from '@raft/storage-file';
 import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
 import { afterEach, beforeEach, describe, test } from 'vitest';
+import { seed } from '../support/seed.js';
+import { isLong } from '../support/tier.js';
 import { leaderOrNone } from './support/campaigns.js';
 import { Cluster } from './support/cluster.js';
 import { corrupt, corruptionKinds } from './support/corrupt.js';
@@ -20,9 +22,8 @@ import { memory } from './support/networks.js';
 // when only the lagging node is, in which case no node may become leader without all the writes. A directory that was
 // rejected is repaired or recreated, and then has to pass the same checks.
 
-/** RAFT_DAMAGES=N runs N cases for each kind of corruption, and RAFT_SEED=N selects another seed. */
-const each = Number(process.env['RAFT_DAMAGES'] ?? 3);
-const seed = Number(process.env['RAFT_SEED'] ?? 3);
+/** The number of cases for each kind of corruption. */
+const each = isLong ? 150 : 3;
 
 const endings = ['clean stop', 'killed'] as const;
 
@@ -272,6 +273,6 @@ describe.each<[string, Kind]>([
       console.log(`${name}: ${number} corruption cases on one node of a cluster (seed ${seed})`);
       console.table(table);
     },
-    180_000 + each * 16_000,
+    180_000 + each * 60_000,
   );
 });

@@ -66,5 +66,4 @@ it.each([
     expect(await client.propose(['deposit', 'ada', 1])).toBe(2);
     expect(await client.read(['balance', 'ada'])).toBe(2);
   },
-  120_000,
 );

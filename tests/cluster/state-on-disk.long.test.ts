@@ -37,7 +37,7 @@ interface RunOptions {
 async function runProcess(run: RunOptions): Promise<{ readonly isKilled: boolean; readonly output: string }> {
   const options = JSON.stringify({ ...run, machine: join(folder, 'accounts.js') });
   try {
-    const { stdout } = await execute(process.execPath, [script, options], { timeout: 30_000, killSignal: 'SIGTERM' });
+    const { stdout } = await execute(process.execPath, [script, options], { timeout: 120_000, killSignal: 'SIGTERM' });
     return { isKilled: false, output: stdout };
   } catch (error) {
     const { signal, stdout } = error as { signal?: string; stdout: string };

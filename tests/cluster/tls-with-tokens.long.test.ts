@@ -7,7 +7,7 @@ import { credentials, Client } from '@grpc/grpc-js';
 import { KvClient } from '@raft/kv';
 import { grpcConnector } from '@raft/transport-grpc';
 import { tcpConnector } from '@raft/transport-tcp';
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { tokenLine } from '../../apps/server/src/auth/tokens.js';
 import { readFlags } from '../../apps/server/src/flags/flags.js';
 import { openCertificates } from '../../apps/server/src/flags/tls-options.js';
@@ -18,8 +18,6 @@ import type { ServerOptions } from '../../apps/server/src/node/options.js';
 import { run, start } from '../process/support/programs.js';
 import { makeAuthority } from '../support/certificates.js';
 import { freeBasePort } from '../support/ports.js';
-
-vi.setConfig({ testTimeout: 60_000 });
 
 const token = 'a-token-for-the-application';
 const authority = makeAuthority('ours');
@@ -153,8 +151,8 @@ test('gRPC readiness follows the quorum, and needs no token', async () => {
 
   expect([await isServing('readiness'), await isServing('kv.v1.KV')]).toEqual([false, true]);
   const second = await serve(secured, '2', peers);
-  await expect.poll(() => isServing('readiness'), { timeout: 20_000 }).toBe(true);
+  await expect.poll(() => isServing('readiness')).toBe(true);
   await second.close();
-  await expect.poll(() => isServing('readiness'), { timeout: 20_000 }).toBe(false);
+  await expect.poll(() => isServing('readiness')).toBe(false);
   expect(await isServing('kv.v1.KV')).toBe(true);
 });

@@ -290,7 +290,7 @@ describe('a renewal without its intermediate', () => {
     await vi.waitFor(() => {
       vi.advanceTimersByTime(1000);
       expect(log.at(-1)).toMatch(line);
-    }, 10_000);
+    });
     stop();
     expect(Buffer.from(files.cert).toString()).toBe(inUse);
   });

@@ -113,7 +113,7 @@ describe('certificates from files', () => {
       vi.waitFor(() => {
         vi.advanceTimersByTime(count * 1000);
         expect(log).toHaveLength(lines);
-      }, 5000);
+      });
     await pollUntil(1, 5);
     vi.setSystemTime(now + 13 * 3_600_000);
     await pollUntil(2, 1);
@@ -131,7 +131,7 @@ describe('certificates from files', () => {
       vi.waitFor(() => {
         vi.advanceTimersByTime(1000);
         expect(log.at(-1)).toMatch(line);
-      }, 10_000);
+      });
     const folders = ['one', 'two', 'three'];
     for (const folder of folders) mkdirSync(join(directory, folder));
     const link = (folder: string): void => {

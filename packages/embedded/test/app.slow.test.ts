@@ -165,7 +165,7 @@ describe('joinCluster({ stateMachine })', () => {
     await one.close();
     old[0] = await start(members[0]);
     const all = [await redeploy(0), await redeploy(1), await redeploy(2)] as const;
-    await expect.poll(() => all[0].node.status().commandVersion, { timeout: 20_000 }).toBeGreaterThan(1);
+    await expect.poll(() => all[0].node.status().commandVersion).toBeGreaterThan(1);
     expect(await all[0].app.propose(['deposit', 'ada', 5], patient)).toBe(5);
 
     for (const { node, app } of all) {
@@ -267,4 +267,4 @@ it('lets an old instance finish closing when its removal enables the state machi
   await old.close();
   expect(problems).toEqual([]);
   expect(await next.app.propose(['deposit', 'ada', 1], patient)).toBe(1);
-}, 60_000);
+});

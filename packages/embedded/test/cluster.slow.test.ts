@@ -10,9 +10,6 @@ import { run } from '../../../tests/process/support/programs.js';
 import { makeAuthority } from '../../../tests/support/certificates.js';
 import { aborted, clusterToken, freePeers, start, startThree } from './support.js';
 
-vi.setConfig({ testTimeout: 60_000 });
-const patiently = { timeout: 30_000 };
-
 function remote(peers: Record<string, string>, token?: string, options?: TcpConnectorOptions): KvClient {
   const client = new KvClient({ peers, token, connector: tcpConnector(options), timeoutMs: 2000 });
   onTestFinished(() => client.close());
@@ -54,13 +51,13 @@ it('close stops the job, releases locks and leases, and hands over before an ele
   await new Promise<void>((held) => {
     holding = leader.kv.withLock('lock', ({ signal }) => (held(), aborted(signal)), { ttlMs }).catch(() => 'closed');
   });
-  await expect.poll(() => events, patiently).toEqual(['first starts']);
+  await expect.poll(() => events).toEqual(['first starts']);
   // Only a transfer can produce a new leader in time now.
   for (const { node } of followers) node.configure({ electionTimeoutMs: { min: 100_000, max: 200_000 } });
 
   await leader.close();
   await holding;
-  await expect.poll(() => events, patiently).toEqual(['first starts', 'stops', 'second starts']);
+  await expect.poll(() => events).toEqual(['first starts', 'stops', 'second starts']);
   expect(await followers[0].kv.get('instance')).toBeUndefined();
   expect(await followers[0].kv.tryWithLock('lock', () => 'mine')).toEqual({ acquired: true, result: 'mine' });
 });
@@ -77,7 +74,7 @@ it('a peer with another cluster token is rejected', async () => {
   const logger = vi.fn();
   const { kv } = await start({ id: '1', peers, clusterToken, logger });
   await start({ id: '2', peers, clusterToken: `not-${clusterToken}` });
-  await expect.poll(() => logger.mock.calls.join('\n'), patiently).toContain('cluster token');
+  await expect.poll(() => logger.mock.calls.join('\n')).toContain('cluster token');
   await expect(kv.set('key', 'value', { timeoutMs: 1500 })).rejects.toMatchObject({ code: 'RAFT_TIMEOUT' });
 });
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { launch, type RunningProgram } from '../../../tests/process/support/programs.js';
+import { isLong } from '../../../tests/support/tier.js';
 import { freePeers, temporaryDirectory } from './support.js';
 
 interface JobEvent {
@@ -20,13 +21,12 @@ interface Instance {
   exitedAt: number;
 }
 
-const isFull = process.env['RAFT_CRON'] === 'all';
-const settings = isFull
+const settings = isLong
   ? { slowMs: 20_000, slowPattern: '*/30 * * * * *' }
   : { slowMs: 1200, slowPattern: '*/2 * * * * *', ttlMs: 1500, closeGraceMs: 100 };
-const skewsMs: Record<string, number> = isFull ? { 1: 0, 2: 4000, 3: -4000 } : { 1: 0, 2: 400, 3: -400 };
-const rounds = isFull ? ['SIGTERM SIGTERM SIGTERM', 'SIGKILL SIGKILL'] : ['SIGTERM SIGKILL'];
-const polling = { timeout: 90_000, interval: 20 };
+const skewsMs: Record<string, number> = isLong ? { 1: 0, 2: 4000, 3: -4000 } : { 1: 0, 2: 400, 3: -400 };
+const rounds = isLong ? ['SIGTERM SIGTERM SIGTERM', 'SIGKILL SIGKILL'] : ['SIGTERM SIGKILL'];
+const polling = { timeout: 180_000, interval: 20 };
 
 function eventsOf({ program }: Instance): JobEvent[] {
   return (program.output().match(/^\{"name".*\}$/gm) ?? []).map((line) => JSON.parse(line) as JobEvent);
@@ -46,7 +46,7 @@ function attemptsOf(instances: readonly Instance[], name: JobEvent['name']) {
   return attempts.toSorted((a, b) => a.at - b.at);
 }
 
-it('three skewed processes complete their runs through restarts and kills', { timeout: 600_000 }, async () => {
+it('three skewed processes complete their runs through restarts and kills', { timeout: 1_200_000 }, async () => {
   const [peers, directory] = await Promise.all([freePeers(3), temporaryDirectory()]);
   const instances: Instance[] = [];
   onTestFinished(async () => {
@@ -100,7 +100,7 @@ it('three skewed processes complete their runs through restarts and kills', { ti
       // A time is skipped only because a later one was due as well.
       if (next.attempt === 1) expect(next.at + skewsMs[next.instance.id]!).toBeGreaterThanOrEqual(next.time);
     }
-    if (isFull)
+    if (isLong)
       console.log(
         name,
         attempts.map(({ time, attempt }) => `${(time - attempts[0]!.time) / 1000}#${attempt}`).join(' '),

@@ -1,5 +1,5 @@
 // Runs the cron engine with real patterns on real nodes, in virtual time.
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import {
   type CronContext,
   type CronOptions,
@@ -13,8 +13,6 @@ import { type VirtualCluster, virtualCluster } from '../../kv/test/support/virtu
 import { parseSchedule } from '../src/cron.js';
 import { connectCluster, joinCluster } from '../src/index.js';
 import { aborted, clusterToken, freePeers, start, temporaryDirectory } from './support.js';
-
-vi.setConfig({ testTimeout: 60_000 });
 
 const noon = Date.parse('2030-01-01T12:00:00Z');
 const everySecond = '* * * * * *';
@@ -320,6 +318,6 @@ it('cron runs from connectCluster and from a shared member, under the given owne
   }
   for (const { kv } of clusters) {
     const firstRun = async () => decodeCronRecord((await kv.get('__cron/job'))?.value ?? new Uint8Array())?.recent[0];
-    await expect.poll(firstRun, { timeout: 30_000 }).toMatchObject({ owner: 'me', outcome: 'completed' });
+    await expect.poll(firstRun).toMatchObject({ owner: 'me', outcome: 'completed' });
   }
 });

@@ -16,7 +16,6 @@ vi.mock(import('@raft/service/internal'), async (importOriginal) => {
   return { ...original, loadAutopilot: vi.fn(original.loadAutopilot) };
 });
 
-const patiently = { timeout: 30_000 };
 const limits = { timeoutMs: 30_000 };
 
 async function freeAddresses(count: number): Promise<string[]> {
@@ -124,8 +123,8 @@ it('a removed instance joins again with the same kv and jobs, and one that leave
   await other.kv.set('k', 'after', limits);
   await other.ready(limits);
   await leader.close({ leave: true });
-  await expect.poll(() => membersOf(other), patiently).toEqual([other.node.id]);
-  await expect.poll(() => job.mock.calls.length, patiently).toBe(1);
+  await expect.poll(() => membersOf(other)).toEqual([other.node.id]);
+  await expect.poll(() => job.mock.calls.length).toBe(1);
   expect(await other.kv.get('k')).toMatchObject({ version: 2 });
 });
 
@@ -151,7 +150,7 @@ it('instances share a certificate for the discovered name', async () => {
   server.names.set('other.test', ['127.0.0.1']);
   const misnamed = await connect({ ...options, discover: `other.test:${ports[0]}`, timeoutMs: 1000 });
   // The error names the cause only once a handshake has failed, which can take longer than one call.
-  await expect.poll(() => misnamed.get('k').catch(String), patiently).toMatch(/altnames|not in the cert/);
+  await expect.poll(() => misnamed.get('k').catch(String)).toMatch(/altnames|not in the cert/);
 });
 
 it('an instance with the wrong cluster token cannot join', async () => {
@@ -165,7 +164,7 @@ it('an instance with the wrong cluster token cannot join', async () => {
     clusterToken: `not-${clusterToken}`,
     logger,
   });
-  await expect.poll(() => outsider.ready({ timeoutMs: 500 }).catch(String), patiently).toMatch(/token/);
+  await expect.poll(() => outsider.ready({ timeoutMs: 500 }).catch(String)).toMatch(/token/);
   expect(membersOf(member)).toEqual([member.node.id]);
 });
 

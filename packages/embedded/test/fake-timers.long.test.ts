@@ -36,7 +36,7 @@ describe.for(['vitest', 'node:test'] as const)('with the fake timers of %s', (na
     [3, 'before the start'],
     [1, 'after the start'],
     [3, 'after the start'],
-  ] as const)('a cluster of %i works if they are enabled %s', { timeout: 60_000 }, async ([size, when]) => {
+  ] as const)('a cluster of %i works if they are enabled %s', async ([size, when]) => {
     const peers = size === 1 ? undefined : await freePeers(size);
     const ids = Object.keys(peers ?? { 1: '' });
     const directories = await Promise.all(ids.map(temporaryDirectory));

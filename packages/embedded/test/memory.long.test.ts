@@ -2,7 +2,6 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Cluster } from '../src/index.js';
 import { clusterToken, freePeers, start } from './support.js';
 
-vi.setConfig({ testTimeout: 60_000 });
 const MiB = 1024 * 1024;
 const value = Buffer.alloc(MiB / 2);
 

@@ -1,10 +1,8 @@
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { launch } from '../../../tests/process/support/programs.js';
 import type { Outcome } from '../../../tests/process/support/programs.js';
 import { root } from '../../../tests/repo/files.js';
 import { freePeers, temporaryDirectory } from './support.js';
-
-vi.setConfig({ testTimeout: 60_000 });
 
 /** Runs a script that can use `joinCluster` and `directory`, and waits for the process to exit. */
 async function runScript(body: string): Promise<Outcome> {

@@ -4,8 +4,6 @@ import { KvStateMachine } from '@raft/kv';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { freePeers, start, temporaryDirectory } from './support.js';
 
-vi.setConfig({ testTimeout: 60_000 });
-
 function recorder(event: string): { readonly logger: Logger; readonly messages: string[] } {
   const messages: string[] = [];
   const logger: Logger = (level, message, fields) => {
@@ -52,7 +50,7 @@ it('tells an instance that is not a member how to add it', async () => {
   const logger = vi.fn();
   await start({ id: '2', peers, logger, electionTimeoutMs: { min: 200, max: 250 } });
   await expect
-    .poll(() => logger.mock.calls.map((call) => call[1]).join('\n'), { timeout: 30_000 })
+    .poll(() => logger.mock.calls.map((call) => call[1]).join('\n'))
     .toContain(`run "raft-client members add 2=${peers['2']} --transport tcp --peers ${peers['1']}"`);
 });
 
@@ -76,7 +74,7 @@ it('calls a fatal listener that is added after the failure, unless it is removed
   const { node, kv } = await start({ directory, onFatal });
   await kv.set('key', 'value');
   await rm(directory, { recursive: true });
-  await expect.poll(() => onFatal, { timeout: 30_000 }).toHaveBeenCalledOnce();
+  await expect.poll(() => onFatal).toHaveBeenCalledOnce();
   const [late, removed] = [vi.fn(), vi.fn()];
   node.on('fatal', removed)();
   node.on('fatal', late);

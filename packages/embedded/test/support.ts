@@ -38,7 +38,7 @@ export async function startThree(options: Partial<JoinOptions> = {}): Promise<Tr
   const all = await Promise.all(Object.keys(peers).map((id) => start({ id, peers, ...options })));
   await all[0]!.kv.set('ready', 'yes', { timeoutMs: 30_000 });
   const findLeader = (): Cluster | undefined => all.find(({ node }) => node.status().role === 'leader');
-  await expect.poll(findLeader, { timeout: 30_000 }).toBeDefined();
+  await expect.poll(findLeader).toBeDefined();
   const leader = findLeader()!;
   return { peers, leader, followers: all.filter((one) => one !== leader) as [Cluster, Cluster] };
 }

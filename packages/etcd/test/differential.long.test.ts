@@ -1,5 +1,4 @@
-// Sends the same random requests to etcd and to three servers, and compares the responses. RAFT_ETCD_REQUESTS=N sets
-// the number of requests, and RAFT_SEED=N changes the seed.
+// Sends the same random requests to etcd and to three servers, and compares the responses.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,16 +7,17 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { launch, start } from '../../../tests/process/support/programs.js';
 import type { RunningProgram } from '../../../tests/process/support/programs.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
+import { seed } from '../../../tests/support/seed.js';
+import { isLong } from '../../../tests/support/tier.js';
 import { Rng } from '../../testkit/src/simulator/shared/rng.js';
 import { Comparison } from './differential/comparison.js';
 import { Side } from './differential/side.js';
 
-const seed = Number(process.env['RAFT_SEED'] ?? 1);
-const requests = Number(process.env['RAFT_ETCD_REQUESTS'] ?? 500);
+const requests = isLong ? 20_000 : 500;
 
 test(
   `responds like etcd to ${requests} random requests (seed ${seed})`,
-  { timeout: 60_000 + 30 * requests },
+  { timeout: 180_000 + 100 * requests },
   async (context) => {
     const version = spawnSync('etcd', ['--version'], { encoding: 'utf8' });
     if (version.error) context.skip('needs etcd on the PATH (Debian package etcd-server)');
@@ -68,7 +68,7 @@ async function startServers(base: number): Promise<string[]> {
       await vi.waitFor(async () => {
         const response = await fetch(`http://${address}/v3/maintenance/status`, { method: 'POST', body: '{}' });
         expect(await response.json()).toHaveProperty('leader');
-      }, 30_000);
+      });
       return `http://${address}`;
     }),
   );

@@ -1,10 +1,12 @@
 // Feeds valid and mutated requests through the decoder and the validator to three replicas, and mutated commands straight
-// to the replicas. RAFT_ETCD_FUZZ=N sets the number of requests, and RAFT_SEED=N repeats a run.
+// to the replicas.
 import assert from 'node:assert/strict';
 import { resolveLimits } from '@raft/kv/internal';
 import type { StoreQuery, StoreResult } from '@raft/kv/internal';
 import { expect, test } from 'vitest';
 import { mutate } from '../../../tests/fuzz/mutate.js';
+import { seed } from '../../../tests/support/seed.js';
+import { isLong } from '../../../tests/support/tier.js';
 import { applyCommand } from '../../kv/src/state-machine/commands.js';
 import { runQuery } from '../../kv/src/state-machine/queries.js';
 import { KvStore } from '../../kv/src/state-machine/store.js';
@@ -20,8 +22,7 @@ import { Requests } from './differential/requests.js';
 import { encodeRequest } from './differential/schema.js';
 import type { Message } from './differential/schema.js';
 
-const seed = Number(process.env['RAFT_SEED'] ?? Math.floor(Math.random() * 1e9));
-const count = Number(process.env['RAFT_ETCD_FUZZ'] ?? 1500);
+const count = isLong ? 20_000 : 1500;
 
 const call: EtcdCall = { timeoutMs: 1000, signal: new AbortController().signal, authorize() {}, async whenRoom() {} };
 
@@ -72,7 +73,7 @@ class Replicas {
 
 test(
   `no request or command makes apply throw or replicas diverge (seed ${seed})`,
-  { timeout: 60_000 + 10 * count },
+  { timeout: 180_000 + 50 * count },
   async () => {
     const rng = new Rng(seed);
     const replicas = new Replicas();

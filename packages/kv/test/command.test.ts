@@ -1,11 +1,10 @@
 import { kvV1 } from '@raft/proto';
 import * as fc from 'fast-check';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { type CommandSpans, parseCommand, wrapCommand } from '../src/wire/command.js';
 import { encodeStep, hex, someStep, type Step } from './support/machine.js';
 
 // These tests do not sleep, but they can be slow on a busy machine.
-vi.setConfig({ testTimeout: 30_000 });
 
 /** Encodes a step with the generated code. */
 function generated(step: Step): Uint8Array {

@@ -123,4 +123,4 @@ it('lets a watch resume after a restart, in a cluster whose history limits diffe
   await Promise.all(ids.map((id) => cluster.restart(id, revision)));
   const { changes } = await client.changes({ key: 'a' }, from);
   expect(changes.map(({ type }) => type)).toEqual(['put', 'delete']);
-}, 30_000);
+});

@@ -5,8 +5,6 @@ import { watch as follow } from './support/outcome.js';
 import { startCluster } from './support/restartable-cluster.js';
 import { world } from './support/world.js';
 
-vi.setConfig({ testTimeout: 30_000 });
-
 const invalid = { code: 'RAFT_INVALID_ARGUMENT' };
 const issues = [{ message: 'expected a number', path: [{ key: 'a' }, 0] }];
 
@@ -218,6 +216,6 @@ describe('increment with ttlMs', () => {
     const kv = (await startCluster(['1'])).connect();
     const count = async (): Promise<number> => (await kv.increment('k', 1, { ttlMs: 200 })).value;
     await count();
-    await expect.poll(count, { interval: 20, timeout: 10_000 }).toBe(1);
+    await expect.poll(count, { interval: 20 }).toBe(1);
   });
 });

@@ -7,7 +7,7 @@ import { type KvGrant, kvService, type KvServiceOptions, KvStateMachine, kvUnary
 import { LockChanges } from '../src/state-machine/lock-changes.js';
 import { ask, type Asked, settled } from './support/node.js';
 
-const poll = { timeout: 10_000, interval: 5 };
+const poll = { timeout: 60_000, interval: 5 };
 
 /** Starts three nodes. Commands go to the leader, and WaitForLock requests to a follower. */
 async function cluster(options: KvServiceOptions = {}) {

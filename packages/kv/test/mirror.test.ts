@@ -6,8 +6,6 @@ import { startCluster } from './support/restartable-cluster.js';
 import { type Script, silent } from './support/servers.js';
 import { world } from './support/world.js';
 
-vi.setConfig({ testTimeout: 30_000 });
-
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 const line = ({ key, value }: { key: Uint8Array; value: Uint8Array }): string => `${text(key)}=${text(value).trim()}`;
 const changeLine = (change: KvChange): string => (change.type === 'put' ? line(change) : `-${text(change.key)}`);
@@ -65,7 +63,7 @@ describe('a mirror', () => {
       onChange: (changes) =>
         seen.push([changes.map(changeLine), contents(mirror), mirror.revision - changes[0]!.revision]),
     });
-    await vi.waitFor(() => expect(seen).toHaveLength(2), 10_000);
+    await vi.waitFor(() => expect(seen).toHaveLength(2));
     expect(seen).toEqual([
       [['-a', 'b=1'], ['b=1'], 0],
       [['c=2'], ['b=1', 'c=2'], 0],
@@ -85,9 +83,9 @@ describe('a mirror', () => {
     const seen: string[][] = [];
     const onError = vi.fn();
     const mirror = await reader.mirror('', { onChange: (changes) => seen.push(changes.map(changeLine)), onError });
-    await vi.waitFor(() => expect(seen).toEqual([['changed=2', 'new=2', '-deleted']]), 10_000);
+    await vi.waitFor(() => expect(seen).toEqual([['changed=2', 'new=2', '-deleted']]));
     await writer.delete('new');
-    await vi.waitFor(() => expect(contents(mirror)).toEqual(['changed=2', 'same=1']), 10_000);
+    await vi.waitFor(() => expect(contents(mirror)).toEqual(['changed=2', 'same=1']));
     expect(onError).not.toHaveBeenCalled();
   });
 

@@ -16,4 +16,4 @@ it('the README example matches example.ts and prints the documented output', asy
   }
   const promised = [...example.matchAll(/console\.log.*\/\/ (.*)/g)].map(([, line]) => line);
   expect(printed).toEqual(promised);
-}, 30_000);
+});

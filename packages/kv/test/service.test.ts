@@ -28,7 +28,6 @@ import { hexified } from './support/machine.js';
 import { ask, type Asked, FakeNode, requestOf, settled } from './support/node.js';
 
 // These tests do not sleep, but they can be slow on a busy machine.
-vi.setConfig({ testTimeout: 30_000 });
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 const set = requestOf(encodeSet('key', 'value'));

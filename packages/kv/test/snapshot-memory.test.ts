@@ -47,5 +47,5 @@ it('frees the records saved for a snapshot that is dropped without being read', 
   await vi.waitFor(() => {
     gc();
     expect(rewrite()).toBe(before);
-  }, 20_000);
-}, 30_000);
+  });
+});

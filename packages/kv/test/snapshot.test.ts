@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { StorageError } from '@raft/core';
 import * as fc from 'fast-check';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { encodeDelete, encodeSet, KvStateMachine } from '../src/index.js';
 import { Applier, chunksOf, collect, encodeStep, linesOf, someStep, ReferenceModel } from './support/machine.js';
 
@@ -9,7 +9,6 @@ import { Applier, chunksOf, collect, encodeStep, linesOf, someStep, ReferenceMod
 const wideKey = fc.nat(2000).map((n) => Uint8Array.of(n >> 8, n & 0xff));
 
 // These tests do not sleep, but they can be slow on a busy machine.
-vi.setConfig({ testTimeout: 30_000 });
 
 describe('a snapshot', () => {
   it('captures the state at the time of the call, even with concurrent commands and snapshots', async () => {

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { encodeCompareAndSet, encodeDelete, encodeSet } from '../src/index.js';
 import { parseCommand } from '../src/wire/command.js';
 import type { KvAnswer } from '../src/types.js';
@@ -16,7 +16,6 @@ import {
 } from './support/machine.js';
 
 // These tests do not sleep, but they can be slow on a busy machine.
-vi.setConfig({ testTimeout: 30_000 });
 
 describe('the state machine', () => {
   it('matches the results and state of a reference model for any batching', () => {

@@ -12,8 +12,6 @@ import { hexified, chunksOf, collect, encodeStep, hex, someKey, someStep, Refere
 import { ask, FakeNode, settled } from './support/node.js';
 import { watch } from './support/outcome.js';
 
-vi.setConfig({ testTimeout: 30_000 });
-
 /** A fake node backed by a real state machine, which applies the test's commands and serves reads. */
 class LiveNode extends FakeNode {
   readonly machine: KvStateMachine;

@@ -13,7 +13,7 @@ import {
 import { DecodeError, kvV1 } from '@raft/proto';
 import { type EncodeRequest, headerBytes, writeHeader, protoRequest, readLevelToProto } from '@raft/service/internal';
 import * as fc from 'fast-check';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { statusToProto } from '../../service/src/wire/status.js';
 import type { BodyTag } from '../src/wire/command.js';
 import { HistoryGoneError, type KvStatus, LeaseNotFoundError } from '../src/index.js';
@@ -32,7 +32,6 @@ import { hexified, hex } from './support/machine.js';
 import { parseRequest } from './support/wire.js';
 
 // These tests do not sleep, but they can be slow on a busy machine.
-vi.setConfig({ testTimeout: 30_000 });
 
 const someBytes = fc.uint8Array({ maxLength: 200 });
 const index = fc.oneof(fc.nat(300), fc.maxSafeNat(), fc.constantFrom(0, 2 ** 32 - 1, 2 ** 32, 2 ** 53 - 1));

@@ -74,7 +74,7 @@ it('releases all pipelined viewers of a connection that closes', async () => {
   const socket = pipeline(5);
   await once(socket, 'data');
   socket.destroy();
-  await expect.poll(() => seen.releases, { timeout: 5000 }).toBe(1);
+  await expect.poll(() => seen.releases).toBe(1);
 });
 
 it('ignores a viewer whose connection has already closed', async () => {
@@ -88,7 +88,7 @@ it('ignores a viewer whose connection has already closed', async () => {
     });
   });
   pipeline(1);
-  await expect.poll(() => isAdded, { timeout: 5000 }).toBe(true);
+  await expect.poll(() => isAdded).toBe(true);
   expect(reports).toBe(0);
 });
 

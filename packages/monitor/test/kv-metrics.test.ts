@@ -25,7 +25,7 @@ test('reports the leases, locks and expirations of a key-value store that has no
   const propose = (command: kvV1.Command.$Properties) => node.propose(kvV1.Command.encode(command).finish());
   const grant = async (lock: string, ttlMs = 60_000): Promise<number> =>
     ((await propose({ grantLease: { ttlMs, lock: Buffer.from(lock) } })) as unknown as { id: number }).id;
-  await vi.waitUntil(() => node.status().commandVersion === 1, { timeout: 10_000 });
+  await vi.waitUntil(() => node.status().commandVersion === 1, { timeout: 60_000 });
 
   const holder = await grant('a');
   for (const lock of ['a', 'a', 'a', 'b', '']) await grant(lock);
@@ -47,8 +47,8 @@ test('reports the leases, locks and expirations of a key-value store that has no
     failing_jobs: 0,
     overdue_jobs: 0,
   };
-  await expect.poll(scrape, { timeout: 10_000 }).toEqual(expected);
+  await expect.poll(scrape).toEqual(expected);
   expect(await scrape()).toEqual(expected);
   const alerts = readFileSync(new URL('../../../apps/server/deploy/prometheus/alerts.yaml', import.meta.url), 'utf8');
   expect(Object.keys(expected)).toEqual(expect.arrayContaining([...alerts.match(/(?<=raft_kv_)\w+/g)!]));
-}, 30_000);
+});

@@ -64,9 +64,9 @@ test('reports a failed run of once until it succeeds', async () => {
   await expect(kv.once('migrate', async () => Promise.reject(new Error('secret')))).rejects.toThrow('secret');
   expect((await overview()).jobs).toMatchObject([{ name: 'migrate', isFailing: true }]);
   await kv.once('migrate', () => {});
-  await expect.poll(async () => (await overview()).jobs, { timeout: 10_000 }).toEqual([]);
+  await expect.poll(async () => (await overview()).jobs).toEqual([]);
   expect(await metrics()).toContain('\nraft_kv_failed_runs_total 1\n');
-}, 20_000);
+});
 
 test('lists the locks and jobs that need attention first, however many others there are', async () => {
   const { kv, overview } = await start({ showNames: true });

@@ -70,9 +70,7 @@ test('drops the round-trip series of a removed member', async () => {
     stateMachine: { ...stateMachine },
   });
   await node.changeMembership({ learners: [other.id], addresses: { 2: '2' } });
-  await expect
-    .poll(async () => metrics.render(), { timeout: 5000 })
-    .toContain('raft_peer_round_trip_seconds_count{peer="2"}');
+  await expect.poll(async () => metrics.render()).toContain('raft_peer_round_trip_seconds_count{peer="2"}');
   await node.changeMembership({ remove: [other.id] });
   expect(await metrics.render()).not.toContain('raft_peer_round_trip_seconds_count');
 });

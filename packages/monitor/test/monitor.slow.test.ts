@@ -54,7 +54,7 @@ const clusterToken = { tokens: ['a-cluster-token-for-tests'] };
 describe.each<[string, MakeTransport]>([
   ['tcp', (options) => tcpTransport({ ...options, clusterToken })],
   ['grpc', (options) => grpcTransport({ ...options, clusterToken })],
-])('over %s', { timeout: 30_000 }, (_, transport) => {
+])('over %s', (_, transport) => {
   async function loopback(): Promise<(id: string) => string> {
     const base = await freeBasePort();
     return (id) => `127.0.0.1:${base + Number(id) - 1}`;
@@ -78,7 +78,7 @@ describe.each<[string, MakeTransport]>([
     const third = ['1', '2', '3'].find((id) => id !== leader.id && id !== follower.id)!;
     const members = async () => (JSON.parse(await get('/status')) as StatusReport).members;
     await expect
-      .poll(members, { timeout: 10_000 })
+      .poll(members)
       .toEqual(
         expect.arrayContaining([
           expect.objectContaining({ id: leader.id, role: 'leader', lastContactMs: 0 }),
@@ -86,13 +86,13 @@ describe.each<[string, MakeTransport]>([
         ]),
       );
     const metrics = async (): Promise<string> => get('/metrics');
-    await expect.poll(metrics, { timeout: 10_000 }).toContain(`raft_member_last_contact_seconds{member="${third}"}`);
+    await expect.poll(metrics).toContain(`raft_member_last_contact_seconds{member="${third}"}`);
     expect(await metrics()).toContain(`raft_member_role{member="${third}",role="voter"} 1`);
     await leader.changeMembership({ remove: [third] });
     await follower.barrier();
     expect(await metrics()).not.toContain(`member="${third}"`);
     await leader.stop();
-    await expect.poll(members, { timeout: 10_000 }).toMatchObject([{ lastContactMs: null }, { lastContactMs: null }]);
+    await expect.poll(members).toMatchObject([{ lastContactMs: null }, { lastContactMs: null }]);
   });
 
   it('does not report members without a service as down', async () => {
@@ -107,7 +107,7 @@ describe.each<[string, MakeTransport]>([
   });
 });
 
-it('exports every metric that the shipped alerts and dashboard use', { timeout: 30_000 }, async () => {
+it('exports every metric that the shipped alerts and dashboard use', async () => {
   const { address, leader } = await startCluster(memoryNetwork().transport, undefined);
   const shipped = ['alerts.yaml', 'dashboard.json']
     .map((name) => readFileSync(new URL(`../../../apps/server/deploy/prometheus/${name}`, import.meta.url), 'utf8'))
@@ -123,7 +123,7 @@ it('exports every metric that the shipped alerts and dashboard use', { timeout: 
     const sample = (name: string) => (name.endsWith('_bucket') ? `^${name}\\{le="\\+Inf".* [1-9]` : `^${name}[ {]`);
     return names.filter((name) => !new RegExp(sample(name), 'm').test(text));
   };
-  await expect.poll(missing, { timeout: 20_000 }).toEqual([]);
+  await expect.poll(missing).toEqual([]);
 });
 
 it("tracks the node's lifecycle and ends its streams when the node stops", async () => {

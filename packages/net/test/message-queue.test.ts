@@ -1,6 +1,7 @@
 import { messageBytes, seededRandom } from '@raft/core';
 import type { Message } from '@raft/core';
 import { expect, test } from 'vitest';
+import { seed } from '../../../tests/support/seed.js';
 import { Outbox } from '../src/compat/deprecated.js';
 import { targetEnvelopeBytes } from '../src/limits.js';
 import type { Batch } from '../src/peer/message-queue.js';
@@ -93,7 +94,6 @@ test('takes chunks one at a time, and drops them by group or all together', () =
 });
 
 test('keeps each group in order and the counters correct under random operations', () => {
-  const seed = Math.floor(Math.random() * 2 ** 32);
   const random = seededRandom(seed);
   const outbox = new Outbox();
   const waiting = new Map<string, number[]>(['a', 'b', 'c'].map((group) => [group, []]));

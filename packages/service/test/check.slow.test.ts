@@ -7,8 +7,6 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { connect, nodeService, type ServedNode } from '../src/index.js';
 import { bank, closedAfterTest, startCluster } from './support.js';
 
-vi.setConfig({ testTimeout: 30_000 });
-
 const statuses = ({ members }: CheckResult): string[] => members.map(({ id, status }) => `${id} ${status}`);
 
 it('finds the replica of a custom state machine that has diverged', async () => {
@@ -77,10 +75,10 @@ it('reports agreement under load between key-value replicas that applied the log
     await write();
     await Promise.all([one.snapshot(), two.snapshot()]);
     expect(Math.min(one.status().firstIndex, two.status().firstIndex)).toBeGreaterThan(lastIndex + 1);
-  }, 10_000);
+  });
   const machine = new KvStateMachine();
   const installed = await start('3', machine);
-  await vi.waitFor(() => expect(installed.status().snapshotIndex).toBeGreaterThan(lastIndex), 10_000);
+  await vi.waitFor(() => expect(installed.status().snapshotIndex).toBeGreaterThan(lastIndex));
   await two.stop();
   await start('2');
   await write();

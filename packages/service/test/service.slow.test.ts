@@ -17,8 +17,6 @@ import { describe, expect, it, vi } from 'vitest';
 import { connect, type Grant, nodeService } from '../src/index.js';
 import { bank, closedAfterTest, startCluster } from './support.js';
 
-vi.setConfig({ testTimeout: 30_000 });
-
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const json = <T>(): Codec<T> => ({
   encode: (value) => bytes(JSON.stringify(value)),

@@ -58,7 +58,7 @@ export async function startCluster<Command, Result, Query, Answer>(
   const nodes = (await Promise.all(peers.map(start))) as RaftNode<Command, Result, Query, Answer>[];
   onTestFinished(async () => void (await Promise.all(nodes.map((node) => node.stop()))));
   const leader = (): Promise<RaftNode<Command, Result, Query, Answer>> =>
-    vi.waitFor(() => nodes.find((node) => node.status().role === 'leader') ?? expect.unreachable(), 10_000);
+    vi.waitFor(() => nodes.find((node) => node.status().role === 'leader') ?? expect.unreachable());
   await leader();
   return { network, nodes, reach: { peers, connector: network.connector() }, leader };
 }

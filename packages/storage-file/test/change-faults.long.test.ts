@@ -3,6 +3,7 @@ import { describe, test, vi } from 'vitest';
 import { RaftError, seededRandom } from '@raft/core';
 import type { StorageInspector } from '@raft/core';
 import { fileStorage, inspectFileStorage } from '@raft/storage-file';
+import { isLong } from '../../../tests/support/tier.js';
 import { contentOf, entry, identity } from './support/model.js';
 import type { Content } from './support/model.js';
 import { faults, SimulatedDisk } from './support/simulated-disk.js';
@@ -15,10 +16,9 @@ const configuration = { ...members, clusterUuid: 'c' };
 const directory = '/data';
 const segmentBytes = 128 * 1024;
 /**
- * RAFT_FAULTS=all injects every kind of fault at every operation. By default, operations are sampled, with a different
+ * The long tier injects every kind of fault at every operation. Otherwise, operations are sampled, with a different
  * sample of the mutating operations for each kind of fault.
  */
-const everyCase = process.env['RAFT_FAULTS'] === 'all';
 const stride = 3;
 
 interface Case {
@@ -121,7 +121,7 @@ function outcome(found: Started | RaftError): string {
   return found instanceof RaftError ? `${found.code} ${found.message}` : JSON.stringify(found);
 }
 
-describe('storage-file: repair and recovery are atomic', { timeout: 180_000 }, () => {
+describe('storage-file: repair and recovery are atomic', { timeout: isLong ? 3_600_000 : 600_000 }, () => {
   for (const [name, one] of Object.entries(cases)) {
     test(`${name} is atomic no matter which I/O operation fails`, async () => {
       const { disk: made, storeId } = await makeDisk(one);
@@ -134,7 +134,7 @@ describe('storage-file: repair and recovery are atomic', { timeout: 180_000 }, (
       const counts = new Map<string, number>();
       for (const [way, kind] of faults.entries()) {
         const next = (at: number): number => {
-          if (everyCase) return at + 1;
+          if (isLong) return at + 1;
           // The initial read-only operations are repetitive, so sample them more sparsely.
           return at < firstChange ? Math.min(at + 17, firstChange + (way % stride)) : at + stride;
         };

@@ -60,7 +60,7 @@ async function open(directory: string): Promise<{ content: Content; repairs: rea
   }
 }
 
-describe('storage-file: corruption', { timeout: 60_000 }, () => {
+describe('storage-file: corruption', () => {
   test('truncates and reports a last write that is torn at any byte, and keeps earlier records', async () => {
     const directory = join(root, 'data');
     // Use small entries because every byte offset needs its own startup. A small record still contains every field.

@@ -107,7 +107,7 @@ async function expectSnapshotRejected(storage: Storage, disk: SmallDisk): Promis
   assert.equal(await storage.openSnapshot(), undefined);
 }
 
-describe('storage-file: full disk', { timeout: 60_000 }, () => {
+describe('storage-file: full disk', () => {
   const cleanUp: (() => void)[] = [];
   afterEach(() => {
     for (const step of cleanUp.splice(0)) step();

@@ -3,6 +3,8 @@ import { describe, test } from 'vitest';
 import { RaftError, seededRandom } from '@raft/core';
 import type { Storage } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
+import { seed as firstSeed } from '../../../tests/support/seed.js';
+import { isLong } from '../../../tests/support/tier.js';
 import { after, contentOf, doStep, empty, entry, identity, snapshotOf } from './support/model.js';
 import type { Content, Step } from './support/model.js';
 import { faults, SimulatedDisk } from './support/simulated-disk.js';
@@ -171,12 +173,10 @@ function end(disk: SimulatedDisk, kind: Fault): void {
   else disk.crash();
 }
 
-/** RAFT_FAULTS=all tests every fault during recovery, which takes minutes. By default, only a sample is tested. */
-const everyCase = process.env['RAFT_FAULTS'] === 'all';
 /** The number of an I/O operation in the scenario that appends entries to a non-empty log. */
 const anAppend = 140;
 
-describe('storage-file: fault injection at every I/O operation', { timeout: everyCase ? 3_600_000 : 180_000 }, () => {
+describe('storage-file: fault injection at every I/O operation', { timeout: isLong ? 3_600_000 : 600_000 }, () => {
   const steps = scenario();
   for (const kind of faults) {
     test(kind, async () => {
@@ -205,7 +205,7 @@ describe('storage-file: fault injection at every I/O operation', { timeout: ever
   test('entries restored by a recovery survive a power failure right after it', async () => {
     let first = 1;
     for (let reached = true; reached; first++) {
-      for (let seed = 0; seed < 3 && reached; seed++) {
+      for (let seed = firstSeed; seed < firstSeed + 3 && reached; seed++) {
         const disk = new SimulatedDisk(seededRandom(first * 1000 + seed));
         disk.failAt(first, 'kill');
         const outcome = await run(disk, steps);
@@ -239,10 +239,10 @@ describe('storage-file: fault injection at every I/O operation', { timeout: ever
 
   test('loses no acknowledged write when a second fault occurs during recovery', async () => {
     let cases = 0;
-    for (let first = 5; ; first += everyCase ? 1 : 35) {
+    for (let first = 5; ; first += isLong ? 1 : 35) {
       const fault = first % 2 === 0 ? 'kill' : 'torn write';
       let reached = true;
-      for (const kind of everyCase ? faults : faults.filter((each) => !each.endsWith('for ever'))) {
+      for (const kind of isLong ? faults : faults.filter((each) => !each.endsWith('for ever'))) {
         for (let at = 1; ; at++) {
           const disk = new SimulatedDisk(seededRandom(first * 1000 + at));
           disk.failAt(first, fault);

@@ -325,11 +325,12 @@ describe('storage-file: repair', () => {
 
   test('rebuilds the superblock with the latest identity after an earlier repair or recovery', async () => {
     await makeLog();
+    let copies = 0;
     const lose = async (): Promise<StorageInspector['identity']> => {
       rmSync(join(directory, 'store'));
       return inspecting(async (inspector) => {
         const { identity: found } = inspector;
-        await inspector.repair({ apply: true, copyTo: join(root, `copy-${Math.random()}`) });
+        await inspector.repair({ apply: true, copyTo: join(root, `copy-${++copies}`) });
         return found;
       });
     };

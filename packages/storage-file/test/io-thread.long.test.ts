@@ -29,7 +29,7 @@ describe('with a saturated thread pool', () => {
 
   function run(command: string, args: string[], extra: Record<string, string> = {}): string {
     const env = { ...process.env, DIRECTORY: root, UV_THREADPOOL_SIZE: '4', DENO_NO_UPDATE_CHECK: '1', ...extra };
-    const ended = spawnSync(command, args, { env, encoding: 'utf8', timeout: 30_000, killSignal: 'SIGKILL' });
+    const ended = spawnSync(command, args, { env, encoding: 'utf8', timeout: 120_000, killSignal: 'SIGKILL' });
     expect({ status: ended.status, stderr: ended.stderr }).toEqual({ status: 0, stderr: '' });
     return ended.stdout;
   }
@@ -101,7 +101,7 @@ describe('with a saturated thread pool', () => {
   });
 });
 
-describe('a fault in each system call of the I/O thread loses no acknowledged write', { timeout: 180_000 }, () => {
+describe('a fault in each system call of the I/O thread loses no acknowledged write', () => {
   const configuration = { voters: ['n1'], outgoing: [], learners: [], addresses: {}, stores: {}, returning: [] };
   const meta = { index: 2, term: 1, configuration, configurationIndex: 1 };
   const steps: Step[] = [

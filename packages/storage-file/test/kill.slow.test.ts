@@ -73,7 +73,7 @@ async function recordOf(directory: string, index: number): Promise<StorageRecord
   }
 }
 
-describe('storage-file: a killed process', { timeout: 60_000 }, () => {
+describe('storage-file: a killed process', () => {
   test('loses no acknowledged entry, and corruption of the last one is not mistaken for a torn write', async () => {
     const directory = join(root, 'data');
     for (let round = 0; round < 5; round++) {

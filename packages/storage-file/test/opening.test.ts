@@ -124,7 +124,7 @@ describe('storage-file: opening a directory', () => {
   });
 });
 
-describe('storage-file: running out of file descriptors', { timeout: 60_000 }, () => {
+describe('storage-file: running out of file descriptors', () => {
   test('resumes once descriptors are available again', async () => {
     const script = `
       import { openSync, closeSync } from 'node:fs';

@@ -4,14 +4,14 @@ import { describe, test } from 'vitest';
 import { seededRandom } from '@raft/core';
 import type { HardState, Random, Storage } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
+import { seed } from '../../../tests/support/seed.js';
+import { isLong } from '../../../tests/support/tier.js';
 import { contentOf, entry, identity } from './support/model.js';
 import { makeLoopDisk } from './support/loop-disk.js';
 
-/** RAFT_POWER_CUTS=N cuts the power N times on each file system. */
-const given = process.env['RAFT_POWER_CUTS'];
 const disks = [
-  { kind: 'xfs', cuts: Number(given ?? 25) },
-  { kind: 'ext4', cuts: Number(given ?? 8) },
+  { kind: 'xfs', cuts: isLong ? 200 : 25 },
+  { kind: 'ext4', cuts: isLong ? 200 : 8 },
 ] as const;
 const configuration = { voters: ['n1'], outgoing: [], learners: [], addresses: {}, stores: {}, returning: [] };
 const inFlight = 4;
@@ -126,12 +126,11 @@ async function check(storage: Storage, known: Known, what: string): Promise<void
   known.compacted = firstIndex - 1;
 }
 
-describe('storage-file: power cuts', { timeout: 600_000 }, () => {
+describe('storage-file: power cuts', { timeout: isLong ? 3_600_000 : 600_000 }, () => {
   test.for(disks)('no acknowledged write is lost on $kind after $cuts power cuts under load', async (on, context) => {
     const { kind, cuts } = on;
     const disk = makeLoopDisk(kind);
     if (typeof disk === 'string') return context.skip(disk);
-    const seed = Number(process.env['RAFT_SEED'] ?? Math.floor(Math.random() * 1e9));
     const random = seededRandom(seed);
     const start: State = { terms: [], hardState: { term: 0, votedFor: undefined, commitIndex: 0 } };
     const known: Known = { believed: true, states: [start], snapshot: 0, compacted: 0 };

@@ -6,12 +6,13 @@ import { describe, test } from 'vitest';
 import { RaftError, seededRandom } from '@raft/core';
 import type { Random } from '@raft/core';
 import { fileStorage, inspectFileStorage } from '@raft/storage-file';
+import { seed } from '../../../tests/support/seed.js';
+import { isLong } from '../../../tests/support/tier.js';
 import { contentOf, entry, identity } from './support/model.js';
 import type { Content } from './support/model.js';
 
-/** RAFT_DAMAGES=N runs N cases for each kind of corruption. RAFT_SEED=N changes the seed. */
-const each = Number(process.env['RAFT_DAMAGES'] ?? 19);
-const seed = Number(process.env['RAFT_SEED'] ?? 5);
+/** The number of cases for each kind of corruption. */
+const each = isLong ? 150 : 19;
 const segmentBytes = 128 * 1024;
 const blockBytes = 4096;
 const configuration = { voters: ['n1'], outgoing: [], learners: [], addresses: {}, stores: {}, returning: [] };
@@ -153,7 +154,7 @@ function refusal(error: unknown, what: string): string {
 
 describe(
   'storage-file: random corruption in the directory of a stopped node',
-  { timeout: 60_000 + each * 8000 },
+  { timeout: 180_000 + each * 24_000 },
   () => {
     test('is either repaired without loss or reported with its location, and never yields wrong data', async () => {
       const root = mkdtempSync(join(tmpdir(), 'raft-damages-'));

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'vitest';
 import { RaftError } from '@raft/core';
 import { levelStorage } from '@raft/storage-level';
+import { isLong } from '../../../tests/support/tier.js';
 import { written } from './support/corruption.js';
 import { contentOf, identity } from './support/model.js';
 import { filesOf, skipReason, strace, tracer } from './support/strace.js';
@@ -14,10 +15,10 @@ import { filesOf, skipReason, strace, tracer } from './support/strace.js';
 // completely or not at all.
 
 /**
- * RAFT_FAULTS=all fails every operation. By default, operations are sampled, with different samples for errors and for
+ * The long tier fails every operation. Otherwise, operations are sampled, with different samples for errors and for
  * kills.
  */
-const stride = process.env['RAFT_FAULTS'] === 'all' ? 1 : 83;
+const stride = isLong ? 1 : 83;
 /**
  * System calls that change a directory or make data durable. Writes to a file that is not in place yet do not count.
  */
@@ -109,7 +110,7 @@ function readOperations(report: string): [call: string, at: number][] {
   });
 }
 
-describe('storage-level: repair and recovery are atomic', { timeout: 3_600_000 }, () => {
+describe('storage-level: repair and recovery are atomic', { timeout: isLong ? 10_800_000 : 3_600_000 }, () => {
   test.for(Object.entries(cases))('%s is atomic no matter which operation fails', async ([name, one], context) => {
     const reason = skipReason();
     if (reason !== undefined) return context.skip(reason);

@@ -98,7 +98,7 @@ async function shrinks(directory: string, below: number): Promise<void> {
   }
 }
 
-describe('storage-level: cleanup of obsolete data', { timeout: 120_000 }, () => {
+describe('storage-level: cleanup of obsolete data', () => {
   test('deletes in small fsynced batches, interleaved with appends', async () => {
     const { level, writes, group, writer } = await observed(50_000);
     const cleared = group.cleanup.entriesDeleted();

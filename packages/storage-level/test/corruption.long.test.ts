@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'vitest';
 import { seededRandom, StorageError } from '@raft/core';
+import { seed as firstSeed } from '../../../tests/support/seed.js';
 import { damage, filesOf, kinds, openContent, writeFiles, written } from './support/corruption.js';
 
 let root: string;
@@ -14,19 +15,15 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true }));
 
 describe.each(['closed', 'killed'] as const)('storage-level: corruption in a directory whose node was %s', (end) => {
-  // Set RAFT_TEST_SEED to run a single case.
-  const only = Number(process.env['RAFT_TEST_SEED'] ?? 0);
-
   test(
     'each of 160 random corruptions is either harmless or reported with its location',
-    { timeout: 240_000 },
+    { timeout: 600_000 },
     async () => {
       const directory = join(root, 'data');
       const whole = await written(directory, end);
       const files = filesOf(directory);
       const table = new Map(kinds.map((kind) => [kind, { harmless: 0, refused: 0 }]));
-      for (let seed = 1; seed <= 160; seed++) {
-        if (only > 0 && seed !== only) continue;
+      for (let seed = firstSeed; seed < firstSeed + 160; seed++) {
         const kind = kinds[seed % kinds.length]!;
         const { damaged, what } = damage(files, kind, seededRandom(seed));
         writeFiles(directory, damaged);

@@ -7,6 +7,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, test } from 'vitest';
 import { levelStorage } from '@raft/storage-level';
+import { seed as firstSeed } from '../../../tests/support/seed.js';
+import { isLong } from '../../../tests/support/tier.js';
 import { makeLoopDisk } from '../../storage-file/test/support/loop-disk.js';
 import { contentOf, identity } from './support/model.js';
 import { WriterProcess } from './support/writer-process.js';
@@ -14,12 +16,10 @@ import { WriterProcess } from './support/writer-process.js';
 // These tests use real failures: killed processes, file system shutdowns and a full file system. See
 // faults.long.test.ts for faults in individual operations.
 
-/** RAFT_CRASHES=N sets the number of process kills and the number of shutdowns of each file system. */
-const given = process.env['RAFT_CRASHES'];
-const kills = Number(given ?? 8);
+const kills = isLong ? 200 : 8;
 const disks = [
-  { kind: 'xfs', cuts: Number(given ?? 10) },
-  { kind: 'ext4', cuts: Number(given ?? 5) },
+  { kind: 'xfs', cuts: isLong ? 200 : 10 },
+  { kind: 'ext4', cuts: isLong ? 200 : 5 },
 ] as const;
 let root: string;
 
@@ -44,11 +44,11 @@ function skipReason(mount: () => void): string | undefined {
   }
 }
 
-describe('storage-level: crashes', { timeout: 600_000 }, () => {
+describe('storage-level: crashes', { timeout: isLong ? 7_200_000 : 600_000 }, () => {
   test(`loses no acknowledged write when the process is killed ${kills} times while writing`, async () => {
     const writer = new WriterProcess(join(root, 'data'));
     let steps = 0;
-    for (let seed = 1; seed <= kills; seed++) {
+    for (let seed = firstSeed; seed < firstSeed + kills; seed++) {
       await writer.start(seed);
       await sleep((seed * 97) % 400);
       steps += await writer.kill();
@@ -66,7 +66,7 @@ describe('storage-level: crashes', { timeout: 600_000 }, () => {
       try {
         const writer = new WriterProcess(join(disk.path, 'data'));
         let steps = 0;
-        for (let seed = 1; seed <= cuts; seed++) {
+        for (let seed = firstSeed; seed < firstSeed + cuts; seed++) {
           await writer.start(seed);
           await sleep((seed * 97) % 200);
           writer.ignoreLaterAcks();

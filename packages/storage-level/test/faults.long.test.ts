@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'vitest';
 import { seededRandom } from '@raft/core';
 import { levelStorage } from '@raft/storage-level';
+import { seed } from '../../../tests/support/seed.js';
+import { isLong } from '../../../tests/support/tier.js';
 import { entry, identity } from './support/model.js';
 import { calls, filesOf, skipReason, readReport, strace, writePart } from './support/strace.js';
 import type { Call } from './support/strace.js';
@@ -14,9 +16,7 @@ import { WriterProcess } from './support/writer-process.js';
 // snapshot, and in its recovery. After reopening, every acknowledged step must be present, and every other step must be
 // either complete or absent.
 
-/** RAFT_FAULTS=all fails every operation, which takes half an hour. By default, the seed selects a few. */
-const everyCase = process.env['RAFT_FAULTS'] === 'all';
-const seed = Number(process.env['RAFT_SEED'] ?? Math.floor(Math.random() * 1e9));
+/** The long tier fails every operation, which takes half an hour. Otherwise, the seed selects a few. */
 const random = seededRandom(seed);
 const below = (limit: number): number => Math.floor(random() * limit);
 const steps = 30;
@@ -107,17 +107,17 @@ async function failEach(
 ): Promise<number> {
   const fault = faults[kind]!;
   let cases = 0;
-  const chosen = everyCase ? fault.calls : shuffled(fault.calls).slice(0, few);
+  const chosen = isLong ? fault.calls : shuffled(fault.calls).slice(0, few);
   for (const call of chosen) {
     const count = counts.get(call) ?? 10;
-    for (let at = everyCase ? 1 : 1 + below(count); ; at++) {
+    for (let at = isLong ? 1 : 1 + below(count); ; at++) {
       const made = newWriter(from);
       if (!(await fail(made, fault, call, at, todo))) break;
       await made.writer.verify(`seed ${seed}: ${kind} at ${call} ${at}`);
       await expectWritable(made.directory);
       rmSync(made.directory, { recursive: true });
       cases++;
-      if (!everyCase) break;
+      if (!isLong) break;
     }
   }
   return cases;
@@ -126,7 +126,7 @@ async function failEach(
 /** Causes a short write at one write at a time by limiting the file size. */
 async function limitEach(todo: number, { cuts }: Baseline, few: number, from?: WriterProcess): Promise<number> {
   let cases = 0;
-  for (const limit of everyCase ? cuts : shuffled(cuts).slice(0, few)) {
+  for (const limit of isLong ? cuts : shuffled(cuts).slice(0, few)) {
     const { writer, directory } = newWriter(from);
     // Node.js ignores SIGXFSZ, so exceeding the limit fails the write instead of killing the process.
     const { failed } = await writer.run(writerSeed, todo, ['prlimit', `--fsize=${limit}`]);
@@ -158,7 +158,7 @@ function shuffled<T>(values: readonly T[]): T[] {
     .map(({ value }) => value);
 }
 
-describe('storage-level: fault injection in I/O operations', { timeout: everyCase ? 7_200_000 : 600_000 }, () => {
+describe('storage-level: fault injection in I/O operations', { timeout: isLong ? 7_200_000 : 600_000 }, () => {
   let normally: Promise<Baseline> | undefined;
 
   test.for(Object.keys(faults))('%s: no acknowledged write is lost', async (kind, context) => {
@@ -166,7 +166,7 @@ describe('storage-level: fault injection in I/O operations', { timeout: everyCas
     if (reason !== undefined) return context.skip(reason);
     const cases = await failEach(kind, steps, await (normally ??= runBaseline(steps)), 2);
     console.log(`level, ${kind}: ${cases} cases (seed ${seed})`);
-    assert.ok(cases > (everyCase ? 100 : 0));
+    assert.ok(cases > (isLong ? 100 : 0));
   });
 
   test('file size limit: no acknowledged write is lost', async (context) => {
@@ -174,7 +174,7 @@ describe('storage-level: fault injection in I/O operations', { timeout: everyCas
     if (reason !== undefined) return context.skip(reason);
     const cases = await limitEach(steps, await (normally ??= runBaseline(steps)), 2);
     console.log(`level, short write at a limit of the file size: ${cases} cases (seed ${seed})`);
-    assert.ok(cases > (everyCase ? 100 : 0));
+    assert.ok(cases > (isLong ? 100 : 0));
   });
 
   // LevelDB treats a read error as the end of its WAL, and then deletes the WAL.
@@ -184,7 +184,7 @@ describe('storage-level: fault injection in I/O operations', { timeout: everyCas
     const killed = newWriter();
     await fail(killed, faults['kill']!, 'write', 40, steps);
     const logs = readdirSync(join(killed.directory, 'db')).filter((name) => name.endsWith('.log'));
-    for (let at = 1; ; at += everyCase || call === 'openat' ? 1 : 3) {
+    for (let at = 1; ; at += isLong || call === 'openat' ? 1 : 3) {
       const { writer, directory } = newWriter(killed.writer);
       const files = logs.map((name) => join(directory, 'db', name));
       await writer.run(writerSeed, 0, strace(report, files, `${call}:error=EIO:when=${at}`));
@@ -202,15 +202,15 @@ describe('storage-level: fault injection in I/O operations', { timeout: everyCas
     const reason = skipReason();
     if (reason !== undefined) return context.skip(reason);
     let cases = 0;
-    for (let killedAt = everyCase ? 10 : 10 + below(100); ; killedAt += everyCase ? 60 : 1000) {
+    for (let killedAt = isLong ? 10 : 10 + below(100); ; killedAt += isLong ? 60 : 1000) {
       const killed = newWriter();
       if (!(await fail(killed, faults['torn write']!, 'write', killedAt, steps))) break;
       const normally = await runBaseline(0, killed.writer);
       for (const kind of Object.keys(faults)) cases += await failEach(kind, 0, normally, 1, killed.writer);
       cases += await limitEach(0, normally, 2, killed.writer);
-      if (everyCase) console.log(`level, ${cases} failures of recoveries, up to the one killed at write ${killedAt}`);
+      if (isLong) console.log(`level, ${cases} failures of recoveries, up to the one killed at write ${killedAt}`);
     }
     console.log(`level, faults during recovery: ${cases} cases (seed ${seed})`);
-    assert.ok(cases > (everyCase ? 200 : 2));
+    assert.ok(cases > (isLong ? 200 : 2));
   });
 });

@@ -19,7 +19,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-describe('storage-level: directory lock', { timeout: 60_000 }, () => {
+describe('storage-level: directory lock', () => {
   test('excludes other processes, and is released when its holder is killed', async () => {
     const other = new WriterProcess(directory);
     await other.start(1);

@@ -146,7 +146,7 @@ describe("storage-level: the tail of LevelDB's WAL", () => {
     });
   });
 
-  test('scans an 8 MiB torn write quickly, even with worst-case contents', { timeout: 60_000 }, () => {
+  test('scans an 8 MiB torn write quickly, even with worst-case contents', () => {
     // With this pattern, every other offset has a plausible type and length for a 16 KiB record.
     const torn = Buffer.alloc(8 * 1024 * 1024, Buffer.from([1, 0x40]));
     const started = process.cpuUsage();

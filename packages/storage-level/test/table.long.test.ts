@@ -98,39 +98,35 @@ function damage(table: Buffer, random: () => number): void {
 }
 
 describe.each(['compressed', 'not compressed'])('storage-level: corrupt tables, %s', (kind) => {
-  test(
-    'passes LevelDB only tables that it can compact, and salvages intact records from the rest',
-    { timeout: 120_000 },
-    async () => {
-      const directory = join(root, 'data');
-      await write(directory, kind === 'compressed' ? undefined : seededRandom(8));
-      const files = filesOf(directory);
-      const tables = [...files.keys()].filter(isTable);
-      for (const path of tables) assert.equal(findUnreadable(files.get(path)!), undefined, path);
-      // A run of 0x80 bytes decodes as a varint that never terminates.
-      for (const path of tables) assert.equal(findUnreadable(Buffer.from(files.get(path)!).fill(0x80, 0, 1000)), 0);
-      const keys = await merge(directory);
-      const outcomes = { read: 0, saved: 0 };
-      for (let seed = 1; seed <= 100; seed++) {
-        const random = seededRandom(seed);
-        const path = tables[seed % tables.length]!;
-        const table = Buffer.from(files.get(path)!);
-        damage(table, random);
-        writeFiles(directory, new Map([...files, [path, table]]));
-        const isReadable = !(await findCorruptFiles(directory, false)).some(({ file }) => isTable(file));
-        if (!isReadable) {
-          writeFileSync(path, savable(table));
-          await ClassicLevel.repair(join(directory, 'db'));
-          const left = (await findCorruptFiles(directory, false)).filter(({ file }) => isTable(file));
-          assert.deepEqual(left, [], `seed ${seed}`);
-        }
-        const found = await merge(directory);
-        if (isReadable) assert.ok(found > keys / 2, `seed ${seed}: ${found} of ${keys} keys are left`);
-        outcomes[isReadable ? 'read' : 'saved']++;
+  test('passes LevelDB only tables that it can compact, and salvages intact records from the rest', async () => {
+    const directory = join(root, 'data');
+    await write(directory, kind === 'compressed' ? undefined : seededRandom(8));
+    const files = filesOf(directory);
+    const tables = [...files.keys()].filter(isTable);
+    for (const path of tables) assert.equal(findUnreadable(files.get(path)!), undefined, path);
+    // A run of 0x80 bytes decodes as a varint that never terminates.
+    for (const path of tables) assert.equal(findUnreadable(Buffer.from(files.get(path)!).fill(0x80, 0, 1000)), 0);
+    const keys = await merge(directory);
+    const outcomes = { read: 0, saved: 0 };
+    for (let seed = 1; seed <= 100; seed++) {
+      const random = seededRandom(seed);
+      const path = tables[seed % tables.length]!;
+      const table = Buffer.from(files.get(path)!);
+      damage(table, random);
+      writeFiles(directory, new Map([...files, [path, table]]));
+      const isReadable = !(await findCorruptFiles(directory, false)).some(({ file }) => isTable(file));
+      if (!isReadable) {
+        writeFileSync(path, savable(table));
+        await ClassicLevel.repair(join(directory, 'db'));
+        const left = (await findCorruptFiles(directory, false)).filter(({ file }) => isTable(file));
+        assert.deepEqual(left, [], `seed ${seed}`);
       }
-      assert.ok(outcomes.read > 5 && outcomes.saved > 30, JSON.stringify(outcomes));
-    },
-  );
+      const found = await merge(directory);
+      if (isReadable) assert.ok(found > keys / 2, `seed ${seed}: ${found} of ${keys} keys are left`);
+      outcomes[isReadable ? 'read' : 'saved']++;
+    }
+    assert.ok(outcomes.read > 5 && outcomes.saved > 30, JSON.stringify(outcomes));
+  });
 });
 
 describe('storage-level: adjacent tables', () => {

@@ -3,6 +3,7 @@ import { seededRandom } from '@raft/core';
 import type { Message } from '@raft/core';
 import { decodeEnvelope, encodeEnvelope } from '@raft/proto';
 import { describe, expect, test } from 'vitest';
+import { seed } from '../../../tests/support/seed.js';
 import { virtualClock } from '../../transport-memory/test/support/virtual-clock.js';
 import { numbered, quick, startNode, tick, until, withData } from './support/nodes.js';
 import type { Node } from './support/nodes.js';
@@ -99,7 +100,6 @@ describe('messages to a peer', () => {
   });
 
   test('are batched and arrive in order under bidirectional load with mixed sizes', async () => {
-    const seed = Math.floor(Math.random() * 2 ** 32);
     const random = seededRandom(seed);
     const [a, b] = await startPair();
     const count = 4000;

@@ -57,7 +57,7 @@ describe('mutual TLS', () => {
     for (const { name, run } of transportSuite({ name: 'tls', open }).cases) {
       await run().catch((error: unknown) => Promise.reject(new Error(name, { cause: error })));
     }
-  }, 120_000);
+  });
 
   test('verifies the server name against its certificate', async () => {
     const a = await start('1', { tls: named, onCall });

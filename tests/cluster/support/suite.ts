@@ -1,4 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
+import { seed } from '../../support/seed.js';
 import { Caller, get, set } from './caller.js';
 import { churn } from './churn.js';
 import { Cluster } from './cluster.js';
@@ -22,8 +23,6 @@ interface World {
 
 /** Defines the tests that every combination of transport and storage backend must pass. */
 export function clusterSuite(name: string, { network, stores }: Parts): void {
-  // Test files share this module, and each should get its own seed.
-  const seed = Number(process.env['RAFT_TEST_SEED'] ?? Math.floor(Math.random() * 1_000_000));
   // These tests mostly wait for elections, so run a few concurrently.
   vi.setConfig({ maxConcurrency: 3 });
 
@@ -38,7 +37,7 @@ export function clusterSuite(name: string, { network, stores }: Parts): void {
     }
   }
 
-  describe.concurrent(name, { timeout: 180_000 }, () => {
+  describe.concurrent(name, () => {
     test.each([1, 3, 5])('%i nodes elect one leader and have the same state', (size) =>
       inCluster({ size }, async ({ cluster, caller }) => {
         await Promise.all(Array.from({ length: 50 }, (_, i) => caller.setSurely(`k${i}`, `v${i}`)));
@@ -211,7 +210,7 @@ export function clusterSuite(name: string, { network, stores }: Parts): void {
         expect(map.size).toBe(8);
       }));
 
-    test(`under random faults on an unreliable network, seed ${seed} (RAFT_TEST_SEED), the results are linearizable`, () =>
+    test(`under random faults on an unreliable network, seed ${seed}, the results are linearizable`, () =>
       inCluster({}, async ({ cluster }) => {
         const history = await churn(cluster, seed, churnMs);
         const map = await cluster.converge();

@@ -119,7 +119,7 @@ async function begin(): Promise<Run> {
 }
 
 for (const [how, { victim = '1', inject, apply }] of Object.entries(faults)) {
-  test(`every call ends with a correct outcome when a ${how} at any point`, { timeout: 60_000 }, async () => {
+  test(`every call ends with a correct outcome when a ${how} at any point`, async () => {
     for (let at = 0; at < turns; at++) {
       let isInjected = false;
       const machine = apply && recorder(apply(() => isInjected));

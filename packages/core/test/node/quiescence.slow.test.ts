@@ -94,7 +94,7 @@ const leaderOf = (nodes: readonly TestNode[]): TestNode => {
   return found;
 };
 
-test('a thousand idle groups of three send no messages and set no timers', { timeout: 60_000 }, async () => {
+test('a thousand idle groups of three send no messages and set no timers', async () => {
   const { clock, network, nodes } = await start(1000);
   const leaders = nodes.map((members) => leaderOf(members).id);
   expect(new Set(leaders)).toEqual(new Set(ids));
@@ -214,7 +214,7 @@ test('groups quiesce while a process is down, and again after it restarts', asyn
   expect([network.stats.sent - sent, clock.timers]).toEqual([0, 0]);
 });
 
-test('groups that start together hold at most 64 concurrent elections per process', { timeout: 60_000 }, async () => {
+test('groups that start together hold at most 64 concurrent elections per process', async () => {
   const { clock, network, nodes } = make(240);
   network.setFaults({ delayMs: { min: 30, max: 30 } });
   await Promise.all(nodes.flat().map((node) => node.start()));
@@ -251,22 +251,17 @@ test('a group with pending calls gets an election slot ahead of hundreds of idle
   expect(call.end).not.toBe('done');
 });
 
-test(
-  'quiescent leaders probe a reconnected process at most 64 at a time per process',
-  { timeout: 60_000 },
-  async () => {
-    const { clock, transports, nodes, reconnect } = await start(200);
-    await transports.get('2')?.close();
-    await Promise.all(nodes.map((members) => members[1]!.stop()));
-    await pass(clock, 2000);
-    const looks = new Set<number>();
-    await reconnect('2');
-    for (const group of nodes.keys())
-      transports.get('2')?.attach(`g${group}`, { receive: () => void looks.add(group) });
-    await pass(clock, 300);
-    // With no responses, each group holds its slot for a full election timeout.
-    expect(looks.size).toBe(128);
-    await pass(clock, 2000);
-    expect(looks.size).toBe(200);
-  },
-);
+test('quiescent leaders probe a reconnected process at most 64 at a time per process', async () => {
+  const { clock, transports, nodes, reconnect } = await start(200);
+  await transports.get('2')?.close();
+  await Promise.all(nodes.map((members) => members[1]!.stop()));
+  await pass(clock, 2000);
+  const looks = new Set<number>();
+  await reconnect('2');
+  for (const group of nodes.keys()) transports.get('2')?.attach(`g${group}`, { receive: () => void looks.add(group) });
+  await pass(clock, 300);
+  // With no responses, each group holds its slot for a full election timeout.
+  expect(looks.size).toBe(128);
+  await pass(clock, 2000);
+  expect(looks.size).toBe(200);
+});

@@ -1,4 +1,6 @@
 import { afterEach, expect, test } from 'vitest';
+import { seed as firstSeed } from '../../../../tests/support/seed.js';
+import { isLong } from '../../../../tests/support/tier.js';
 import { seededRandom } from '../../src/index.js';
 import type { NodeId, Random } from '../../src/index.js';
 import { testCluster } from './support/cluster.js';
@@ -104,14 +106,10 @@ function limits(random: Random): {
   };
 }
 
-const only = process.env['RAFT_TEST_SEED'];
-const seeds =
-  only === undefined
-    ? Array.from({ length: Number(process.env['RAFT_TEST_SEEDS'] ?? 25) }, (_, i) => i + 1)
-    : [Number(only)];
+const seeds = Array.from({ length: isLong ? 500 : 25 }, (_, i) => firstSeed + i);
 
 test.each(seeds)(
-  'seed %i: under random faults, every call ends with a correct outcome and reads are linearizable (rerun with RAFT_TEST_SEED)',
+  'seed %i: under random faults, every call ends with a correct outcome and reads are linearizable',
   async (seed) => {
     await runWithFaults(seed);
   },

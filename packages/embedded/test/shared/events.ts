@@ -58,7 +58,7 @@ export class Events {
       const job = all.findLast(({ type }) => type === 'jobStarted');
       return writes.has(job?.pid ?? 0) ? [...writes].filter(([, made]) => made >= 10).map(([pid]) => pid) : [];
     };
-    await vi.waitFor(() => assert.equal(busy().length, count), { timeout: 30_000, interval: 100 });
+    await vi.waitFor(() => assert.equal(busy().length, count), { interval: 100 });
     return busy();
   }
 

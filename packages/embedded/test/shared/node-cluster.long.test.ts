@@ -30,11 +30,11 @@ it('workers of node:cluster keep their locks while others are killed, reloaded a
   program.child.stdin!.write('fork');
   const newest = (await events.working(3)).find((pid) => !old.includes(pid));
   process.kill(events.host, 'SIGINT');
-  await expect.poll(() => events.of('closed'), { timeout: 30_000 }).toHaveLength(1);
+  await expect.poll(() => events.of('closed')).toHaveLength(1);
   const left = await events.working(2);
   expect(events.host).toBe(newest);
 
   for (const pid of left) process.kill(pid, 'SIGINT');
-  await expect.poll(() => events.of('closed'), { timeout: 30_000 }).toHaveLength(3);
+  await expect.poll(() => events.of('closed')).toHaveLength(3);
   events.verify();
 });

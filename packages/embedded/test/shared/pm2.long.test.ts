@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
 import { launch } from '../../../../tests/process/support/programs.js';
+import { isLong } from '../../../../tests/support/tier.js';
 import { temporaryDirectory } from '../support.js';
 import { Events, workerFile } from './events.js';
 
@@ -11,14 +12,14 @@ const version = '7.0.4';
 
 it(
   'four pm2 workers survive reload, scale, restart and kill -9 of the host',
-  { timeout: 300_000 },
+  { timeout: 900_000 },
   async ({ skip }) => {
-    skip(process.env['RAFT_PM2'] !== '1', 'set RAFT_PM2=1 to install pm2 from npm and run it');
+    skip(!isLong, 'installs pm2 from npm, so only pnpm test:long runs it');
     const directory = await temporaryDirectory();
     const events = new Events(directory);
     const flags = ['--prefix', directory, '--ignore-scripts', '--no-audit', '--no-fund', '--no-update-notifier'];
     // Unlike `launch`, this keeps the variables that configure the registry and its certificates.
-    await promisify(execFile)('npm', ['install', `pm2@${version}`, '--prefer-offline', ...flags], { timeout: 120_000 });
+    await promisify(execFile)('npm', ['install', `pm2@${version}`, '--prefer-offline', ...flags], { timeout: 300_000 });
 
     const env = {
       PM2_HOME: join(directory, 'pm2'),

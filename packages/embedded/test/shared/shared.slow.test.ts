@@ -12,7 +12,7 @@ import { aborted, clusterToken, freePeers, start, temporaryDirectory } from '../
 
 // The locks also exclude each other within one process, so each `joinCluster` here stands for a worker.
 
-const soon = { timeout: 30_000, interval: 10 };
+const soon = { interval: 10 };
 
 interface Machine {
   /** The names of the workers that have hosted the node, in order. */

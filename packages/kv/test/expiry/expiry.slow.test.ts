@@ -77,7 +77,7 @@ describe('with a stable leader', () => {
     expect((await cluster.until(isGone(id))) - since).toSatisfy((ms: number) => ms >= 5000 && ms < 5200);
   });
 
-  test('a TTL beyond 2^31 ms lasts its full length', { timeout: 30_000 }, async () => {
+  test('a TTL beyond 2^31 ms lasts its full length', async () => {
     await start(1, { quiesce: true });
     const ttlMs = 2 ** 31 + 5000;
     const since = cluster.now;

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { ExpiryCluster } from './cluster.js';
 
-test('a renewal waits for at most two batches while 100,000 leases expire', { timeout: 60_000 }, async () => {
+test('a renewal waits for at most two batches while 100,000 leases expire', async () => {
   const cluster = new ExpiryCluster(1, { snapshotThresholdEntries: 0 });
   onTestFinished(() => cluster.stop());
   await cluster.startAll();

@@ -126,4 +126,4 @@ it('matches a naive model on replicas that restore snapshots at different points
     for (const [snapshot, expected] of unread) expect((await collect(snapshot)).equals(expected)).toBe(true);
   });
   await fc.assert(property, { numRuns: 100, endOnFailure: true });
-}, 60_000);
+});

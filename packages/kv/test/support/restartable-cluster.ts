@@ -43,7 +43,7 @@ export async function startCluster(
     },
     async restart(id: string, revision: number): Promise<void> {
       const node = nodes.get(id)!;
-      await vi.waitFor(() => expect(node.status().appliedIndex).toBeGreaterThanOrEqual(revision), 10_000);
+      await vi.waitFor(() => expect(node.status().appliedIndex).toBeGreaterThanOrEqual(revision));
       await node.snapshot();
       await node.stop();
       await start(id);

@@ -184,5 +184,5 @@ describe.each(worlds)('with arbitrary server behavior (%s)', (_client, world) =>
       },
     );
     await fc.assert(property, { numRuns: 100 });
-  }, 30_000);
+  });
 });

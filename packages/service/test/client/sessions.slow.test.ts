@@ -394,5 +394,5 @@ describe.each(worlds)('sessions with arbitrary server behavior (%s)', (_client, 
       },
     );
     await fc.assert(property, { numRuns: 100 });
-  }, 30_000);
+  });
 });

@@ -50,7 +50,7 @@ function outcomesOf(call: Asked): unknown[] {
 
 async function served(service: CallHandler, payload: Uint8Array): Promise<Asked> {
   const call = ask(service, payload);
-  await vi.waitFor(() => expect(call.ends).toBe(1), { interval: 1, timeout: 10_000 });
+  await vi.waitFor(() => expect(call.ends).toBe(1), { interval: 1 });
   return call;
 }
 

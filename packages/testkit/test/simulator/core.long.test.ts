@@ -24,20 +24,15 @@ describe('a simulated cluster', () => {
     `stays safe under faults and converges afterward (${SEEDS_PER_BATCH} seeds from %i)`,
     (from) => run(from, SEEDS_PER_BATCH, coverage),
     // Each batch takes about a second on an idle machine.
-    120_000,
   );
 
   it('covers every tracked situation', () => {
     expect(coverage.missing).toEqual([]);
   });
 
-  it.each([1, 2, 3, 4, 5, 6, 7])(
-    'works with %i nodes',
-    (nodes) => {
-      run(1000, 5, new CoreCoverage(), nodes);
-    },
-    120_000,
-  );
+  it.each([1, 2, 3, 4, 5, 6, 7])('works with %i nodes', (nodes) => {
+    run(1000, 5, new CoreCoverage(), nodes);
+  });
 
   it('injects only the requested faults', () => {
     const faults = (onlyFaults?: number[]): string[] =>

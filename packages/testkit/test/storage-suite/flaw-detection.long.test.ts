@@ -70,7 +70,7 @@ async function fails(cases: readonly SuiteCase[], breaks: readonly string[]): Pr
   }
 }
 
-describe('the storage suite detects a backend that', { timeout: 60_000 }, () => {
+describe('the storage suite detects a backend that', () => {
   test.each(flaws)('$name', (flaw) => fails(memoryCases(flaw), flaw.breaks));
   test.each(damageFlaws)('$name', (flaw) => fails(damageCases(flaw), flaw.breaks));
   test.each(diskFlaws)('$name', (flaw) => fails(diskCases(flaw), flaw.breaks));
