@@ -3,7 +3,7 @@
 // Mutation testing: applies one mutant at a time (from tests/mutants/*.json and packages/core/test/mutants/mutants.json)
 // to a copy of the sources, and reports what kills it. The killers are tried in order: the package's quick tests, the
 // cluster simulator (on real files for the file backend), the Raft core simulator, the recovery simulator, and the slow
-// tests. A slow test that the mutant names runs before the simulators.
+// and long tests. A slow or long test that the mutant names runs before the simulators.
 //
 //   --seeds  the number of seeds for the cluster and recovery simulators (default 80)
 //   --all    run every killer instead of stopping at the first that detects the mutant
@@ -103,7 +103,7 @@ const killers = allKillers.filter(({ name }) => name.startsWith(values.by));
  * @param {Mutant} mutant
  */
 function killersOf(mutant) {
-  if (!testsOf(mutant).some((path) => path.endsWith('.slow.test.ts'))) return killers;
+  if (!testsOf(mutant).some((path) => /\.(slow|long)\.test\.ts$/.test(path))) return killers;
   return killers.toSorted((a, b) => Number(a.name.startsWith('simulator')) - Number(b.name.startsWith('simulator')));
 }
 
@@ -116,12 +116,12 @@ function simulate(level = 'node', seeds = values.seeds) {
 
 /**
  * @param {Mutant} mutant
- * @param {string} project
+ * @param {string} tier
  */
-function failing(mutant, project) {
-  const failed = runTests(testsOf(mutant), project);
+function failing(mutant, tier) {
+  const failed = runTests(testsOf(mutant), tier);
   if (failed === undefined) return undefined;
-  toVerify.set(failed.file, project);
+  toVerify.set(failed.file, tier);
   return `${failed.file.replace(/.*\//, '')}: ${failed.what}`;
 }
 
@@ -131,8 +131,8 @@ const verified = new Set();
 
 /** Tests can time out on a busy machine, so verify that each test that killed a mutant passes without it. */
 function verifyTests() {
-  for (const [file, project] of toVerify) {
-    const failed = verified.has(file) ? undefined : runTests([file], project);
+  for (const [file, tier] of toVerify) {
+    const failed = verified.has(file) ? undefined : runTests([file], tier);
     if (failed !== undefined) throw new Error(`a test fails without any mutant: ${file}: ${failed.what}`);
     verified.add(file);
   }
@@ -147,21 +147,19 @@ function simulateOnFiles() {
 /**
  * Returns the file and message of the first failed test, or undefined if all tests pass.
  * @param {string[]} paths
- * @param {string} project
+ * @param {string} tier
  */
-function runTests(paths, project) {
+function runTests(paths, tier) {
   // This path is set in vitest.config.ts.
   const report = join(copy, 'reports/tests.json');
   rmSync(report, { force: true });
   // Skip the power-loss tests: they are slow, and simulated disk faults kill the same mutants.
   const { status } = run('vitest', [
     'run',
-    '--project',
-    // The quick and the slow tests are each in several projects.
-    `${project}*`,
+    tier === 'quick' ? '--exclude=**/*.{slow,long}.test.ts' : '--exclude=**/!(*.slow|*.long).test.ts',
     '--passWithNoTests',
     '--bail=1',
-    '--exclude=**/power.slow.test.ts',
+    '--exclude=**/power.long.test.ts',
     // Only the mutated file changes between runs, and transforming the others would take most of the time.
     '--experimental.fsModuleCache',
     `--experimental.fsModuleCachePath=${join(copy, 'reports/modules')}`,

@@ -12,10 +12,13 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, macos-latest]
-        node: [20, 22, 24, 26]
+        # The oldest and the newest supported Node.js. long.yml covers the versions between them.
+        include:
+          - { os: ubuntu-latest, node: 20 }
+          - { os: ubuntu-latest, node: 26 }
+          - { os: macos-latest, node: 24 }
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 45
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v6
         with:
@@ -28,19 +31,14 @@ jobs:
 
   # Most other tests need POSIX signals, file modes or shells.
   windows:
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 24]
     runs-on: windows-latest
     timeout-minutes: 20
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 24
       - run: npm install --global pnpm@10.34.9
       - run: pnpm install --frozen-lockfile
-      - run: pnpm build
-      - run: pnpm test --project quick --project quick-extended packages/core packages/storage-memory packages/transport-memory
+      - run: pnpm test --all packages/core packages/storage-memory packages/transport-memory
       - run: pnpm test tests/platforms/runtimes

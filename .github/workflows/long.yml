@@ -1,0 +1,29 @@
+# Runs every test at full size with a new seed. The log ends with the command that repeats each failure.
+name: long
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [22, 24]
+    runs-on: ubuntu-latest
+    timeout-minutes: 300
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          # The upgrade tests build earlier commits, so they need the full history.
+          fetch-depth: 0
+      - uses: actions/setup-node@v6
+        with:
+          node-version: ${{ matrix.node }}
+      # Root is needed to install tools, and for the tests that mount file systems or create network namespaces.
+      - run: sudo git config --global --add safe.directory "$PWD"
+      - run: sudo env "PATH=$PATH" .ci/run --long

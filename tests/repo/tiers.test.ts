@@ -1,0 +1,19 @@
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { canReachBuild } from '../../scripts/build-for-tests.mjs';
+import { read, repositoryFiles, root } from './files.js';
+
+test.for([
+  { file: 'packages/core/test/node/options.test.ts', isNeeded: false, why: 'imports only sources' },
+  { file: 'tests/repo/count.test.ts', isNeeded: true, why: 'spawns a process' },
+  { file: 'packages/storage-level/test/faults.long.test.ts', isNeeded: true, why: 'spawns a process from a helper' },
+])('a test that $why needs the build: $isNeeded', ({ file, isNeeded }) => {
+  expect(canReachBuild([join(root, file)])).toBe(isNeeded);
+});
+
+test('only seed.ts and tier.ts read the variables that control seeds and sizes', () => {
+  const readers = repositoryFiles().filter(
+    (path) => path.endsWith('.ts') && /process\.env\['RAFT_(\w*SEEDS?|LONG)'\]/.test(read(path)),
+  );
+  expect(readers).toEqual(['tests/support/seed.ts', 'tests/support/tier.ts']);
+});
