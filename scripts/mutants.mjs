@@ -52,6 +52,12 @@ const packageOf = (file) => /^(packages\/[^/]+|proto)\//.exec(file)?.[1] ?? '';
 /** @param {Mutant} mutant */
 const testsOf = ({ tests, file }) => tests ?? [`${packageOf(file)}/test`];
 
+/** @type {(path: string) => string} */
+const tierOf = (path) => (/\.(slow|long)\.test\.ts$/.test(path) ? 'slow' : 'quick');
+const testFiles = execFileSync('git', ['ls-files', '-co', '--exclude-standard', '*.test.ts'], { cwd: root })
+  .toString()
+  .split('\n');
+
 /**
  * Compiles without type checking, because a mutant may leave a variable unused.
  * @param {string} folder
@@ -103,7 +109,7 @@ const killers = allKillers.filter(({ name }) => name.startsWith(values.by));
  * @param {Mutant} mutant
  */
 function killersOf(mutant) {
-  if (!testsOf(mutant).some((path) => /\.(slow|long)\.test\.ts$/.test(path))) return killers;
+  if (!testsOf(mutant).some((path) => tierOf(path) === 'slow')) return killers;
   return killers.toSorted((a, b) => Number(a.name.startsWith('simulator')) - Number(b.name.startsWith('simulator')));
 }
 
@@ -150,20 +156,22 @@ function simulateOnFiles() {
  * @param {string} tier
  */
 function runTests(paths, tier) {
+  const files = testFiles.filter((file) => tierOf(file) === tier && paths.some((path) => file.includes(path)));
+  if (files.length === 0) return undefined;
   // This path is set in vitest.config.ts.
   const report = join(copy, 'reports/tests.json');
   rmSync(report, { force: true });
   // Skip the power-loss tests: they are slow, and simulated disk faults kill the same mutants.
   const { status } = run('vitest', [
     'run',
-    tier === 'quick' ? '--exclude=**/*.{slow,long}.test.ts' : '--exclude=**/!(*.slow|*.long).test.ts',
     '--passWithNoTests',
     '--bail=1',
     '--exclude=**/power.long.test.ts',
     // Only the mutated file changes between runs, and transforming the others would take most of the time.
     '--experimental.fsModuleCache',
     `--experimental.fsModuleCachePath=${join(copy, 'reports/modules')}`,
-    ...paths,
+    ...files,
+    ...paths.filter((path) => path.startsWith('-')),
   ]);
   return status === 0
     ? undefined

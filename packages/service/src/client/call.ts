@@ -1,10 +1,9 @@
-import type { RaftError } from '@raft/core';
+import type { RaftError, Timer } from '@raft/core';
 import type { Batch } from './batch.js';
+import type { History } from './known-history.js';
 import type { Answer, PreparedRequest } from './request.js';
 import { unknownOutcome } from './retry-policy.js';
-import { HistoryState } from './stages/history.js';
-import { RetryState } from './stages/retry.js';
-import { SessionState } from './stages/session.js';
+import type { Slot } from './session-window.js';
 
 /** What the batching stage decides when it starts a call. */
 export interface CallLimits {
@@ -21,6 +20,86 @@ export interface CallLimits {
 export interface Caller {
   resolve(answer: Answer): void;
   reject(error: unknown): void;
+}
+
+/** Only the session stage writes this. */
+export class SessionState {
+  /** The position of the first command among all commands of the client, from 1. */
+  order = 0;
+  /** Set while the commands hold sequence numbers. */
+  slot: Slot | undefined;
+  lostSessions = 0;
+  /** When the commands left this stage, and the bytes that were in flight then. */
+  sentAt = 0;
+  bytesAhead = 0;
+  /** The overtime that was added to the deadline while the call waited behind a large transfer. */
+  extensionMs = 0;
+  /** Set while the call waits in this stage. */
+  timer: Timer | undefined;
+
+  part(from: number, to: number): SessionState {
+    return Object.assign(new SessionState(), this, { order: this.order + from, slot: this.slot?.slice(from, to) });
+  }
+}
+
+/** Only the history stage writes this. */
+export class HistoryState {
+  /** The history of the attempts so far, and its id. */
+  sentIn: History | undefined;
+  id = 0;
+
+  part(): HistoryState {
+    return Object.assign(new HistoryState(), this);
+  }
+}
+
+/** Only the retry stage writes this. */
+export class RetryState {
+  /** The attempt whose response is awaited. The response to any other is ignored. */
+  attempt: Attempt | undefined;
+  /** Set during a backoff. */
+  timer: Timer | undefined;
+  failures = 0;
+  /** Attempts that were rejected for their history id. */
+  historyRejections = 0;
+  /** Attempts that a server received and refused to handle. */
+  refusals = 0;
+  /** Why the last attempt failed. */
+  lastError: RaftError | undefined;
+  /** Whether an attempt may have applied the write. */
+  isUncertain = false;
+  /**
+   * The server's timeout in the last attempt, if that was rejected only for its order, and otherwise 0. The next attempt
+   * gets at least as much. Without this, a steady stream of writes could fail forever: the oldest is always about to
+   * expire, so the server sheds it and rejects all later ones, which have aged just as much when their turn comes.
+   */
+  reservedMs = 0;
+  /** The response to a timed-out attempt. It is still valid, because sessions deduplicate commands. */
+  late: LateAnswer | undefined;
+  /** The calls that have replaced this one. */
+  parts: { readonly from: number; readonly part: ClientCall }[] | undefined;
+
+  part(): RetryState {
+    return Object.assign(new RetryState(), this, { refusals: 0, late: undefined, parts: undefined });
+  }
+}
+
+export interface LateAnswer {
+  readonly answer: Answer;
+  /** The history in which the attempt was made. */
+  readonly sentIn: History | undefined;
+}
+
+/** One attempt at a call. The retry stage sets its limits. */
+export interface Attempt {
+  readonly call: ClientCall;
+  /** How long to wait for a response, and the time that the call has left. */
+  readonly timeoutMs: number;
+  readonly leftMs: number;
+  /** The timeout that the server is given. */
+  readonly serverTimeoutMs: number;
+  /** Receives a response that arrives after the attempt has timed out. */
+  readonly onLateAnswer: ((answer: Answer) => void) | undefined;
 }
 
 /**

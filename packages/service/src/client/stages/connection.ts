@@ -4,7 +4,7 @@ import type { RequestHeader } from '../../wire/request.js';
 import type { ErrorResponse } from '../../wire/response.js';
 import { assert } from '../assert.js';
 import { BatchSupport } from '../batch-support.js';
-import type { ClientCall } from '../call.js';
+import type { Attempt } from '../call.js';
 import { type Discovery, reachTimeoutMs } from '../discovery.js';
 import type { Lifetime } from '../lifetime.js';
 import { type Answer, isError, type PreparedRequest, type Protocol, statusRequest } from '../request.js';
@@ -36,18 +36,6 @@ export interface ConnectionParts {
   readonly lifetime: Lifetime;
   /** The timeout of a probe for batch support. */
   readonly timeoutMs: number;
-}
-
-/** One attempt at a call. The retry stage sets its limits. */
-export interface Attempt {
-  readonly call: ClientCall;
-  /** How long to wait for a response, and the time that the call has left. */
-  readonly timeoutMs: number;
-  readonly leftMs: number;
-  /** The timeout that the server is given. */
-  readonly serverTimeoutMs: number;
-  /** Receives a response that arrives after the attempt has timed out. */
-  readonly onLateAnswer: ((answer: Answer) => void) | undefined;
 }
 
 /** An attempt and how it was sent. Only the connection stage writes this. */

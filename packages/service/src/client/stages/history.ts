@@ -3,7 +3,7 @@ import { HistoryChangedError } from '../../errors.js';
 import type { ClusterResponse, ErrorResponse } from '../../wire/response.js';
 import { assert } from '../assert.js';
 import { Batch } from '../batch.js';
-import type { ClientCall } from '../call.js';
+import type { ClientCall, HistoryState } from '../call.js';
 import type { History, KnownHistory, Scope } from '../known-history.js';
 import { type Answer, isError, type PreparedRequest, type Protocol, type SeenIndexes } from '../request.js';
 import { failure, isFailure, type Links, type Outcome, type Stage } from './stage.js';
@@ -13,17 +13,6 @@ export interface HistoryLinks extends Links {
   forgetSession(): void;
   /** Discards what the client knows about the members, whose log indexes start again. */
   forgetMembers(): void;
-}
-
-/** Only the history stage writes this. */
-export class HistoryState {
-  /** The history of the attempts so far, and its id. */
-  sentIn: History | undefined;
-  id = 0;
-
-  part(): HistoryState {
-    return Object.assign(new HistoryState(), this);
-  }
 }
 
 /**

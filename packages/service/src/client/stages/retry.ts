@@ -1,17 +1,16 @@
-import { ChannelError, RaftError, TimeoutError, type Timer } from '@raft/core';
+import { ChannelError, RaftError, TimeoutError } from '@raft/core';
 import { OutOfOrderError } from '@raft/core/internal';
 import { HistoryChangedError } from '../../errors.js';
 import type { ErrorResponse } from '../../wire/response.js';
 import { assert } from '../assert.js';
-import type { ClientCall } from '../call.js';
-import type { History } from '../known-history.js';
+import type { Attempt, ClientCall, LateAnswer, RetryState } from '../call.js';
 import type { Lifetime } from '../lifetime.js';
 import type { ResolvedClientOptions } from '../options.js';
 import { type Part, partsByOutcome, singleParts, sliceAnswer } from '../parts.js';
 import { type Answer, type BatchAnswer, isBatchAnswer, isError } from '../request.js';
 import { decideRetry, isMaybeDone, isRefusedCall, isRefusedRequest, reasonOf } from '../retry-policy.js';
 import type { LeaderHint, Servers } from '../servers.js';
-import { type Attempt, batchUnsupported, type SentAttempt } from './connection.js';
+import { batchUnsupported, type SentAttempt } from './connection.js';
 import { failure, type Links, type Outcome } from './stage.js';
 
 /**
@@ -28,43 +27,6 @@ const maxCommandAttemptMs = 2500;
 
 /** These errors mean that the command was applied, which resolves any uncertainty from earlier attempts. */
 const appliedCodes: ReadonlySet<string> = new Set(['RAFT_COMMAND_REJECTED', 'RAFT_RESULT_FORGOTTEN']);
-
-/** Only the retry stage writes this. */
-export class RetryState {
-  /** The attempt whose response is awaited. The response to any other is ignored. */
-  attempt: Attempt | undefined;
-  /** Set during a backoff. */
-  timer: Timer | undefined;
-  failures = 0;
-  /** Attempts that were rejected for their history id. */
-  historyRejections = 0;
-  /** Attempts that a server received and refused to handle. */
-  refusals = 0;
-  /** Why the last attempt failed. */
-  lastError: RaftError | undefined;
-  /** Whether an attempt may have applied the write. */
-  isUncertain = false;
-  /**
-   * The server's timeout in the last attempt, if that was rejected only for its order, and otherwise 0. The next attempt
-   * gets at least as much. Without this, a steady stream of writes could fail forever: the oldest is always about to
-   * expire, so the server sheds it and rejects all later ones, which have aged just as much when their turn comes.
-   */
-  reservedMs = 0;
-  /** The response to a timed-out attempt. It is still valid, because sessions deduplicate commands. */
-  late: LateAnswer | undefined;
-  /** The calls that have replaced this one. */
-  parts: { readonly from: number; readonly part: ClientCall }[] | undefined;
-
-  part(): RetryState {
-    return Object.assign(new RetryState(), this, { refusals: 0, late: undefined, parts: undefined });
-  }
-}
-
-interface LateAnswer {
-  readonly answer: Answer;
-  /** The history in which the attempt was made. */
-  readonly sentIn: History | undefined;
-}
 
 export type RetryOptions = Pick<ResolvedClientOptions, 'backoffMs' | 'random'>;
 

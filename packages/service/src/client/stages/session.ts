@@ -1,9 +1,9 @@
-import { RaftError, TimeoutError, type Timer } from '@raft/core';
+import { RaftError, TimeoutError } from '@raft/core';
 import { OutOfOrderError } from '@raft/core/internal';
 import { HistoryChangedError } from '../../errors.js';
 import { assert } from '../assert.js';
 import { ByteWindow } from '../byte-window.js';
-import type { ClientCall } from '../call.js';
+import type { ClientCall, SessionState } from '../call.js';
 import type { Lifetime } from '../lifetime.js';
 import { isError } from '../request.js';
 import type { SessionKeeper } from '../session-keeper.js';
@@ -15,26 +15,6 @@ const maxLostSessions = 3;
 
 /** How often a waiting call in overtime checks whether the transfer ahead of it is still in progress. */
 const overtimeStepMs = 250;
-
-/** Only the session stage writes this. */
-export class SessionState {
-  /** The position of the first command among all commands of the client, from 1. */
-  order = 0;
-  /** Set while the commands hold sequence numbers. */
-  slot: Slot | undefined;
-  lostSessions = 0;
-  /** When the commands left this stage, and the bytes that were in flight then. */
-  sentAt = 0;
-  bytesAhead = 0;
-  /** The overtime that was added to the deadline while the call waited behind a large transfer. */
-  extensionMs = 0;
-  /** Set while the call waits in this stage. */
-  timer: Timer | undefined;
-
-  part(from: number, to: number): SessionState {
-    return Object.assign(new SessionState(), this, { order: this.order + from, slot: this.slot?.slice(from, to) });
-  }
-}
 
 /**
  * Gives commands their sequence numbers, so that each is applied at most once and in call order.
