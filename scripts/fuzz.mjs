@@ -1,4 +1,4 @@
-// Fuzzes the parsers with malformed input: node scripts/fuzz.mjs [--inputs 200000] [--seed S] [--only NAME]
+// Fuzzes the parsers with malformed input: node scripts/fuzz.mjs [--inputs 200000] [--seed S] [--only NAME] [--max-ms MS]
 // The fuzzer is bundled directly from the sources, so no build is needed.
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';

@@ -93,11 +93,11 @@ it('the code in the docs type-checks, and the option tables are complete', async
   expect(stdout).toBe('');
 });
 
-it('the runnable examples finish and print what their comments say', async () => {
+it('the runnable examples finish and print what their comments say', async ({ signal }) => {
   // Run them all in one process, because starting Node.js takes longer than most examples.
   const files = programs.map(({ path, file = '' }) => `./out/${path}/${file.replace(/ts$/, 'js')}`);
   await save('all.js', files.map((file) => `console.log('${file}');\nawait import('${file}');\n`).join(''));
-  const { stdout } = await execute(process.execPath, [join(folder, 'all.js')], { cwd: folder, timeout: 50_000 });
+  const { stdout } = await execute(process.execPath, [join(folder, 'all.js')], { cwd: folder, signal });
   const promised = programs.map(({ text }, at) => [
     files[at],
     ...[...text.matchAll(/console\.log.*\/\/ (.*)/g)].map(([, line]) => line),
@@ -106,7 +106,7 @@ it('the runnable examples finish and print what their comments say', async () =>
   expect(stdout.trimEnd().split('\n')).toEqual(promised.flat());
 });
 
-it('the first example of each library runs, even if it prints nothing', async () => {
+it('the first example of each library runs, even if it prints nothing', async ({ signal }) => {
   const imports = manual
     .filter((path) => path.startsWith('packages/'))
     .map((readme) => blocks.find(({ path }) => path === readme) ?? expect.unreachable(`${readme} has no example`))
@@ -116,7 +116,13 @@ it('the first example of each library runs, even if it prints nothing', async ()
   await save('first.test.js', imports.join(''));
   // The packages are symlinked here, so Vitest would otherwise treat them as sources and transform them.
   await save('vitest.config.js', 'export default { test: { server: { deps: { external: [/[/]dist[/]/] } } } };');
-  const vitest = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', '--no-cache', 'first.test.js'];
-  const { stdout } = await execute(process.execPath, vitest, { cwd: folder, timeout: 50_000 });
+  const vitest = [
+    join(root, 'node_modules/vitest/vitest.mjs'),
+    'run',
+    '--no-cache',
+    '--testTimeout=0',
+    'first.test.js',
+  ];
+  const { stdout } = await execute(process.execPath, vitest, { cwd: folder, signal });
   expect(stdout).toContain('1 passed');
 });

@@ -18,6 +18,7 @@ beforeAll(async () => {
   cwd = await mkdtemp(join(tmpdir(), 'raft-readme-'));
   env = {
     RAFT_CLUSTER_BASE_PORT: String(await freeBasePort()),
+    RAFT_TIMEOUT: '60s',
     npm_package_name: 'raft-for-typescript',
     npm_config_user_agent: 'pnpm/10.34.9 npm/?',
     npm_lifecycle_event: 'npx',
@@ -45,7 +46,7 @@ function shape(text: string): string[] {
     .split('\n');
 }
 
-it("the README's first commands produce the documented output", { timeout: 120_000 }, async () => {
+it("the README's first commands produce the documented output", async () => {
   expect(shape(await type(blockWith('cluster --detach')))).toEqual(shape(blockWith('stop with:')));
   const commands = blockWith('# hello raft').trim().split('\n');
   const answers = commands.map((line) => /# (.*)/.exec(line)?.[1]);

@@ -7,9 +7,8 @@ import type { Parser } from './parser.js';
 /** The number of consecutive inputs that are derived from the same valid sample. */
 const inputsPerSample = 16;
 
-/** The memory and CPU time limits for parsing one input. Inputs are at most 64 KiB. */
+/** The memory limit for parsing one input. Inputs are at most 64 KiB. */
 const maxBytes = 64 * 2 ** 20;
-const maxMs = 250;
 
 export interface Input {
   readonly bytes: Uint8Array;
@@ -56,8 +55,8 @@ export class Inputs {
   }
 }
 
-/** Runs the parser on an input and returns a description of the problem, if there is one. */
-export async function examine(parser: Parser, input: Input): Promise<string | undefined> {
+/** Runs the parser on an input and returns a description of the problem, if there is one. `maxMs` limits the CPU time. */
+export async function examine(parser: Parser, input: Input, maxMs = Infinity): Promise<string | undefined> {
   const [startedAt, usedBefore] = [performance.now(), usedBytes()];
   // Most inputs are rejected, and capturing the error's stack trace costs more than parsing. Run without stack traces,
   // and rerun with them only if there is a problem to report.
@@ -67,11 +66,11 @@ export async function examine(parser: Parser, input: Input): Promise<string | un
   Error.stackTraceLimit = stackTraceLimit;
   if (hasProblem) return checkInput(parser, input);
   const isCostly = performance.now() - startedAt > maxMs || usedBytes() - usedBefore > maxBytes;
-  return isCostly ? measure(parser, input) : undefined;
+  return isCostly ? measure(parser, input, maxMs) : undefined;
 }
 
 /** Measures a slow or large input again, since other processes, the JIT or the GC may have skewed the first result. */
-async function measure(parser: Parser, input: Input): Promise<string | undefined> {
+async function measure(parser: Parser, input: Input, maxMs: number): Promise<string | undefined> {
   let [leastMs, leastBytes] = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY];
   for (let i = 0; i < 3; i++) {
     const [startedAt, usedBefore] = [cpuMs(), usedBytes()];

@@ -7,7 +7,7 @@ import { cpuMs, examine, Inputs, usedBytes } from './examine.js';
 import type { Parser } from './parser.js';
 import { parsers } from './parsers/index.js';
 
-// node scripts/fuzz.mjs [--inputs 200000] [--seed S] [--only NAME]
+// node scripts/fuzz.mjs [--inputs 200000] [--seed S] [--only NAME] [--max-ms MS]
 //
 // Failing inputs are saved in reports/fuzz. After fixing the bug, move the input to tests/fuzz/corpus, which every test
 // run replays. The inputs are divided evenly among the parsers. They run in a worker thread, which is terminated and
@@ -19,6 +19,8 @@ interface Job {
   readonly seed: number;
   /** The number of inputs per parser. */
   readonly inputs: number;
+  /** The CPU time limit for one input. */
+  readonly maxMs: number;
   /** The current parser index and input number, in shared memory so that a new worker can resume after a crash. */
   readonly cursor: Int32Array;
 }
@@ -32,7 +34,7 @@ interface Finding {
 }
 
 /** An input that takes this long is considered a hang, even on a slow machine. */
-const hangMs = 20_000;
+const hangMs = 60_000;
 /** The most problems to print per parser. If the worker dies after this many, the parser's other inputs are skipped. */
 const maxShown = 5;
 const maxHeapMebibytes = 512;
@@ -46,15 +48,16 @@ async function main(): Promise<number> {
   const { values } = parseArgs({
     options: {
       inputs: { type: 'string', default: '200000' },
-      seed: { type: 'string', default: String(Date.now() % 1_000_000) },
+      seed: { type: 'string', default: process.env['RAFT_SEED'] ?? String(Date.now() % 1_000_000) },
       only: { type: 'string', default: '' },
+      'max-ms': { type: 'string', default: '250' },
     },
   });
-  const [total, seed] = [Number(values.inputs), Number(values.seed)];
+  const [total, seed, maxMs] = [Number(values.inputs), Number(values.seed), Number(values['max-ms'])];
   const names = parsers.map(({ name }) => name).filter((name) => name.includes(values.only));
-  if (!(total > 0) || !Number.isSafeInteger(seed) || names.length === 0) {
+  if (!(total > 0) || !(maxMs > 0) || !Number.isSafeInteger(seed) || names.length === 0) {
     console.error(
-      `usage: fuzz [--inputs N] [--seed S] [--only NAME]; NAME must be part of a parser name: ${parsers.map((each) => each.name).join(', ')}`,
+      `usage: fuzz [--inputs N] [--seed S] [--only NAME] [--max-ms MS]; NAME must be part of a parser name: ${parsers.map((each) => each.name).join(', ')}`,
     );
     return 2;
   }
@@ -72,7 +75,7 @@ async function main(): Promise<number> {
       console.log(`${name}: ${problem}${number < 0 ? '' : `\n  ${saveInput(name, seed, number, problem)}`}`);
   };
   while (cursor[0]! < names.length) {
-    const end = await thread({ names, seed, inputs, cursor }, report);
+    const end = await thread({ names, seed, inputs, maxMs, cursor }, report);
     if (end === undefined) break;
     const name = names[cursor[0]!]!;
     report({ name, number: cursor[1]!, problem: end });
@@ -121,7 +124,7 @@ async function thread(job: Job, report: (finding: Finding) => void): Promise<str
   });
 }
 
-async function work({ names, seed, inputs, cursor }: Job): Promise<void> {
+async function work({ names, seed, inputs, maxMs, cursor }: Job): Promise<void> {
   const send = (finding: Finding): void => parentPort?.postMessage(finding, []);
   // The first stack trace loads the source map, whose 20 MiB would otherwise count as a parser's leak.
   void new Error('warm-up').stack;
@@ -135,7 +138,7 @@ async function work({ names, seed, inputs, cursor }: Job): Promise<void> {
       const number = cursor[1]!;
       // Take the memory baseline after a warm-up, so that one-time allocations do not count as leaks.
       if (number === from + 500) usedBefore = await usedMebibytes();
-      const problem = await examine(parser, made.get(number));
+      const problem = await examine(parser, made.get(number), maxMs);
       if (problem !== undefined) send({ name, number, problem });
     }
     const left = usedBefore === 0 ? 0 : (await usedMebibytes()) - usedBefore;

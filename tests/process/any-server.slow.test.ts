@@ -13,8 +13,9 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { rawClient, rawUnary } from '../../packages/transport-grpc/test/support/raw.js';
 import { freeBasePort } from '../support/ports.js';
 import { ServerCluster } from './support/cluster.js';
+import { pinLeader, setElectionTimeout } from './support/pin-leader.js';
 
-/** Matches the test timeout, so that a stall on a busy machine does not trigger any other timeout first. */
+/** Longer than any stall on a busy machine. */
 const timeoutMs = 60_000;
 const limits = { handshakeTimeoutMs: timeoutMs, silenceTimeoutMs: timeoutMs };
 const connectors = { tcp: tcpConnector({ limits }), grpc: grpcConnector({ limits }) };
@@ -49,34 +50,15 @@ describe.each(['tcp', 'grpc'] as const)('a client that can reach only one follow
       flags,
     });
     servers.startAll();
-    await pinLeader();
+    await pinLeader(servers, connectors[transport]);
   });
   afterAll(async () => {
     await servers.killAll();
     await rm(directory, { recursive: true, force: true });
   });
 
-  async function setElectionTimeout(min: number, max: number): Promise<void> {
-    await using client = new KvClient({ peers: servers.addresses, connector: connectors[transport], timeoutMs });
-    const settings = { electionTimeoutMs: { min, max } };
-    await Promise.all(servers.addresses.map(async (address) => client.configure(address, settings)));
-  }
-
-  /** The tests need a follower to stay a follower, so elections are turned off once all servers agree on a leader. */
-  async function pinLeader(): Promise<void> {
-    for (;;) {
-      await servers.leader(timeoutMs);
-      await setElectionTimeout(300_000, 400_000);
-      const statuses = await Promise.all(servers.ids.map(async (id) => servers.status(id)));
-      const leaderId = statuses[0]?.leaderId;
-      if (leaderId && statuses.every((status) => status?.leaderId === leaderId)) return;
-      // An election started before every server had the new timeout.
-      await setElectionTimeout(400, 800);
-    }
-  }
-
   async function follower(): Promise<{ readonly id: string; readonly address: Address; readonly leader: string }> {
-    const leader = await servers.leader(timeoutMs);
+    const leader = await servers.leader();
     const id = servers.ids.find((id) => id !== leader)!;
     return { id, address: servers.addresses[servers.ids.indexOf(id)]!, leader };
   }
@@ -134,7 +116,7 @@ describe.each(['tcp', 'grpc'] as const)('a client that can reach only one follow
       const { address, leader } = await follower();
       const client = await behind(address, true);
       await client.set('k', '0');
-      await setElectionTimeout(400, 800);
+      await setElectionTimeout(servers, connectors.tcp, { min: 400, max: 800 });
       const killed = servers.kill(leader);
       for (let i = 1; i <= 20; i++) expect(await client.set('k', `${i}`)).toBeDefined();
       await killed;

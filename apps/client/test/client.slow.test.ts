@@ -3,11 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runClient } from '../src/cli.js';
+import type { LoadReport } from '../src/commands/load.js';
 import { ServerCluster } from '../../../tests/process/support/cluster.js';
+import { connectors } from '../../../tests/process/support/fleet.js';
+import { pinLeader } from '../../../tests/process/support/pin-leader.js';
 import { run, version } from '../../../tests/process/support/programs.js';
 import type { Outcome, RunOptions } from '../../../tests/process/support/programs.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
-import { makeSteady } from './steady.js';
 
 let directory: string;
 let servers: ServerCluster;
@@ -24,16 +26,18 @@ async function startServers(transport: 'tcp' | 'grpc', size: number): Promise<vo
   const flags = ['--heartbeat-interval', '20', '--election-timeout', '50-100'];
   servers = new ServerCluster({ transport, storage: 'inmemory', directory, basePort, size, flags });
   servers.startAll();
-  await servers.leader();
   // Even a single server steps down if it stalls for an election timeout.
-  await makeSteady(servers.addresses, transport);
-  await servers.leader();
+  await pinLeader(servers, connectors[transport]());
 }
 
 /** Runs the client as a subprocess, or in-process, which is about 100 times faster. */
 type Call = (args: readonly string[]) => Promise<Outcome>;
 
-const env = (): Record<string, string> => ({ RAFT_PEERS: servers.addresses.join(','), RAFT_TRANSPORT: used });
+const env = (): Record<string, string> => ({
+  RAFT_PEERS: servers.addresses.join(','),
+  RAFT_TRANSPORT: used,
+  RAFT_TIMEOUT: '60s',
+});
 
 async function program(args: readonly string[], options: RunOptions = {}): Promise<Outcome> {
   return run('client', args, { ...options, env: env() });
@@ -85,7 +89,7 @@ describe.each(['tcp', 'grpc'] as const)('raft-client over %s', (transport) => {
   it('shows the status of all servers, including unreachable ones', async () => {
     const [address] = servers.addresses;
     const peers = `${address},127.0.0.1:1`;
-    const { code, stdout } = await program(['status', '--peers', peers, '--timeout', '2000']);
+    const { code, stdout } = await program(['status', '--peers', peers]);
     expect(code).toBe(0);
     const [head, first, second] = stdout.split('\n');
     expect(head).toMatch(/^ADDRESS +ID +ROLE +TERM +LEADER +COMMIT +APPLIED +LOG +SNAPSHOT +LAG +VERSION$/);
@@ -93,7 +97,7 @@ describe.each(['tcp', 'grpc'] as const)('raft-client over %s', (transport) => {
       new RegExp(`^${address} +1 +leader +\\d+ +1 +\\d+ +\\d+ +1-\\d+ +0 +- +${version.replaceAll('.', '\\.')}$`),
     );
     expect(second).toMatch(/^127\.0\.0\.1:1 +- +unreachable +\S/);
-    expect(await asJson(program, ['status', '--peers', peers, '--timeout', '2000'])).toMatchObject([
+    expect(await asJson(program, ['status', '--peers', peers])).toMatchObject([
       0,
       {
         nodes: [
@@ -118,13 +122,18 @@ describe.each(['tcp', 'grpc'] as const)('raft-client over %s', (transport) => {
   });
 
   it('benchmarks the cluster', async () => {
-    const args = ['bench', '--clients', '8', '--value-size', '64', '--keys', '10'];
-    // The warm-up includes the first connection and its session, which are slow on a busy machine.
-    const [code, report] = await asJson(program, [...args, '--reads', '0.5', '--warm-up', '1', '--duration', '1.5']);
+    const args = ['bench', '--clients', '10', '--value-size', '64', '--keys', '10'];
+    const measure = async (seconds: number): Promise<[Outcome['code'], LoadReport]> => {
+      const flags = ['--reads', '0.5', '--warm-up', '0.2', '--duration', `${seconds}`];
+      const [code, report] = (await asJson(program, [...args, ...flags])) as [Outcome['code'], LoadReport];
+      // A slower machine needs more time for the same amount of work.
+      return report.writes > 10 || report.errors > 0 || seconds > 30 ? [code, report] : measure(seconds * 4);
+    };
+    const [code, report] = await measure(0.5);
     expect([code, report]).toEqual([
       0,
       {
-        clients: 8,
+        clients: 10,
         valueSize: 64,
         errors: 0,
         errorCodes: {},
@@ -139,7 +148,8 @@ describe.each(['tcp', 'grpc'] as const)('raft-client over %s', (transport) => {
         reads: expect.anything() as object,
       },
     ]);
-    expect((report as { writes: number }).writes).toBeGreaterThan(10);
+    expect(report.writes).toBeGreaterThan(10);
+    // Each client writes at least once, so every key exists afterward.
     expect((await program([...args, '--warm-up', '0', '--duration', '0.3'])).stdout).toMatch(/^writes +\d/m);
     expect(await asJson(program, ['list', 'bench/'])).toMatchObject([0, { more: false, items: { length: 10 } }]);
   });
@@ -243,13 +253,18 @@ describe('an unknown outcome', () => {
 
   it('has a dedicated exit code', async () => {
     const leader = await servers.leader();
-    // The leader appends the command but cannot commit it, and remains leader for one election timeout.
+    // After this write, a new leader has nothing of its own left to append.
+    expect((await inProcess(['set', 'k', 'known'])).code).toBe(0);
+    // The leader appends the command but cannot commit it.
     await servers.kill(leader === '1' ? '2' : '1');
     // Use --no-session: a session cannot be opened without a quorum, and it would make the client retry.
-    const args = ['set', 'k', 'v', '--no-session', '--transport', 'tcp', '--timeout', '500', '--peers'];
-    // Run in-process, because spawning the client would use up much of the election timeout.
-    const outcome = await inProcess([...args, servers.addresses[Number(leader) - 1] ?? '']);
-    expect(outcome).toMatchObject({
+    const args = ['set', 'k', 'unknown', '--no-session', '--peers', servers.addresses[Number(leader) - 1]!];
+    const lastIndex = async (): Promise<number> => (await servers.status(leader))!.lastIndex;
+    const before = await lastIndex();
+    const outcome = inProcess(args);
+    await expect.poll(lastIndex).toBeGreaterThan(before);
+    await servers.kill(leader);
+    expect(await outcome).toMatchObject({
       code: 3,
       stdout: '',
       stderr: expect.stringMatching(

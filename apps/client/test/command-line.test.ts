@@ -48,7 +48,7 @@ function parse(line: string): { args: string[]; env: Record<string, string> } {
   const variables = words.slice(0, first).map((word) => [word.split('=', 1)[0] ?? '', word.replace(/^\w+=/, '')]);
   return {
     args: words.slice(first),
-    env: { RAFT_PEERS: address, RAFT_TRANSPORT: 'tcp', RAFT_TIMEOUT: '20000', ...Object.fromEntries(variables) },
+    env: { RAFT_PEERS: address, RAFT_TRANSPORT: 'tcp', RAFT_TIMEOUT: '60000', ...Object.fromEntries(variables) },
   };
 }
 

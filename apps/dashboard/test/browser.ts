@@ -28,6 +28,7 @@ export async function openBrowser(): Promise<Browser> {
     viewport: { width: 1400, height: 900 },
     locale: 'en-US',
   });
+  context.setDefaultTimeout(60_000);
   const page = context.pages()[0] ?? (await context.newPage());
   const problems: string[] = [];
   page.on('pageerror', ({ message }) => problems.push(message));

@@ -76,7 +76,7 @@ describe.skipIf(chromiumPath === undefined)('the page, opened from a file', () =
     expect(lines).toEqual((await simulate({ seed: 6, log: true })).log);
     await page.getByRole('button', { name: /^Node \d+ leader/ }).waitFor();
     expect(page.url()).toContain('#simulate=6&n=');
-  }, 30_000);
+  });
 
   it('stops at a failed check and can step back from it', async () => {
     const broken = join(folder, 'broken.html');
@@ -102,9 +102,9 @@ describe.skipIf(chromiumPath === undefined)('the page, opened from a file', () =
     await expect.poll(async () => page.locator('.lesson').innerText()).toContain('Correct.');
     const asked = await frame();
     await page.keyboard.press('ArrowRight');
-    expect(await frame()).not.toBe(asked);
+    await expect.poll(frame).not.toBe(asked);
     await page.keyboard.press('ArrowLeft');
-    expect(await frame()).toBe(asked);
+    await expect.poll(frame).toBe(asked);
   });
 
   it('crashes a node and reproduces the crash from the URL', async () => {

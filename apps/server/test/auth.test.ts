@@ -98,7 +98,7 @@ describe('the token file', () => {
       vi.waitFor(() => {
         vi.advanceTimersByTime(1000);
         expect(log).toHaveLength(count);
-      }, 10_000);
+      });
     const [app, job] = [tokens(reader), tokens(writer)];
     replace(tokenLine('app', 'admin', reader));
     await lines(1);

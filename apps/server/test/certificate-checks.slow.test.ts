@@ -77,12 +77,12 @@ test.each([
   [['--tls-optional'], 200],
 ])('with %j, an expired CA is exported and logged, and /readyz returns %i', async (flags, status) => {
   await start(1, [...(await tlsFlags(root.cert)), ...flags]);
-  await vi.waitFor(async () => expect((await get('/readyz')).status).toBe(200), 10_000);
+  await vi.waitFor(async () => expect((await get('/readyz')).status).toBe(200));
   expect(await (await get('/metrics')).text()).toContain(`\n${gauge} ${root.expiresAt / 1000}\n`);
 
   vi.spyOn(Date, 'now').mockReturnValue(root.expiresAt + 1000);
-  expect([(await get('/readyz')).status, (await get('/healthz')).status]).toEqual([status, 200]);
-  await vi.waitFor(() => expect(log).toContainEqual(expect.stringMatching(/^error --tls-ca \S+ expired on/)), 10_000);
+  await expect.poll(async () => [(await get('/readyz')).status, (await get('/healthz')).status]).toEqual([status, 200]);
+  await vi.waitFor(() => expect(log).toContainEqual(expect.stringMatching(/^error --tls-ca \S+ expired on/)));
 });
 
 test('a node without TLS does not export the expiry', async () => {

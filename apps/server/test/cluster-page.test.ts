@@ -121,7 +121,7 @@ it('reloads its certificates until it is closed', async () => {
   await vi.waitFor(() => {
     vi.advanceTimersByTime(1000);
     expect(log).toContain('reloaded TLS certificates for new connections');
-  }, 5000);
+  });
   await other.close();
   expect(vi.getTimerCount()).toBe(0);
 });

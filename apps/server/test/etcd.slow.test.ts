@@ -43,11 +43,15 @@ it("protects the etcd port with the main port's certificates and tokens, and lis
   const headers = { authorization: token };
   for (const url of urls) {
     const put = async (options: object) => post({ url }, '/v3/kv/put', { key: 'aw==' }, options);
-    expect(await put({ ...certificate, headers })).toMatchObject({ status: 200 });
+    // A write fails while there is no leader, and a stall of the machine can cause an election.
+    await expect.poll(async () => put({ ...certificate, headers })).toMatchObject({ status: 200 });
     expect(await put(certificate)).toMatchObject({ status: 400 });
     await expect(put({ ca: authority.ca, headers })).rejects.toThrow(/certificate required|hang up|ECONNRESET/);
-    const { body } = await post({ url }, '/v3/cluster/member/list', {}, { ...certificate, headers });
-    expect(body['members']).toMatchObject(urls.map((each, at) => ({ name: `${at + 1}`, clientURLs: [each] })));
+    // A member that takes more than 500 ms to report its URL is listed without one.
+    const list = async () => post({ url }, '/v3/cluster/member/list', {}, { ...certificate, headers });
+    await expect
+      .poll(async () => (await list()).body['members'])
+      .toMatchObject(urls.map((each, at) => ({ name: `${at + 1}`, clientURLs: [each] })));
   }
 
   const taken = urls[0]!.replace('https://', '');

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { run, start } from '../../../tests/process/support/programs.js';
 
-test('the logged command that adds a node works as printed', { timeout: 60_000 }, async () => {
+test('the logged command that adds a node works as printed', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'raft logged-'));
   const port = await freeBasePort();
   const [first, second] = [`1=127.0.0.1:${port}`, `2=127.0.0.1:${port + 1}`];
@@ -15,7 +15,7 @@ test('the logged command that adds a node works as printed', { timeout: 60_000 }
   const startNode = (id: string, peers: string) => {
     const files = { ca: 'ca.pem', cert: `node-${id}.pem`, key: `node-${id}.key` };
     const tls = Object.entries(files).flatMap(([part, file]) => [`--tls-${part}`, join(directory, file)]);
-    const flags = ['--transport', 'tcp', '--cluster-id', 'other', '--log-format', 'text', '--idle-timeout', '30'];
+    const flags = ['--transport', 'tcp', '--cluster-id', 'other', '--log-format', 'text', '--session-timeout', '86400'];
     const server = start('server', ['--id', id, '--peers', peers, ...flags, ...tls]);
     onTestFinished(async () => {
       server.kill('SIGKILL');
@@ -24,8 +24,9 @@ test('the logged command that adds a node works as printed', { timeout: 60_000 }
     return server;
   };
   onTestFinished(() => rm(directory, { recursive: true, force: true }));
-  await startNode('1', first).says(/--idle-timeout 30 means[^]*leader in term/);
+  await startNode('1', first).says(/--session-timeout 86400 means[^]*leader in term/);
   const newcomer = startNode('2', `${first},${second}`);
   const [, command] = await newcomer.says(/ run "(.* members add .*?)"/);
-  expect((await promisify(exec)(command!)).stdout).toMatch(/^2 +voter /m);
+  const env = { ...process.env, RAFT_TIMEOUT: '60s' };
+  expect((await promisify(exec)(command!, { env })).stdout).toMatch(/^2 +voter /m);
 });

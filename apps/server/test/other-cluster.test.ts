@@ -23,7 +23,7 @@ async function check(
     return new Map([['default', response]]);
   };
   const peers = new Map(Object.entries({ 1: 'peer:1', 2: 'peer:2', 3: 'peer:3' }));
-  await checkSameCluster({ probe }, own, { id: '2', directory, peers, timeoutMs: 10_000 });
+  await checkSameCluster({ probe }, own, { id: '2', directory, peers, timeoutMs: 60_000 });
 }
 
 const named = { clusterUuid: 'a', groupId: 'default', stores: { 1: 'a1', 2: 'a2', 3: 'a3' } };

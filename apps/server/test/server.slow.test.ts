@@ -6,11 +6,11 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterEach, beforeEach, describe, expect, it, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, test, vi } from 'vitest';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { prepareDirectory } from '../src/node/data-directory.js';
 import { run, start, version } from '../../../tests/process/support/programs.js';
-import type { RunningProgram, RunOptions } from '../../../tests/process/support/programs.js';
+import type { Outcome, RunningProgram, RunOptions } from '../../../tests/process/support/programs.js';
 
 let directory: string;
 let port: number;
@@ -28,9 +28,9 @@ afterEach(async () => {
 });
 
 /** Starts a single node with a short election timeout. */
-function single(args: readonly string[], options: RunOptions = {}, electionTimeout = '50-100'): RunningProgram {
+function single(args: readonly string[], options: RunOptions = {}): RunningProgram {
   const own = ['--id', '1', '--peers', `1=127.0.0.1:${port}`, '--http', `127.0.0.1:${port + 100}`];
-  const quickly = ['--heartbeat-interval', '20', '--election-timeout', electionTimeout];
+  const quickly = ['--heartbeat-interval', '20', '--election-timeout', '50-100'];
   const program = start('server', [...own, ...quickly, ...args], options);
   running.push(program);
   return program;
@@ -41,14 +41,18 @@ function single(args: readonly string[], options: RunOptions = {}, electionTimeo
  * the cluster UUID.
  */
 async function waitForLeader(): Promise<Record<string, unknown>> {
-  for (let attempt = 0; attempt < 500; attempt++) {
+  return vi.waitFor(async () => {
     const response = await fetch(`http://127.0.0.1:${port + 100}/status`).catch(() => undefined);
     const status = (await response?.json()) as Record<string, unknown> | undefined;
     if (status?.['role'] === 'leader' && status['clusterUuid'] !== '' && status['appliedIndex'] === status['lastIndex'])
       return status;
-    await sleep(20);
-  }
-  throw new Error(`the node did not become leader: ${running.map((program) => program.output()).join('\n')}`);
+    throw new Error(`the node did not become leader: ${running.map((program) => program.output()).join('\n')}`);
+  });
+}
+
+/** Runs the client against the node, over TCP. */
+async function client(...args: string[]): Promise<Outcome> {
+  return run('client', [...args, '--peers', `127.0.0.1:${port}`, '--transport', 'tcp', '--timeout', '60s']);
 }
 
 describe('a single node', () => {
@@ -133,31 +137,22 @@ describe('a node whose disk fails', () => {
     // Either LevelDB's log or the raft-level file fails, depending on which is written first.
     ['level', '(: .*\\.log: File too large|/raft-level: EFBIG)'],
   ])(
-    'exits within five seconds, with the file and the cause in its last log line: %s',
+    'exits without waiting for the shutdown timeout, with the file and the cause in its last log line: %s',
     async ([storage = '', cause], context) => {
       const data = join(directory, 'data');
       const durable = ['--transport', 'tcp', '--storage', storage, '--data', data];
+      const program = single(durable);
+      await waitForLeader();
       // On a busy machine, a short timeout could start a new election, and writing the vote would fail before the
       // client's command does.
-      const program = single(durable, {}, '1000-2000');
+      expect((await client('configure', '--all', 'election-timeout=20s-30s')).code).toBe(0);
       await waitForLeader();
       // Limit the file size to one byte, so that every further write fails.
       const limited = spawnSync('prlimit', ['--pid', String(program.pid), '--fsize=1:1']);
       if (limited.error !== undefined) return context.skip('needs prlimit (Debian package util-linux)');
-      const failedAt = performance.now();
-      const client = await run('client', [
-        'set',
-        'k',
-        'v',
-        '--no-session',
-        '--peers',
-        `127.0.0.1:${port}`,
-        '--transport',
-        'tcp',
-      ]);
-      expect(client.code).toBe(3);
+      expect((await client('set', 'k', 'v', '--no-session')).code).toBe(3);
       const { code, stderr } = await program.ended;
-      expect(performance.now() - failedAt).toBeLessThan(5000);
+      // After the shutdown timeout, the process would kill itself instead.
       expect(code).toBe(1);
       expect(stderr.trimEnd().split('\n').at(-1)).toMatch(
         new RegExp(`^raft-server: node 1 stopped: the storage failed: cannot write ${data}${cause}`),

@@ -244,6 +244,7 @@ describe('raft-server storage', () => {
     expect(parted!['same']).toEqual({ from: 1, to: 4 });
   });
 
+  let rejected = 0;
   it.each([
     [['recover', '--data', 'x'], /--new-cluster-id is required/],
     [['recover', '--data', 'x', '--new-cluster-id', 'n', '--peers', '2=h:2'], /--peers must include node 1/],
@@ -253,7 +254,7 @@ describe('raft-server storage', () => {
     [['--data', 'x'], /missing command/],
     [['verify', '--data', 'x', '--storage', 'inmemory'], /does not store data on disk/],
   ])('rejects %j', async (args, why) => {
-    const directory = await stopped(`bad-${Math.random()}`, [1]);
+    const directory = await stopped(`bad-${++rejected}`, [1]);
     const placed = args.map((arg) => (arg === 'x' ? directory : arg));
     const refused: unknown = await tool(...placed).catch((error: unknown) => error);
     expect(refused).toBeInstanceOf(UsageError);

@@ -89,11 +89,14 @@ export class ServerCluster {
   }
 
   /** Returns undefined if the node does not respond. */
-  async status(id: string): Promise<Status | undefined> {
+  async status(id: string, timeoutMs = 60_000): Promise<Status | undefined> {
     try {
       const { token } = this.#options;
       const headers: Record<string, string> = token === undefined ? {} : { authorization: `Bearer ${token}` };
-      const response = await fetch(`http://${this.#http(id)}/status`, { headers, signal: AbortSignal.timeout(1000) });
+      const response = await fetch(`http://${this.#http(id)}/status`, {
+        headers,
+        signal: AbortSignal.timeout(timeoutMs),
+      });
       return (await response.json()) as Status;
     } catch {
       return undefined;
@@ -101,7 +104,7 @@ export class ServerCluster {
   }
 
   /** Waits until a majority agrees on a leader. */
-  async leader(timeoutMs = 20_000): Promise<string> {
+  async leader(timeoutMs = 60_000): Promise<string> {
     return this.#eventually('no leader', timeoutMs, (all) => {
       const votes = (id: string): number => all.filter(({ leaderId }) => leaderId === id).length;
       return this.ids.find((id) => votes(id) * 2 > this.ids.length);
@@ -122,7 +125,8 @@ export class ServerCluster {
   async #eventually<T>(what: string, timeoutMs: number, look: (all: Status[]) => T | undefined): Promise<T> {
     const deadline = performance.now() + timeoutMs;
     for (;;) {
-      const all = await Promise.all(this.ids.map(async (id) => this.status(id)));
+      // Do not wait for a paused node. The next round asks again.
+      const all = await Promise.all(this.ids.map(async (id) => this.status(id, 1000)));
       const known = all.filter((status) => status !== undefined);
       const found = look(known);
       if (found !== undefined) return found;

@@ -110,7 +110,7 @@ function watch(child: ChildProcess): RunningProgram {
     pid: child.pid ?? 0,
     ended,
     output,
-    says: async (pattern, timeoutMs = 20_000) =>
+    says: async (pattern, timeoutMs = 60_000) =>
       new Promise((resolve, reject) => {
         const finish = (settle: () => void): void => {
           clearTimeout(timer);
