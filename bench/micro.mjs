@@ -1,18 +1,29 @@
-import { resolve } from 'node:path';
+import { execFileSync } from 'node:child_process';
+import { join, resolve } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { measure } from 'mitata';
 import { build as bundle } from 'rolldown';
-import { buildFlag, count } from './harness/flags.mjs';
+import { buildEarlier, knowsCommit } from '../scripts/earlier.mjs';
+import { buildFlag, count, text, toggle, UsageError } from './harness/flags.mjs';
 import { importFrom, root } from './harness/processes.mjs';
-import { median } from './harness/report.mjs';
+import { failuresOf, median } from './harness/report.mjs';
 
 /** @import { Entry, Message } from '@raft/core' */
 
 export const description = `Runs the Raft core, the message codec and the log encoder on batches of 64 entries of 256 bytes. Reports
 the time and the heap allocation per entry, and the time relative to a fixed reference loop, which depends less on the
-machine. tests/process/micro.long.test.ts compares these with an earlier commit.`;
+machine. With --against, fails if the relative time or the allocation has grown by 30% or more.`;
 
-export const flags = { rounds: count(30, 'rounds of 100 samples'), build: buildFlag };
+export const flags = {
+  rounds: count(30, 'rounds of 100 samples'),
+  build: buildFlag,
+  against: text('COMMIT', 'compare with an earlier commit'),
+  'no-times': toggle('compare only the allocation, for busy machines'),
+};
+
+const maxGrowth = 1.3;
+/** The log's allocation varies between 10 and 12 bytes from run to run. */
+const noiseBytes = 2;
 
 const batchSize = 64;
 const warmUpCalls = 3000;
@@ -23,8 +34,51 @@ const data = new Uint8Array(256).fill(7);
 /** @type {Entry[]} */
 const entries = Array.from({ length: batchSize }, (_, offset) => ({ index: offset + 1, term: 1, type: 1, data }));
 
-/** @param {import('./harness/flags.mjs').Values<typeof flags>} values */
-export async function run({ rounds, build = root }) {
+/**
+ * @param {import('./harness/flags.mjs').Values<typeof flags>} values
+ * @param {string} directory
+ */
+export async function run({ rounds, build = root, against, 'no-times': isUntimed }, directory) {
+  if (against === undefined) return measureBuild(build, rounds);
+  if (!knowsCommit(against)) throw new UsageError(`--against: this clone does not contain commit ${against}`);
+  const earlier = join(directory, 'earlier');
+  buildEarlier(against, earlier);
+  const results = compareBuilds(earlier, build, rounds);
+  const failures = results.flatMap(({ name, timeGrowth, bytesGrowth }) =>
+    failuresOf({
+      [`${name} takes ${timeGrowth.toFixed(2)} times as long`]: !isUntimed && timeGrowth >= maxGrowth,
+      [`${name} allocates ${bytesGrowth.toFixed(2)} times as much`]: bytesGrowth >= maxGrowth,
+    }),
+  );
+  return { results, failures };
+}
+
+/**
+ * Measures both builds on this machine, because relative times vary by up to 50% between CPUs. Each measurement has a
+ * new process, so that the builds do not share optimized code.
+ * @param {string} earlier
+ * @param {string} build
+ * @param {number} rounds
+ */
+function compareBuilds(earlier, build, rounds) {
+  /** @type {(checkout: string) => Awaited<ReturnType<typeof measureBuild>>['results']} */
+  const measureInChild = (checkout) => {
+    const args = [join(root, 'bench/main.mjs'), 'micro', '--json', '--build', checkout, '--rounds', `${rounds}`];
+    return JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' })).results;
+  };
+  const pairs = Array.from({ length: 3 }, () => ({ before: measureInChild(earlier), now: measureInChild(build) }));
+  return pairs[0].now.map(({ name }, at) => ({
+    name,
+    timeGrowth: median(pairs.map(({ before, now }) => now[at].ratio / before[at].ratio)),
+    bytesGrowth: median(pairs.map(({ before, now }) => now[at].bytes / (before[at].bytes + noiseBytes))),
+  }));
+}
+
+/**
+ * @param {string} build
+ * @param {number} rounds
+ */
+async function measureBuild(build, rounds) {
   const subjects = { core: await coreSubject(build), codec: await codecSubject(build), log: await logSubject(build) };
   const all = Object.entries({ reference, ...subjects });
   const fastestNs = Object.fromEntries(all.map(([name]) => [name, Infinity]));

@@ -13,8 +13,8 @@ test(
     };
     const startAll = async () => {
       const nodes = ids.map((id) => ({ id, ...start(id) }));
-      await Promise.all(nodes.map((node) => node.says(/is ready/, 60_000)));
-      await Promise.any(nodes.map((node) => node.says(/^leader in term/m, 60_000)));
+      await Promise.all(nodes.map((node) => node.says(/is ready/)));
+      await Promise.any(nodes.map((node) => node.says(/^leader in term/m)));
       return nodes;
     };
 
@@ -32,7 +32,7 @@ test(
     expect(await call(leader.id, 'POST')).toMatch(/^503/);
     for (const { kill } of followers) kill('SIGCONT');
     // A busy machine may take several elections.
-    await expect.poll(() => call('1', 'GET'), { timeout: 60_000 }).toMatch(/^200/);
+    await expect.poll(() => call('1', 'GET')).toMatch(/^200/);
     const count = await call('1', 'GET');
     expect(['200 3', '200 4']).toContain(count);
 

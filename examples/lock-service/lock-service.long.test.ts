@@ -7,10 +7,9 @@ test(
   async () => {
     const { port, start } = await prepareExample('lock-service/server.ts');
     const servers = ['1', '2', '3'].map((id) => start(id));
-    await Promise.all(servers.map((server) => server.says(/is ready/, 60_000)));
+    await Promise.all(servers.map((server) => server.says(/is ready/)));
     const url = (id: number, query = ''): string => `http://127.0.0.1:${port + 100 + id}/door${query}`;
-    const patiently = { timeout: 60_000 };
-    await expect.poll(async () => (await fetch(url(1))).status, patiently).toBe(200);
+    await expect.poll(async () => (await fetch(url(1))).status).toBe(200);
 
     async function acquire(id: number): Promise<{ token: number; release(): void; ended(): Promise<unknown> }> {
       const connection = new AbortController();

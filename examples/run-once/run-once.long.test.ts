@@ -14,7 +14,7 @@ test(
     const all = ['1', '2', '3'].map((id) => start(id));
     const awaitRuns = async (count: number): Promise<void> => {
       const before = runsOf(all).length;
-      await expect.poll(() => runsOf(all).length, { timeout: 60_000 }).toBeGreaterThanOrEqual(before + count);
+      await expect.poll(() => runsOf(all).length).toBeGreaterThanOrEqual(before + count);
     };
     await awaitRuns(3);
     for (const [at, instance] of all.slice().entries()) {
@@ -29,10 +29,10 @@ test(
   },
 );
 
-test('runs as a single node without an id', { timeout: 120_000 }, async () => {
+test('runs as a single node without an id', async () => {
   const { start } = await prepareExample('run-once/main.ts');
   const single = start();
-  await single.says(/sending the report/, 60_000);
+  await single.says(/sending the report/);
   single.kill('SIGINT');
   expect((await single.ended).code).toBe(0);
 });

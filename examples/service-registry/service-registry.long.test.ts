@@ -13,7 +13,7 @@ test(
         .match(/(?<=^instances: ).*/gm)
         ?.at(-1);
     const expectListed = (...ids: number[]): Promise<void> =>
-      expect.poll(listed, { timeout: 60_000 }).toBe(ids.map((id) => `api-${id}:8080`).join(' '));
+      expect.poll(listed).toBe(ids.map((id) => `api-${id}:8080`).join(' '));
 
     await expectListed(1, 2, 3);
     second.kill('SIGSTOP');

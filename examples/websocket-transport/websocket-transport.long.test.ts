@@ -52,7 +52,7 @@ test('does not throw for a malformed peer address', async () => {
   await world.dispose();
 });
 
-test('shares the port of an HTTP server', { timeout: 60_000 }, async () => {
+test('shares the port of an HTTP server', async () => {
   const servers = [1, 2].map(() => createHttpServer((_, response) => response.end('hello')).listen(0, '127.0.0.1'));
   onTestFinished(() => servers.forEach((server) => server.close()));
   await Promise.all(servers.map((server) => once(server, 'listening')));
@@ -74,6 +74,6 @@ test('shares the port of an HTTP server', { timeout: 60_000 }, async () => {
     ),
   );
   for (const node of nodes) onTestFinished(() => node.stop());
-  expect(await nodes[0]!.propose(['increment'], { timeoutMs: 30_000 })).toBe(1);
+  expect(await nodes[0]!.propose(['increment'], { timeoutMs: 60_000 })).toBe(1);
   expect(await (await fetch(`http://${addresses[0]}`)).text()).toBe('hello');
 });

@@ -35,7 +35,7 @@ async function count(setup) {
       }),
     ),
   );
-  const options = { timeoutMs: 20_000 };
+  const options = { timeoutMs: 60_000 };
   for (const node of nodes) await node.propose(['add', 1], options);
   const total = await nodes[0].read(['total'], options);
   await nodes[0].snapshot();

@@ -52,7 +52,7 @@ beforeAll(() => void (esbuildDirectory = dirname(commandOf('esbuild', '0.28.2'))
 
 function node(cwd: string, ...args: string[]): string {
   const env = { ...process.env, UV_THREADPOOL_SIZE: '4' };
-  const { error, stdout, stderr } = spawnSync(process.execPath, args, { cwd, env, encoding: 'utf8', timeout: 50_000 });
+  const { error, stdout, stderr } = spawnSync(process.execPath, args, { cwd, env, encoding: 'utf8', timeout: 150_000 });
   expect(error, `the process did not exit: ${stdout}${stderr}`).toBeUndefined();
   return stdout + stderr;
 }

@@ -84,14 +84,14 @@ describe.for(runtimes)('$name', ({ command: [file, ...flags], hidesProcesses = f
     const { start, expectStop, ports, nodes } = await setUp(skip);
     const storage = hidesProcesses ? 'inmemory' : 'level';
     const supervisor = start(clusterProgram, ...ports, '--nodes', '1', '--transport', 'tcp', '--storage', storage);
-    const [, page] = await supervisor.says(/look: (\S+)\n/, 40_000);
+    const [, page] = await supervisor.says(/look: (\S+)\n/);
     for (const [action, status] of [
       ['pause', 'ABORT_ERR'],
       ['resume', 200],
       ['pause', 'ABORT_ERR'],
     ] as const) {
       await post(`${page}/node?id=1&action=${action}`);
-      await expect.poll(async () => statusOf(nodes()[0]?.http, 300), { timeout: 10_000 }).toBe(status);
+      await expect.poll(async () => statusOf(nodes()[0]?.http, 300)).toBe(status);
     }
     await expectStop();
     expect((await supervisor.ended).code).toBe(0);
@@ -103,12 +103,12 @@ describe.for(runtimes)('$name', ({ command: [file, ...flags], hidesProcesses = f
   it('leaves no paused node behind when raft-cluster is killed', async ({ skip }) => {
     const { start, ports, nodes } = await setUp(skip);
     const supervisor = start(clusterProgram, ...ports, '--nodes', '1', '--transport', 'tcp', '--storage', 'inmemory');
-    const [, page] = await supervisor.says(/look: (\S+)\n/, 40_000);
+    const [, page] = await supervisor.says(/look: (\S+)\n/);
     const status = async () => statusOf(nodes()[0]?.http, 300);
     await post(`${page}/node?id=1&action=pause`);
-    await expect.poll(status, { timeout: 10_000 }).toBe('ABORT_ERR');
+    await expect.poll(status).toBe('ABORT_ERR');
     supervisor.kill('SIGKILL');
-    await expect.poll(status, { timeout: 20_000 }).toBe('ECONNREFUSED');
+    await expect.poll(status).toBe('ECONNREFUSED');
   });
 
   it('runs an application with each transport and storage backend', async ({ skip }) => {

@@ -75,7 +75,7 @@ test('a directory copied under load can start a new cluster, with every key up t
   const copy = join(directory, 'copy');
   const applied = await underLoad(async () => {
     // A status request times out after one second, which may be too short under load, so retry.
-    const status = await vi.waitUntil(() => source.status(node), { timeout: 30_000 });
+    const status = await vi.waitUntil(() => source.status(node), 60_000);
     await source.stop(node);
     await cp(join(directory, node), copy, { recursive: true });
     source.start(node);

@@ -1,16 +1,14 @@
 // Ephemeral instances run a job every second and a counter under a lock, while the platform replaces them.
-// RAFT_DEPLOYS=all runs every phase.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
+import { isLong } from '../support/tier.js';
 import { discover, expectNoDuplicateRun, expectNoLostIncrement, Platform, readCounter } from './support/platform.js';
 import type { Instance } from './support/platform.js';
-
-const isFull = process.env['RAFT_DEPLOYS'] === 'all';
 
 const stop = (instances: readonly Instance[]) => Promise.all(instances.map((instance) => instance.stop()));
 const isVoter = ({ id, status }: Instance): boolean => status!.voters.includes(id!);
 
-test('jobs and locks survive deploys, scaling and crashes', { timeout: 300_000 }, async (context) => {
+test('jobs and locks survive deploys, scaling and crashes', { timeout: 900_000 }, async (context) => {
   const platform = await Platform.create(context);
   const { instances } = platform;
   const start = (count: number) =>
@@ -27,7 +25,7 @@ test('jobs and locks survive deploys, scaling and crashes', { timeout: 300_000 }
     await platform.settle();
     const seconds = ((Date.now() - from) / 1000).toFixed(1);
     // Let the job run in this state.
-    if (isFull) await sleep(2000);
+    if (isLong) await sleep(2000);
     report.push(`${name}: took ${seconds} s, longest write pause ${platform.longestPauseMs(from)} ms`);
     const problems = platform.problems(checkedUntil).filter(({ level }) => level === 'error' || killed.length === 0);
     checkedUntil = Date.now();
@@ -39,7 +37,7 @@ test('jobs and locks survive deploys, scaling and crashes', { timeout: 300_000 }
   const kv = await platform.connect();
   await kv.set('kept', 'yes');
 
-  if (isFull) {
+  if (isLong) {
     await phase('surge rolling deploy', async () => {
       for (const old of instances.slice()) {
         await start(1);
@@ -54,12 +52,12 @@ test('jobs and locks survive deploys, scaling and crashes', { timeout: 300_000 }
     await start(3);
     await stop(blue);
   });
-  if (isFull) {
+  if (isLong) {
     await phase('3 to 2', () => instances[0]!.stop());
     await phase('2 to 1', () => votersFirst()[0]!.stop());
     await phase('1 to 3', () => start(2));
   }
-  for (let kill = 1; kill <= (isFull ? 3 : 1); kill++) {
+  for (let kill = 1; kill <= (isLong ? 3 : 1); kill++) {
     await phase(`kill ${kill} and replace`, async () => {
       killed.push(instances[0]!.host);
       await instances[0]!.stop('SIGKILL');
@@ -69,7 +67,7 @@ test('jobs and locks survive deploys, scaling and crashes', { timeout: 300_000 }
 
   const endedAt = Date.now();
   await platform.jobsHaveRun();
-  await expect.poll(() => platform.events('incremented').at(-1)?.at, { timeout: 30_000 }).toBeGreaterThan(endedAt);
+  await expect.poll(() => platform.events('incremented').at(-1)?.at).toBeGreaterThan(endedAt);
   const acknowledged = Math.max(...platform.events('incremented').map(({ value }) => value));
   expect(await readCounter(kv)).toBeGreaterThanOrEqual(acknowledged);
   expect(await kv.get('kept')).toBeDefined();

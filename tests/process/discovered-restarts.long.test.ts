@@ -19,7 +19,7 @@ const ids = ['1', '2', '3'];
 async function nextIncrement(platform: Platform): Promise<number> {
   const since = Date.now();
   const next = () => platform.events('incremented').find(({ at }) => at > since);
-  await expect.poll(next, { timeout: 30_000 }).toBeDefined();
+  await expect.poll(next).toBeDefined();
   return next()!.value;
 }
 
@@ -40,7 +40,7 @@ test('a cluster that is stopped as a whole starts again at new addresses', async
   expect(await nextIncrement(platform)).toBeGreaterThan(counter);
   expect(await kv.get('kept')).toBeDefined();
   const addresses = Object.fromEntries(after.map(({ id, host }) => [id, `${host}:${port}`]));
-  await expect.poll(async () => (await kv.members()).addresses, { timeout: 30_000 }).toEqual(addresses);
+  await expect.poll(async () => (await kv.members()).addresses).toEqual(addresses);
   await Promise.all(after.map((instance) => instance.stop()));
   expectNoDuplicateRun(platform);
   // The majority may have stopped before it acknowledged the lock holder's write.

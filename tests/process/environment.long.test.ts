@@ -77,7 +77,7 @@ async function fill(kind: Kind, address: string, options = {}): Promise<{ client
   throw new Error('no client was rejected');
 }
 
-describe('with a low open file limit', { timeout: 60_000 }, () => {
+describe('with a low open file limit', () => {
   const atLimit = `open file limit of ${openFiles}`;
 
   test.for([
@@ -100,7 +100,7 @@ describe('with a low open file limit', { timeout: 60_000 }, () => {
     const client = new KvClient({ peers: [two], connector: kinds[kind].connector() });
     onTestFinished(() => client.close());
     // Both storage backends need new files for this much data.
-    for (let count = 0; count < 20; count++) await client.set('key', Buffer.alloc(1_000_000), { timeoutMs: 30_000 });
+    for (let count = 0; count < 20; count++) await client.set('key', Buffer.alloc(1_000_000), { timeoutMs: 60_000 });
     expect((await fetch(`http://${http}/healthz`)).status).toBe(200);
     expect(server.output()).toMatch(/the open file limit of 256 allows at most \d+ clients/);
     expect(server.output()).not.toMatch(/EMFILE|Too many open files/);
@@ -162,7 +162,7 @@ describe('with a low open file limit', { timeout: 60_000 }, () => {
       };
       // Over gRPC a connection counts as idle only after the next periodic check.
       for (const address of [first, second]) {
-        for (let count = 0; count < openFiles / 2; count++) await vi.waitFor(() => ask(address), { timeout: 10_000 });
+        for (let count = 0; count < openFiles / 2; count++) await vi.waitFor(() => ask(address));
       }
       await opensFiles();
     });
@@ -185,7 +185,7 @@ describe('with a low open file limit', { timeout: 60_000 }, () => {
   });
 });
 
-describe('under node:cluster', { timeout: 60_000 }, () => {
+describe('under node:cluster', () => {
   test.for([
     ['tcp', '--listen'],
     ['grpc', '--listen'],

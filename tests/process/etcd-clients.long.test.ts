@@ -10,7 +10,6 @@ import type { RunningProgram } from './support/programs.js';
 
 const hasEtcdctl = spawnSync('etcdctl', ['version']).status === 0;
 /** Only catches hangs. */
-const eventually = { timeout: 40_000 };
 const snapshotThreshold = 50;
 
 let servers: EtcdServers;
@@ -53,7 +52,7 @@ function connect(id: string): Etcd3 {
 
 /** Waits until a lock or an election has this many participants. */
 async function queued(client: Etcd3, name: string, count: number): Promise<void> {
-  await vi.waitUntil(async () => (await client.getAll().prefix(`${name}/`).count()) === count, eventually);
+  await vi.waitUntil(async () => (await client.getAll().prefix(`${name}/`).count()) === count, 60_000);
 }
 
 // Each test spreads its requests over the nodes, so both the leader and the followers serve some.
@@ -88,7 +87,7 @@ describe('etcdctl', () => {
       'PUT\ncolor/sky\nblue\ncolor/sky\ngray\n',
       'DELETE\ncolor/sky\ngray\ncolor/sky\n\n',
     ];
-    await expect.poll(() => watch.output(), eventually).toBe(events.join(''));
+    await expect.poll(() => watch.output()).toBe(events.join(''));
   });
 
   it('grants, renews, lists and revokes a lease', async () => {
@@ -192,7 +191,7 @@ it('keeps a lock waiter and a watch through a leader kill and a restart from a s
   watcher.on('put', ({ value }) => seen.push(String(value)));
   watcher.on('error', (error) => seen.push(String(error)));
   await client.put('phase').value('before');
-  await expect.poll(() => seen, eventually).toEqual(['before']);
+  await expect.poll(() => seen).toEqual(['before']);
 
   // Two more changes put the revisions at which both resume strictly before the snapshot.
   await client.put('filler').value('a');
@@ -201,20 +200,20 @@ it('keeps a lock waiter and a watch through a leader kill and a restart from a s
     await client.put('filler').value('c');
     return (await cluster.status(leader))?.snapshotIndex;
   };
-  await expect.poll(snapshotAfterWrite, { ...eventually, interval: 1 }).toBeGreaterThan(Number(header.revision));
+  await expect.poll(snapshotAfterWrite, { interval: 1 }).toBeGreaterThan(Number(header.revision));
 
   await cluster.kill(leader);
-  await expect.poll(async () => cluster.leader(), eventually).not.toBe(leader);
+  await expect.poll(async () => cluster.leader()).not.toBe(leader);
   await client.put('phase').value('during');
   servers.restart(leader);
   await cluster.converged();
   await client.put('phase').value('after');
-  await expect.poll(() => seen, eventually).toEqual(['before', 'during', 'after']);
+  await expect.poll(() => seen).toEqual(['before', 'during', 'after']);
 
   const queue = await client.getAll().prefix('deploy/').sort('Create', 'Ascend').keys();
   expect(queue).toEqual([held, expect.any(String)]);
   expect(waiter.output()).not.toMatch(/^deploy\//m);
   holder.kill('SIGINT');
-  const [acquired] = await waiter.says(/^deploy\/\w+$/m, eventually.timeout);
+  const [acquired] = await waiter.says(/^deploy\/\w+$/m);
   expect(acquired).toBe(queue[1]);
 });

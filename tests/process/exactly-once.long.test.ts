@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { freeBasePort } from '../support/ports.js';
+import { seed } from '../support/seed.js';
 import { runExactlyOnce } from './support/exactly-once.js';
 import type { ExactlyOnceOptions } from './support/exactly-once.js';
 
@@ -18,8 +19,8 @@ beforeEach(async () => {
 afterEach(async () => rm(directory, { recursive: true, force: true }));
 
 test(
-  'three processes apply each increment exactly once across many sessions and leader failures',
-  { timeout: 120_000 + (soak === undefined ? 0 : 1_000_000) },
+  `three processes apply each increment exactly once across many sessions and leader failures (seed ${seed})`,
+  { timeout: 180_000 + (soak === undefined ? 0 : 1_000_000) },
   async () => {
     const options = { ...run, directory, basePort: await freeBasePort() };
     const report = await runExactlyOnce({ ...options, snapshotThresholdEntries: Math.ceil(run.increments / 8) });

@@ -25,7 +25,7 @@ afterEach(async () => rm(directory, { recursive: true, force: true }));
 describe('three processes with durable storage', () => {
   it.each(runs)(
     'keep $writes acknowledged writes over $transport through $kills leader kills and a full restart',
-    { timeout: 60_000 + (soak === undefined ? 0 : 1_000_000) },
+    { timeout: 180_000 + (soak === undefined ? 0 : 1_000_000) },
     async (run) => {
       const report = await runFailover({ ...run, directory, basePort: await freeBasePort() });
       if (soak !== undefined) console.log(JSON.stringify(report, undefined, 2));

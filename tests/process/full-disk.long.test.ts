@@ -6,15 +6,15 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
 import { freeBasePort } from '../support/ports.js';
+import { isLong } from '../support/tier.js';
 
 // Fails each write of a startup, a shutdown and a takeover with ENOSPC, once and until space is freed. Afterward, the
 // node must start with all acknowledged data. Workers that share a directory must recover without a restart.
 
 const support = (name: string): string => fileURLToPath(new URL(`support/full-disk/${name}`, import.meta.url));
 
-/** RAFT_FAULTS=all fails every write, which is slow. The default is a fixed sample. */
-const everyCase = process.env['RAFT_FAULTS'] === 'all';
-const stepOf = (scenario: string): number => (everyCase ? 1 : scenario === 'new' ? 11 : 4);
+/** Failing every write is slow, so a short run takes a fixed sample. */
+const stepOf = (scenario: string): number => (isLong ? 1 : scenario === 'new' ? 11 : 4);
 
 const subjects = ['joinCluster', 'shared', 'simplefile', 'level', 'raft-server simplefile', 'raft-server level'];
 const sweeps = [
@@ -28,8 +28,8 @@ const sweeps = [
 function skipReason(subject: string): string | undefined {
   if (spawnSync('getconf', ['GNU_LIBC_VERSION']).status !== 0) return 'requires glibc';
   if (spawnSync('cc', ['--version']).status !== 0) return 'requires a C compiler';
-  const isSlow = subject.startsWith('raft-server') && !everyCase;
-  return isSlow ? 'starts hundreds of servers; set RAFT_FAULTS=all' : undefined;
+  const isSlow = subject.startsWith('raft-server') && !isLong;
+  return isSlow ? 'starts hundreds of servers; use pnpm test:long' : undefined;
 }
 
 it.for(sweeps)('survives a full disk at any write: %s, %s', { timeout: 1_800_000 }, async (sweep, context) => {
@@ -54,5 +54,5 @@ it.for(sweeps)('survives a full disk at any write: %s, %s', { timeout: 1_800_000
   const args = ['--enable-source-maps', support('sweep.mjs'), ...sweep, `${stepOf(sweep[1])}`];
   const { stdout } = await run(process.execPath, args, { env, signal });
   console.log(`${sweep.join(', ')}: ${stdout.trim()} cases`);
-  expect(Number(stdout)).toBeGreaterThanOrEqual(everyCase ? 10 : 2);
+  expect(Number(stdout)).toBeGreaterThanOrEqual(isLong ? 10 : 2);
 });

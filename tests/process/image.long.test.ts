@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { read, root } from '../repo/files.js';
+import { isLong } from '../support/tier.js';
 import { buildah, container, isolatedNetwork } from './support/containers.js';
 import { launch } from './support/programs.js';
 
@@ -16,7 +17,9 @@ interface Service {
 
 const composeFile = 'apps/server/deploy/compose.yaml';
 const { services } = parse(read(composeFile), { merge: true }) as { services: Record<string, Service> };
-const base = process.env['RAFT_BASE_IMAGE'];
+const defaultBase = /^ARG BASE=(.+)/m.exec(read('apps/server/deploy/Dockerfile'))![1]!;
+/** A local Node.js image. The test does not pull it. */
+const base = process.env['RAFT_BASE_IMAGE'] ?? (isLong ? defaultBase : undefined);
 
 const works = (file: string, ...args: string[]): boolean => spawnSync(file, args).status === 0;
 
@@ -39,7 +42,7 @@ test(
   { timeout: 1_800_000 },
   async (context) => {
     if (base === undefined)
-      return context.skip('takes minutes; set RAFT_BASE_IMAGE to a local Node.js image to run it');
+      return context.skip('takes minutes; use pnpm test:long, or set RAFT_BASE_IMAGE to a local Node.js image');
     if (!works('unshare', '--net', 'ip', 'link')) return context.skip('needs root and iproute2');
     if (!works('buildah', 'inspect', '--type=image', base)) return context.skip(`needs buildah with the image ${base}`);
 

@@ -6,12 +6,13 @@ import { KvClient } from '@raft/kv';
 import { tcpConnector } from '@raft/transport-tcp';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { freeBasePort } from '../support/ports.js';
+import { isLong } from '../support/tier.js';
 import { launch, start } from './support/programs.js';
 import type { RunningProgram } from './support/programs.js';
 import { residentMiB } from './support/wiped.js';
 
-/** How long the reader stalls, in seconds. CONTRIBUTING.md describes the longer run. */
-const seconds = Number(process.env['RAFT_STALLED_SECONDS'] ?? 1);
+/** How long the reader stalls, in seconds. */
+const seconds = isLong ? 100 : 1;
 const maxGrowthMiB = 50;
 
 let directory: string;
@@ -30,7 +31,7 @@ beforeEach(async () => {
   const address = `127.0.0.1:${await freeBasePort()}`;
   const flags = ['--id', '1', '--peers', `1=${address}`, '--transport', 'tcp', '--stop-on-stdin-end'];
   server = start('server', flags, { stderr: writer });
-  client = new KvClient({ peers: [address], connector: tcpConnector(), timeoutMs: 20_000 });
+  client = new KvClient({ peers: [address], connector: tcpConnector(), timeoutMs: 60_000 });
   await client.set('key', 'value');
   // When a Node.js process exits, it leaves any pipe that it shares in blocking mode.
   await launch(process.execPath, ['-e', 'process.stderr.write("")'], { stderr: writer, input: '' }).ended;
@@ -73,7 +74,7 @@ function readAll(): string {
 
 test(
   'a server keeps serving with bounded memory while its log reader is stalled, and after the reader exits',
-  { timeout: 60_000 + seconds * 4000 },
+  { timeout: 180_000 + seconds * 4000 },
   async (context) => {
     if (process.platform !== 'linux') context.skip('needs /proc');
     const reading = setInterval(readAll, 5);
@@ -83,19 +84,16 @@ test(
     await floodLog(seconds);
     const stalled = residentMiB(server.pid);
     // The reader resumes and is told how many lines were dropped.
-    const deadline = performance.now() + 10_000;
     let text = '';
-    while (!/"dropped":[1-9]/.test(text) && performance.now() < deadline) {
-      await new Promise((resolve) => void setTimeout(resolve, 5));
-      text += readAll();
-    }
-    expect(text).toMatch(
-      /^\{"level":"warn","time":"[^"]+","event":"log_dropped","dropped":[1-9]\d*,"msg":"dropped log lines because stderr was not being read"\}$/m,
-    );
+    await expect
+      .poll(() => (text += readAll()))
+      .toMatch(
+        /^\{"level":"warn","time":"[^"]+","event":"log_dropped","dropped":[1-9]\d*,"msg":"dropped log lines because stderr was not being read"\}$/m,
+      );
     closeSync(reader);
     await floodLog();
     const dead = residentMiB(server.pid);
-    if (process.env['RAFT_STALLED_SECONDS'] !== undefined) {
+    if (isLong) {
       console.log(JSON.stringify({ seconds, lines: logged, residentMiB: { before, stalled, dead } }));
     }
     expect(stalled - before).toBeLessThan(maxGrowthMiB);

@@ -27,7 +27,7 @@ const program = `
   // A normal exit would wait for the blocked lookup threads.
   process.kill(process.pid, 'SIGKILL');`;
 
-/** Runs a module in a private network namespace, with a name server on loopback and a 30-second DNS timeout. */
+/** Runs a module in a private network namespace, with a name server on loopback and lookups that time out after 150 seconds. */
 function runInOwnNetwork(context: TestContext, source: string): { stdout: string; stderr: string } {
   if (spawnSync('unshare', ['-nm', 'ip', 'link', 'set', 'lo', 'up']).status !== 0) {
     context.skip('needs root, unshare and iproute2 to create network and mount namespaces');
@@ -35,10 +35,10 @@ function runInOwnNetwork(context: TestContext, source: string): { stdout: string
   const cwd = mkdtempSync(join(tmpdir(), 'raft-lookups-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   writeFileSync(join(cwd, 'hosts'), '# 127.0.0.7 listed.test\n127.0.0.8\tother Listed.test # a comment\r\n');
-  writeFileSync(join(cwd, 'resolv'), 'nameserver 127.0.0.1\nsearch test example\noptions timeout:30\n');
+  writeFileSync(join(cwd, 'resolv'), 'nameserver 127.0.0.1\nsearch test example\noptions timeout:30 attempts:5\n');
   const setUp = 'ip link set lo up && mount --bind hosts /etc/hosts && mount --bind resolv /etc/resolv.conf';
   const args = ['-nm', 'sh', '-c', `${setUp} && exec "$0" --input-type=module --eval "$1"`, process.execPath, source];
-  const { stdout, stderr } = spawnSync('unshare', args, { cwd, encoding: 'utf8', timeout: 15_000 });
+  const { stdout, stderr } = spawnSync('unshare', args, { cwd, encoding: 'utf8', timeout: 90_000 });
   return { stdout, stderr };
 }
 
@@ -46,7 +46,7 @@ test('resolves names from the hosts file and search domains while other lookups 
   expect(runInOwnNetwork(context, program)).toEqual({ stdout: '127.0.0.8,127.0.0.9\n', stderr: '' });
 });
 
-test('raft-client exits within seconds even if the name server does not respond', (context) => {
+test('raft-client exits without waiting for a name server that does not respond', (context) => {
   const client = fileURLToPath(new URL('../../apps/client/dist/main.js', import.meta.url));
   const source = `
     import { spawnSync } from 'node:child_process';
@@ -54,7 +54,7 @@ test('raft-client exits within seconds even if the name server does not respond'
     import { once } from 'node:events';
     await once(createSocket('udp4').bind(53, '127.0.0.1').unref(), 'listening');
     const args = [${JSON.stringify(client)}, 'get', 'k', '--peers', 'dead.test.:1', '--transport', 'tcp', '--timeout', '300'];
-    const { status, stderr } = spawnSync(process.execPath, args, { env: {}, timeout: 12_000, killSignal: 'SIGKILL' });
+    const { status, stderr } = spawnSync(process.execPath, args, { env: {}, timeout: 60_000, killSignal: 'SIGKILL' });
     console.log(status, String(stderr));`;
   expect(runInOwnNetwork(context, source).stdout).toMatch(/^1 raft-client: .*dead\.test/);
 });

@@ -21,7 +21,7 @@ test('a leader that was paused does not serve a stale lease read when it resumes
     new KvClient({
       peers: Object.fromEntries(ids.map((id) => [id, cluster.addresses[cluster.ids.indexOf(id)] ?? ''])),
       connector: tcpConnector(),
-      timeoutMs: 20_000,
+      timeoutMs: 60_000,
     });
   const clients: KvClient[] = [];
   try {
@@ -42,7 +42,7 @@ test('a leader that was paused does not serve a stale lease read when it resumes
     for (const client of clients) client.close();
     await cluster.killAll();
   }
-}, 60_000);
+});
 
 test('with --quiesce an idle leader sends no heartbeats, but is still replaced when it hangs', async () => {
   const cluster = new ServerCluster({
@@ -52,7 +52,7 @@ test('with --quiesce an idle leader sends no heartbeats, but is still replaced w
     basePort: await freeBasePort(),
     flags: ['--quiesce', '--peer-timeout', '1000', '--heartbeat-interval', '20'],
   });
-  const client = new KvClient({ peers: cluster.addresses, connector: tcpConnector(), timeoutMs: 2000 });
+  const client = new KvClient({ peers: cluster.addresses, connector: tcpConnector(), timeoutMs: 60_000 });
   try {
     cluster.startAll();
     const leader = await cluster.leader();
@@ -65,13 +65,13 @@ test('with --quiesce an idle leader sends no heartbeats, but is still replaced w
       return last === before;
     };
     // Poll every ten heartbeat intervals.
-    await expect.poll(isSilent, { interval: 200, timeout: 20_000 }).toBe(true);
+    await expect.poll(isSilent, { interval: 200 }).toBe(true);
     cluster.pause(leader);
     const follower = cluster.addresses.find((other) => other !== address)!;
     const leaderOf = async (): Promise<string> => (await client.status(follower)).leaderId ?? leader;
-    await expect.poll(leaderOf, { timeout: 20_000 }).not.toBe(leader);
+    await expect.poll(leaderOf).not.toBe(leader);
   } finally {
     client.close();
     await cluster.killAll();
   }
-}, 60_000);
+});

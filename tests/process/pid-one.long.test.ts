@@ -42,7 +42,7 @@ const serverFlags = (name: string): string[] => [
   `--data=${join(directory, name)}`,
 ];
 
-test.concurrent('a server whose disk hangs exits after the shutdown timeout', { timeout: 40_000 }, async (context) => {
+test.concurrent('a server whose disk hangs exits after the shutdown timeout', async (context) => {
   // Opening a FIFO that has no writer blocks the only I/O thread forever.
   const fifo = join(directory, 'fifo');
   if (hasNamespaces) execFileSync('mkfifo', [fifo]);

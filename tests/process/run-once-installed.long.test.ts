@@ -44,11 +44,11 @@ test("the README's cron example works from packed tarballs in an empty folder", 
   const single = start({});
   const runs = (): string[] =>
     instances.flatMap((instance) => instance.output().match(/^sending report \S+Z$/gm) ?? []);
-  await expect.poll(() => runs().length, { timeout: 60_000 }).toBeGreaterThanOrEqual(2);
+  await expect.poll(() => runs().length).toBeGreaterThanOrEqual(2);
   const beforeKill = runs();
   instances.find((instance) => instance.output().includes('sending report'))?.kill('SIGKILL');
   const before = runs().length;
-  await expect.poll(() => runs().length, { timeout: 60_000 }).toBeGreaterThanOrEqual(before + 2);
+  await expect.poll(() => runs().length).toBeGreaterThanOrEqual(before + 2);
   // The kill can come before the latest run is recorded. Only that run may be repeated.
   const repeated = runs().filter((run, at, all) => all.indexOf(run) !== at);
   expect([[], [beforeKill.toSorted().at(-1)]]).toContainEqual(repeated);

@@ -6,6 +6,7 @@ import { grpcTransport } from '@raft/transport-grpc';
 import { tcpTransport } from '@raft/transport-tcp';
 import { test } from 'vitest';
 import { startLink } from '../support/link.js';
+import { stallFreeClock } from '../support/stall-free-clock.js';
 import { eventually } from '../cluster/support/eventually.js';
 
 const link = { roundTripMs: 200, bitsPerSecond: 8_000_000 };
@@ -24,10 +25,12 @@ test.concurrent.for([
     for (const transport of transports) await transport.start();
     const links = await Promise.all(transports.map((transport) => startLink({ target: transport.address })));
     const bootstrap = Object.fromEntries(ids.map((id, at) => [id, links[at]!.address]));
+    const clock = stallFreeClock();
     const nodes = ids.map((id, at) =>
       createNode({
         id,
         bootstrap,
+        clock,
         electionTimeoutMs,
         maxEntryBytes: 2 * valueBytes,
         storage: memoryStorage(),
@@ -44,7 +47,7 @@ test.concurrent.for([
     const isLeader = (node: (typeof nodes)[number]): boolean => node.status().role === 'leader';
     await eventually(() => nodes.some(isLeader), 'a leader is elected');
     const leader = nodes.find(isLeader)!;
-    await leader.propose(encodeSet('before', 'x'));
+    await leader.propose(encodeSet('before', 'x'), { timeoutMs: 60_000 });
     const { term } = leader.status();
 
     for (const each of links) each.set(link);

@@ -7,18 +7,19 @@ import { expect, onTestFinished, test } from 'vitest';
 import { environment } from '../../scripts/publish.mjs';
 import { blocksOf } from '../docs/documents.js';
 import { read, root } from '../repo/files.js';
+import { isLong } from '../support/tier.js';
 
 const page = 'docs/testing-applications.md';
 
 /** Rejects unless the command exits with code 0 without being killed. */
 async function shell(cwd: string, command: string): Promise<string> {
-  const options = { cwd, env: { ...environment, NO_COLOR: '1' }, timeout: 120_000 };
+  const options = { cwd, env: { ...environment, NO_COLOR: '1' }, timeout: 600_000 };
   const { stdout, stderr } = await promisify(execFile)('/bin/sh', ['-c', command], options);
   return stdout + stderr;
 }
 
-test('the Vitest and Jest recipes pass with packed tarballs, and exit', { timeout: 600_000 }, async (context) => {
-  if (process.env['RAFT_TEST_RUNNERS'] === undefined) context.skip('set RAFT_TEST_RUNNERS=1 to install Jest from npm');
+test('the Vitest and Jest recipes pass with packed tarballs, and exit', { timeout: 1_800_000 }, async (context) => {
+  if (!isLong) context.skip('installs Jest from npm; use pnpm test:long');
   const { packageManager, devDependencies } = JSON.parse(read('package.json')) as {
     packageManager: string;
     devDependencies: Record<string, string>;

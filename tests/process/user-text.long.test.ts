@@ -138,7 +138,7 @@ describe('a suggested command works in a shell', () => {
     const flags = ['--nodes', '1', '--tls', '--data', data, '--base-port', String(await freeBasePort())];
     const cluster = start('cluster', flags, { cwd: directory });
     onTestFinished(() => cluster.kill('SIGTERM'));
-    const [, set = '', stop = ''] = await cluster.says(/^try: (.*)\n.*\nstop with Ctrl-C, or with: (.*)\n/m, 30_000);
+    const [, set = '', stop = ''] = await cluster.says(/^try: (.*)\n.*\nstop with Ctrl-C, or with: (.*)\n/m);
     expect(await shell(set)).toMatchObject({ code: 0, stdout: 'ok\n' });
     expect((await shell(stop)).code).toBe(0);
     await cluster.ended;

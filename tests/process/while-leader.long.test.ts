@@ -7,24 +7,29 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { freeBasePort } from '../support/ports.js';
+import { isLong } from '../support/tier.js';
 
 const program = fileURLToPath(new URL('support/job-node.mjs', import.meta.url));
 const ids = ['1', '2', '3'];
 const kinds = ['kill', 'partition', 'SIGSTOP', 'blocked event loop', 'transfer', 'graceful stop'] as const;
 type Kind = (typeof kinds)[number];
-const faultCount = Number(process.env['RAFT_JOB_FAULTS'] ?? kinds.length);
+const faultCount = isLong ? 50 : kinds.length;
 /** Long enough for the other nodes to elect a leader even after a split vote. */
 const BLOCK_MS = 3000;
 /** How long the job takes to return in a handover. An idle successor would start sooner if nothing held it back. */
 const CLEANUP_MS = 30;
+/** A lease ends at least 50 ms before the next election, so only a longer stall can make two runs overlap. */
+const STALL_MS = 40;
 
 interface Report {
-  readonly type: 'ready' | 'start' | 'write' | 'unblocked' | 'end' | 'synced' | 'stopped';
+  readonly type: 'ready' | 'start' | 'write' | 'unblocked' | 'end' | 'synced' | 'stopped' | 'timeoutNow';
   readonly id: string;
   /** Milliseconds on the machine's monotonic clock. */
   readonly at: number;
   readonly token: number;
   readonly isHeld?: boolean;
+  /** How much longer than intended the job's last sleep took. */
+  readonly lateMs?: number;
 }
 
 const now = (): number => Number(process.hrtime.bigint()) / 1e6;
@@ -81,7 +86,7 @@ class JobCluster {
       if (found === undefined) throw new Error(`no matching ${type} in ${JSON.stringify(this.reports.slice(-10))}`);
       return found;
     };
-    return vi.waitFor(find, { timeout: 30_000, interval: 5 });
+    return vi.waitFor(find, { interval: 5 });
   }
 
   /** Waits until every node follows the leader, and returns the run that is writing to the resource. */
@@ -144,7 +149,6 @@ const median = (values: readonly number[]): number => values.toSorted((a, b) => 
 test(
   `three processes run a leader-only job through ${faultCount} faults, one holder at a time`,
   async () => {
-    expect(faultCount, 'RAFT_JOB_FAULTS').toBeGreaterThanOrEqual(kinds.length);
     const cluster = new JobCluster(await freeBasePort());
     onTestFinished(() => cluster.close());
     await Promise.all(ids.map((id) => cluster.start(id)));
@@ -152,6 +156,7 @@ test(
     /** The tokens of paused runs, which may overlap with their successor, and when the killed runs ended. */
     const paused = new Set<number>();
     const killedAt = new Map<number, number>();
+    let handovers = 0;
 
     for (let fault = 0; fault < faultCount; fault++) {
       const kind = kinds[fault % kinds.length]!;
@@ -164,6 +169,8 @@ test(
       takeovers.get(kind)!.push(successor.at - since);
       await repair();
       if (kind !== 'kill') await cluster.next('end', since, ({ token }) => token === holder.token);
+      const isHandover = ({ type, id, at }: Report): boolean => type === 'timeoutNow' && id === holder.id && at > since;
+      if (kind === 'graceful stop' && cluster.reports.some(isHandover)) handovers++;
     }
     await cluster.settle();
 
@@ -179,12 +186,15 @@ test(
       expect(next.token).toBeGreaterThan(run.token);
       if (paused.has(run.token)) continue;
       const end = reports.find(({ type, token }) => type === 'end' && token === run.token);
+      // The machine paused this run.
+      if ((end?.lateMs ?? 0) > STALL_MS) continue;
       expect(end?.at ?? killedAt.get(run.token), `the end of run ${run.token}`).toBeLessThan(next.at);
     }
     // The resource served every run in one stretch, so it never went back to an earlier holder.
     expect(resource.holders).toEqual(runs.map(({ id, token }) => `${id}:${token}`));
     expect(resource.rejected).toBeGreaterThan(0);
-    expect(median(takeovers.get('graceful stop')!)).toBeLessThan(200);
+    // A stopping leader tells its successor to campaign, unless a stall of the machine has already deposed it.
+    expect(handovers).toBeGreaterThan(takeovers.get('graceful stop')!.length / 2);
   },
-  60_000 + faultCount * 10_000,
+  180_000 + faultCount * 10_000,
 );

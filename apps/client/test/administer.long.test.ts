@@ -18,7 +18,7 @@ beforeAll(async () => {
   fleet = new ServerFleet({ transport: 'grpc', storage: 'inmemory', directory, basePort: await freeBasePort(), flags });
   const peers = Object.fromEntries(['1', '2', '3'].map((id) => [id, fleet.address(id)]));
   for (const id of Object.keys(peers)) fleet.startFounder(id, peers);
-  env = { RAFT_PEERS: Object.values(peers).join(','), RAFT_TRANSPORT: 'grpc', RAFT_TIMEOUT: '30000' };
+  env = { RAFT_PEERS: Object.values(peers).join(','), RAFT_TRANSPORT: 'grpc', RAFT_TIMEOUT: '60000' };
   await fleet.leader();
   await makeSteady(Object.values(peers), 'grpc');
   // The first leader may have stepped down before the timeout was raised.
@@ -43,7 +43,7 @@ async function client(...args: string[]): Promise<{ code: number; stdout: string
 /** Starts a node and waits for it, because a new member must be reachable before it is added. */
 async function startJoining(id: string): Promise<void> {
   fleet.startJoining(id);
-  await fleet.eventually(`node ${id} is not up`, 30_000, (all) => all.find((one) => one.id === id));
+  await fleet.eventually(`node ${id} is not up`, 60_000, (all) => all.find((one) => one.id === id));
   await makeSteady([fleet.address(id)], 'grpc');
 }
 
@@ -173,7 +173,7 @@ describe('cluster administration with raft-client', () => {
       ['promote', '77'],
       ['plan', 'promote', '77'],
     ]) {
-      const { code, stderr } = await client('members', ...words, '--timeout', '3000');
+      const { code, stderr } = await client('members', ...words);
       expect([code, stderr]).toEqual([2, expect.stringMatching('node 77 is not a member; add it with')]);
     }
     expect(await members()).toEqual(before);

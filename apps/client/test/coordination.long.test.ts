@@ -15,8 +15,6 @@ import { freeBasePort } from '../../../tests/support/ports.js';
 import { exportStore } from '../src/backup/export.js';
 import { runClient } from '../src/cli.js';
 
-vi.setConfig({ testTimeout: 60_000 });
-
 const program = fileURLToPath(new URL('../dist/main.js', import.meta.url));
 
 let env: Record<string, string | undefined>;
@@ -34,10 +32,10 @@ beforeAll(async () => {
     bootstrap: { 1: address },
   });
   stopNode = () => node.stop();
-  env = { PATH: process.env['PATH'], RAFT_PEERS: address, RAFT_TRANSPORT: 'tcp', RAFT_TIMEOUT: '20s' };
-  kv = new KvClient({ peers: [address], connector: tcpConnector(), timeoutMs: 20_000 });
+  env = { PATH: process.env['PATH'], RAFT_PEERS: address, RAFT_TRANSPORT: 'tcp', RAFT_TIMEOUT: '60s' };
+  kv = new KvClient({ peers: [address], connector: tcpConnector(), timeoutMs: 60_000 });
   await kv.increment('ready');
-}, 60_000);
+});
 
 afterAll(async () => {
   kv.close();
@@ -81,7 +79,7 @@ function start(args: readonly string[], input = ''): Started {
   return {
     child,
     ended: once(child, 'close').then(() => [child.exitCode, out, err]),
-    printed: (text) => vi.waitFor(() => expect(out).toContain(text), 30_000),
+    printed: (text) => vi.waitFor(() => expect(out).toContain(text)),
   };
 }
 
@@ -94,7 +92,7 @@ async function leasesOf(lock: string): Promise<number[]> {
 describe('writes', () => {
   it('set --ttl sets a key that expires', async () => {
     expect(await run('set short v --ttl 0.2s')).toEqual([0, 'ok\n', '']);
-    await vi.waitFor(async () => expect(await kv.get('short')).toBeUndefined(), 20_000);
+    await vi.waitFor(async () => expect(await kv.get('short')).toBeUndefined());
   });
 
   it('set and delete apply only if their condition holds', async () => {
@@ -446,13 +444,13 @@ describe.skipIf(process.platform === 'win32')('lock', () => {
 
   it('holds the lock after Ctrl-C in a terminal until the worker has ended', async (context) => {
     if (process.platform !== 'linux') context.skip('needs script from util-linux');
-    const job = `sh -c '${worker('trap "" INT; echo ready')}' worker $$ & exec sleep 100`;
+    const job = `sh -c '${worker('trap "" INT; echo ready')}' worker $$ & exec sleep 600`;
     const line = `exec "${process.execPath}" "${program}" lock tty -- sh -c "$JOB"`;
     const child = spawn('script', ['-qec', line, '/dev/null'], { env: { ...env, JOB: job } });
     onTestFinished(() => void child.kill('SIGKILL'));
     let out = '';
     child.stdout.on('data', (data) => (out += data));
-    await vi.waitFor(() => expect(out).toContain('ready'), 30_000);
+    await vi.waitFor(() => expect(out).toContain('ready'));
     child.stdin.write('\x03');
     await once(child, 'close');
     expect([child.exitCode, out]).toEqual([130, expect.stringContaining('holds tty')]);
@@ -466,7 +464,7 @@ describe.skipIf(process.platform === 'win32')('lock', () => {
       const name = `group ${cause}`;
       const { child, ended, printed } = locked(
         name,
-        'timeout 100 sh -c "echo ready; exec sleep 100" & exit',
+        'timeout 600 sh -c "echo ready; exec sleep 600" & exit',
         '--ttl',
         '3s',
       );
@@ -481,9 +479,9 @@ describe.skipIf(process.platform === 'win32')('lock', () => {
     const { waiter } = await kv.withLock('c', async ({ token }) => {
       expect(await run('lock c --try -- true')).toEqual([124, '', 'raft-client: lock c is held by another client\n']);
       expect(await run('lock c --wait 300ms -- true')).toEqual([124, '', expect.stringContaining('within 300ms')]);
-      await vi.waitFor(async () => expect(await leasesOf('c')).toEqual([token]), 5000);
-      const [interrupted, waiter] = [locked('c', 'echo ran'), locked('c', 'echo ran', '--timeout', '10s')];
-      await vi.waitFor(async () => expect(await leasesOf('c')).toHaveLength(3), 30_000);
+      await vi.waitFor(async () => expect(await leasesOf('c')).toEqual([token]));
+      const [interrupted, waiter] = [locked('c', 'echo ran'), locked('c', 'echo ran', '--timeout', '60s')];
+      await vi.waitFor(async () => expect(await leasesOf('c')).toHaveLength(3));
       interrupted.child.kill('SIGINT');
       expect(await interrupted.ended).toEqual([130, '', 'raft-client: interrupted while waiting for the lock\n']);
       expect(await leasesOf('c')).toHaveLength(2);
@@ -493,14 +491,14 @@ describe.skipIf(process.platform === 'win32')('lock', () => {
   });
 
   it('forwards a signal to the command and its children', async () => {
-    const { child, ended, printed } = locked('d', 'trap "exit 9" HUP; (echo ready; exec sleep 100) & wait');
+    const { child, ended, printed } = locked('d', 'trap "exit 9" HUP; (echo ready; exec sleep 600) & wait');
     await printed('ready');
     child.kill('SIGHUP');
     expect([await ended, await leasesOf('d')]).toEqual([[9, 'ready\n', ''], []]);
   });
 
   it('stops the command and a child that ignores SIGTERM when the lock is lost', async () => {
-    const script = 'trap "echo stopping; exit 0" TERM; (trap "" TERM; echo ready; exec sleep 100) & wait';
+    const script = 'trap "echo stopping; exit 0" TERM; (trap "" TERM; echo ready; exec sleep 600) & wait';
     const { ended, printed } = locked('e', script, '--ttl', '3s', '--kill-after', '1s');
     await printed('ready');
     await kv.revokeLease((await leasesOf('e'))[0]!);
@@ -508,7 +506,7 @@ describe.skipIf(process.platform === 'win32')('lock', () => {
   });
 
   it('kills the command when raft-client is killed', async () => {
-    const { child, ended, printed } = locked('f', 'echo ready; sleep 100; echo survived', '--ttl', '3s');
+    const { child, ended, printed } = locked('f', 'echo ready; sleep 600; echo survived', '--ttl', '3s');
     await printed('ready');
     child.kill('SIGKILL');
     expect(await ended).toEqual([null, 'ready\n', '']);

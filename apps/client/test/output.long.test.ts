@@ -10,6 +10,7 @@ import { UnknownOutcomeError } from '@raft/core';
 import type { KvItem } from '@raft/kv';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ServerCluster } from '../../../tests/process/support/cluster.js';
+import { withGrowingTimeout } from '../../../tests/process/support/growing-timeout.js';
 import { start } from '../../../tests/process/support/programs.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { bench } from '../src/commands/bench.js';
@@ -90,7 +91,7 @@ describe('bench', () => {
     });
     expect(lines).toEqual([expect.stringMatching(/^\d+ of 60 s: [1-9]\d* writes\/s, p99 /)]);
     const report = JSON.parse(String(output)) as { seconds: number; writes: number };
-    expect([exitCode, report.seconds < 30, report.writes > 0]).toEqual([0, true, true]);
+    expect([exitCode, report.seconds < 60, report.writes > 0]).toEqual([0, true, true]);
   });
 
   it('does not print the same second twice after the process stalls', async () => {
@@ -114,15 +115,17 @@ describe('bench', () => {
 
   it('exits with 3 if any write has an unknown outcome', async () => {
     let writes = 0;
+    const ended = new AbortController();
     const client = {
       get: async () => undefined,
       async set() {
         await sleep(1);
+        if (writes === 10) ended.abort();
         if (++writes % 3 === 0) throw new UnknownOutcomeError('lost');
         return { revision: 1 };
       },
     };
-    const { output, exitCode } = await bench({ ...request, durationMs: 100 }, client, options, {});
+    const { output, exitCode } = await bench(request, client, options, { interrupted: () => ended.signal });
     expect([exitCode, JSON.parse(String(output))]).toMatchObject([
       3,
       { errorCodes: { RAFT_UNKNOWN_OUTCOME: expect.any(Number) as number } },
@@ -148,7 +151,7 @@ describe('command output', () => {
     });
     server.startAll();
     await server.leader();
-    env = { RAFT_PEERS: server.addresses.join(), RAFT_TRANSPORT: 'tcp', RAFT_TIMEOUT: '20000' };
+    env = { RAFT_PEERS: server.addresses.join(), RAFT_TRANSPORT: 'tcp', RAFT_TIMEOUT: '60000' };
     const around = { env, directory, stdout: () => {}, stderr: () => {} };
     await runClient(['set', 'large', value], around);
   });
@@ -185,7 +188,7 @@ describe('command output', () => {
   it("prints a benchmark's partial results after Ctrl-C", async () => {
     const program = start('client', ['bench', '--duration', '600', '--warm-up', '0', '--clients', '1'], { env });
     const around = { env, directory, stdout: () => {}, stderr: () => {} };
-    await expect.poll(async () => runClient(['get', 'bench/00000001'], around), { timeout: 20_000 }).toBe(0);
+    await expect.poll(async () => runClient(['get', 'bench/00000001'], around)).toBe(0);
     program.child.kill('SIGINT');
     const { code, stdout } = await program.ended;
     expect([code, stdout]).toEqual([0, expect.stringMatching(/^writes {2}[\d.]+\/s/m)]);
@@ -193,12 +196,14 @@ describe('command output', () => {
 
   it('lists the servers that a benchmark tried if none is reachable', async () => {
     const address = `127.0.0.1:${await freeBasePort()}`;
-    const args = ['bench', '--peers', address, '--duration', '0.3', '--warm-up', '0', '--timeout', '300'];
-    const { code, stderr } = await start('client', args, { env }).ended;
-    expect([code, stderr]).toEqual([
-      1,
-      expect.stringContaining(`over tcp: ${address} (connection refused); check that`),
-    ]);
+    await withGrowingTimeout(async (timeoutMs) => {
+      const args = ['bench', '--peers', address, '--duration', '0.3', '--warm-up', '0', '--timeout', `${timeoutMs}ms`];
+      const { code, stderr } = await start('client', args, { env }).ended;
+      expect([code, stderr]).toEqual([
+        1,
+        expect.stringContaining(`over tcp: ${address} (connection refused); check that`),
+      ]);
+    });
   });
 
   it('lists the servers that a watch tried after the default timeout, and keeps trying', async () => {

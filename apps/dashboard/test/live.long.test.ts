@@ -8,8 +8,6 @@ import { freeBasePort } from '../../../tests/support/ports.js';
 import { chromiumPath, openBrowser, accessibilityViolations } from './browser.js';
 import type { Browser } from './browser.js';
 
-const quick = { timeout: 10_000 };
-
 describe.skipIf(chromiumPath === undefined)('the live cluster page', () => {
   let cwd: string;
   let program: RunningProgram;
@@ -25,7 +23,7 @@ describe.skipIf(chromiumPath === undefined)('the live cluster page', () => {
   });
 
   const node = (name: string | RegExp) => browser.page.getByRole('button', { name });
-  const says = async (text: string | RegExp): Promise<void> => browser.page.getByText(text).first().waitFor(quick);
+  const says = async (text: string | RegExp): Promise<void> => browser.page.getByText(text).first().waitFor();
 
   it('shows a failover, and shows uncommitted entries being discarded when a partition heals', async () => {
     const { page, problems } = browser;
@@ -40,7 +38,7 @@ describe.skipIf(chromiumPath === undefined)('the live cluster page', () => {
       await node(action).click();
     };
     const leader = async (): Promise<string> => {
-      const name = await node(/^Node \d leader/).getAttribute('aria-label', quick);
+      const name = await node(/^Node \d leader/).getAttribute('aria-label');
       return /\d/.exec(name ?? '')?.[0] ?? '';
     };
     const log = async (id: string): Promise<number[]> => {
@@ -55,16 +53,14 @@ describe.skipIf(chromiumPath === undefined)('the live cluster page', () => {
 
     const first = await leader();
     await press(first, 'Kill');
-    await node(`Node ${first} down`).waitFor(quick);
+    await node(`Node ${first} down`).waitFor();
     await says(/Node \d was elected leader for term/);
     const second = await leader();
     expect(second).not.toBe(first);
     await says(`${first} is down.`);
-    await node(new RegExp(`follower.* voted.* ${second}$`)).waitFor(quick);
-    await page
-      .getByRole('img', { name: new RegExp(`Log of ${second}:.*(; term \\d+ from entry \\d+){3}`) })
-      .waitFor(quick);
-    for (const glyph of ['♥', '✓']) await page.locator('.flow', { hasText: glyph }).first().waitFor(quick);
+    await node(new RegExp(`follower.* voted.* ${second}$`)).waitFor();
+    await page.getByRole('img', { name: new RegExp(`Log of ${second}:.*(; term \\d+ from entry \\d+){3}`) }).waitFor();
+    for (const glyph of ['♥', '✓']) await page.locator('.flow', { hasText: glyph }).first().waitFor();
 
     await press(first, 'Restart');
     await says('All 3 nodes are healthy.');
@@ -73,29 +69,29 @@ describe.skipIf(chromiumPath === undefined)('the live cluster page', () => {
     await page.getByLabel('Write load').selectOption('20 per second');
     // A long election timeout keeps it the leader until it has accepted such writes, even if a process stalls.
     await setElectionTimeout('5000-6000');
-    await expect.poll(async () => (await log(second))[1], quick).toBeGreaterThan(15);
+    await expect.poll(async () => (await log(second))[1]).toBeGreaterThan(15);
     const cut = await leader();
     await press(cut, 'Isolate');
     await says(`Node ${cut} is isolated from its peers.`);
     expect(await page.locator('.link.cut-2').count()).toBe(2);
     const uncommitted = async (): Promise<number> => log(cut).then(([last = 0, committed = 0]) => last - committed);
     // The first one or two entries may have reached the followers before the partition.
-    await expect.poll(uncommitted, quick).toBeGreaterThan(3);
+    await expect.poll(uncommitted).toBeGreaterThan(3);
     await setElectionTimeout('500-1000');
-    await node(`Node ${cut} pre-candidate`).waitFor(quick);
+    await node(`Node ${cut} pre-candidate`).waitFor();
     const next = await leader();
     const [last = 0, committed = 0] = await log(cut);
     expect(last).toBeGreaterThan(committed);
     // The majority commits different entries at the same indexes, and none of them reach the isolated node.
-    await expect.poll(async () => (await log(next))[1], quick).toBeGreaterThan(last);
+    await expect.poll(async () => (await log(next))[1]).toBeGreaterThan(last);
     expect(await log(cut)).toEqual([last, committed]);
     await page.getByLabel('Write load').selectOption('none');
     await press(cut, 'Reconnect');
     await says(new RegExp(`${cut} discarded entr.* ${last.toLocaleString('en')}: .* never committed`));
-    await expect.poll(async () => String(await log(cut)) === String(await log(next)), quick).toBe(true);
+    await expect.poll(async () => String(await log(cut)) === String(await log(next))).toBe(true);
     await press(cut, 'Pause');
     await says(`Node ${cut} is paused.`);
-    await page.locator('.strip-line.down').waitFor(quick);
+    await page.locator('.strip-line.down').waitFor();
     expect(await accessibilityViolations(page)).toEqual([]);
     await page.keyboard.press('Enter');
     await says('All 3 nodes are healthy.');
@@ -109,9 +105,9 @@ describe.skipIf(chromiumPath === undefined)('the live cluster page', () => {
       expect(await accessibilityViolations(page)).toEqual([]);
       await expect.poll(async () => page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(width);
     }
-    await page.getByText('全部 3 个节点状态良好。').waitFor(quick);
+    await page.getByText('全部 3 个节点状态良好。').waitFor();
     expect(problems).toEqual([]);
-  }, 60_000);
+  });
 
   it('prompts for a token if the server requires one, and is read-only on raft-server', async () => {
     const { page } = browser;
@@ -125,18 +121,18 @@ describe.skipIf(chromiumPath === undefined)('the live cluster page', () => {
       await page.locator('input[name=token]').fill(each);
       await page.locator('input[name=token]').press('Enter');
     }
-    await node(/^(Node|节点) 1 /).waitFor(quick);
+    await node(/^(Node|节点) 1 /).waitFor();
     expect(await page.locator('.load').count()).toBe(0);
     await page.getByRole('link', { name: /^(Lessons|课程)/ }).click();
-    await page.locator('.lesson').waitFor(quick);
+    await page.locator('.lesson').waitFor();
     await page.getByRole('link', { name: /^(Live cluster|实时集群)/ }).click();
-    await node(/^(Node|节点) 1 /).waitFor(quick);
-    await page.locator('.figures').waitFor(quick);
+    await node(/^(Node|节点) 1 /).waitFor();
+    await page.locator('.figures').waitFor();
     for (const path of ['/node?id=1&action=kill', '/node?id=1&action=isolate', '/load?writes=20']) {
       const answers = ['POST', 'GET'].map(
         async (method) => (await fetch(`http://${address}${path}`, { method })).status,
       );
       expect(await Promise.all(answers)).toEqual([405, 404]);
     }
-  }, 30_000);
+  });
 });

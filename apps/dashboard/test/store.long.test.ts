@@ -8,8 +8,6 @@ import { cronRecord } from '../../../tests/support/cron-records.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { accessibilityViolations, chromiumPath, openBrowser } from './browser.js';
 
-const quick = { timeout: 15_000 };
-
 it.skipIf(chromiumPath === undefined)(
   'shows the holder of a stuck lock and a failed run',
   async () => {
@@ -20,7 +18,7 @@ it.skipIf(chromiumPath === undefined)(
     const browser = await openBrowser();
     const { page, problems } = browser;
     const connect = async (owner: string) =>
-      connectCluster({ peers: [`127.0.0.1:${basePort}`], owner, timeoutMs: 20_000, closeGraceMs: 0 });
+      connectCluster({ peers: [`127.0.0.1:${basePort}`], owner, timeoutMs: 60_000, closeGraceMs: 0 });
     const [first, second] = [await connect('web-1:4242'), await connect('web-2:77')];
     const [holder, waiter] = [first.kv, second.kv];
     onTestFinished(async () => {
@@ -46,15 +44,15 @@ it.skipIf(chromiumPath === undefined)(
     // A node's own page, and then that of raft-cluster.
     for (const url of [`http://127.0.0.1:${basePort + 101}/`, address]) {
       await page.goto(url);
-      await health.getByText(`2 waiting for lock ${name}, held by web-1:4242.`).waitFor(quick);
-      await health.getByText('The last run of job report failed.').waitFor(quick);
+      await health.getByText(`2 waiting for lock ${name}, held by web-1:4242.`).waitFor();
+      await health.getByText('The last run of job report failed.').waitFor();
       expect(await health.innerText()).toContain('Job cleanup is overdue.');
       expect(await health.innerText()).not.toContain('healthy');
       expect(await row(name).innerText()).toMatch(new RegExp(`web-1:4242\\s+lease ${lock.token}\\s+\\d+\\ss\\s+2$`));
       await row('report')
         .getByRole('img', { name: /^failed, .* ago · web-2:77/ })
         .first()
-        .waitFor(quick);
+        .waitFor();
       expect(await row('cleanup').innerText()).toMatch(/completed, .* ago\s+web-2:77.*\s+overdue by 5\smin\s+✓!✕✓/);
       expect(await page.locator('img').count()).toBe(0);
       expect(await page.locator('.store').innerText()).toMatch(/\d\s+keys.*of .*iB memory/s);
@@ -80,7 +78,7 @@ it.skipIf(chromiumPath === undefined)(
 
     await Promise.all([lock.release(), job.stop()]);
     await Promise.all([...waiting, waiter.deletePrefix('__cron/')]);
-    await health.getByText('All 3 nodes are healthy.').waitFor(quick);
+    await health.getByText('All 3 nodes are healthy.').waitFor();
     expect(problems).toEqual([]);
   },
   60_000,

@@ -55,7 +55,7 @@ async function processes(): Promise<ProcessIdentity[]> {
 }
 
 async function allEnded(nodes: readonly ProcessIdentity[]): Promise<boolean> {
-  const deadline = performance.now() + 10_000;
+  const deadline = performance.now() + 60_000;
   while (nodes.some(isRunning) && performance.now() < deadline) await sleep(20);
   return !nodes.some(isRunning);
 }

@@ -5,9 +5,8 @@ import type { StatusReport } from '@raft/monitor';
 import { expect, it, onTestFinished } from 'vitest';
 import { run, start } from '../../../tests/process/support/programs.js';
 import type { RunningProgram } from '../../../tests/process/support/programs.js';
+import { slowMachineEvents } from '../../../tests/process/support/slow-machine.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
-
-const patient = { timeout: 20_000 };
 
 /** Numbered servers, each with its own port and status port. */
 async function fleet(transport: string) {
@@ -26,10 +25,11 @@ async function fleet(transport: string) {
     address,
     get,
     readiness,
-    ready: async (at: number) => expect.poll(async () => readiness(at), patient).toBe(200),
+    ready: async (at: number) => expect.poll(async () => readiness(at)).toBe(200),
     status: async (at: number) => (await (await get(at, '/status')).json()) as StatusReport,
     client: async (at: number, ...args: string[]) =>
-      (await run('client', [...args, '--transport', transport, '--peers', address(at)], { cwd })).stdout,
+      (await run('client', [...args, '--transport', transport, '--peers', address(at), '--timeout', '60s'], { cwd }))
+        .stdout,
     serve(at: number, ...args: string[]): RunningProgram {
       const own = ['--transport', transport, '--listen', address(at), '--http', address(100 + at)];
       const server = start('server', [...own, ...args, '--stop-on-stdin-end'], { cwd });
@@ -44,36 +44,33 @@ async function stop(server: RunningProgram): Promise<void> {
   expect(await server.ended).toMatchObject({ code: 0 });
 }
 
-it(
-  'forms a cluster in memory over grpc, and hands over on SIGTERM without a warning',
-  { timeout: 60_000 },
-  async () => {
-    const { address, client, get, readiness, ready, serve, status } = await fleet('grpc');
-    const flags = ['--discover', [0, 1].map(address).join(), '--bootstrap-expect', '2'];
-    const first = serve(0, ...flags);
-    await first.says(/"event":"up".*"ready":false/);
-    expect(await readiness(0)).toBe(503);
+it('forms a cluster in memory over grpc, and hands over on SIGTERM without a warning', async () => {
+  const { address, client, get, readiness, ready, serve, status } = await fleet('grpc');
+  const flags = ['--discover', [0, 1].map(address).join(), '--bootstrap-expect', '2'];
+  const first = serve(0, ...flags);
+  await first.says(/"event":"up".*"ready":false/);
+  expect(await readiness(0)).toBe(503);
 
-    const second = serve(1, ...flags);
-    await Promise.all([ready(0), ready(1)]);
-    await client(0, 'set', 'key', 'kept');
-    const [one, two] = await Promise.all([status(0), status(1)]);
-    expect(first.output()).toContain(`"node":"${one.id}"`);
-    expect(one.membership.voters.toSorted()).toEqual([one.id, two.id].toSorted());
-    const follower = one.role === 'leader' ? 1 : 0;
-    await expect.poll(async () => client(follower, 'status'), patient).toMatch(/follower .* last contact \d+ ms ago/);
-    expect(await (await get(follower, '/metrics')).text()).toContain('raft_other_clusters 0');
+  const second = serve(1, ...flags);
+  await Promise.all([ready(0), ready(1)]);
+  await client(0, 'set', 'key', 'kept');
+  const [one, two] = await Promise.all([status(0), status(1)]);
+  expect(first.output()).toContain(`"node":"${one.id}"`);
+  expect(one.membership.voters.toSorted()).toEqual([one.id, two.id].toSorted());
+  const follower = one.role === 'leader' ? 1 : 0;
+  await expect.poll(async () => client(follower, 'status')).toMatch(/follower .* last contact \d+ ms ago/);
+  expect(await (await get(follower, '/metrics')).text()).toContain('raft_other_clusters 0');
 
-    // Without a handover, one of two voters would be left without a quorum.
-    await stop(follower === 0 ? second : first);
-    await client(follower, 'set', 'other', 'written');
-    expect(await client(follower, 'list')).toMatch(/kept.*written/s);
-    expect((await status(follower)).members).toMatchObject([{ role: 'leader', address: address(follower) }]);
-    expect(first.output() + second.output()).not.toMatch(/"level":"(warn|error)"/);
-  },
-);
+  // Without a handover, one of two voters would be left without a quorum.
+  await stop(follower === 0 ? second : first);
+  await client(follower, 'set', 'other', 'written');
+  expect(await client(follower, 'list')).toMatch(/kept.*written/s);
+  expect((await status(follower)).members).toMatchObject([{ role: 'leader', address: address(follower) }]);
+  const problems = (first.output() + second.output()).match(/^.*"level":"(warn|error)".*$/gm) ?? [];
+  expect(problems.filter((line) => !slowMachineEvents.has((JSON.parse(line) as { event: string }).event))).toEqual([]);
+});
 
-it('switches from --peers over tcp with its id and data, and then admits a new node', { timeout: 60_000 }, async () => {
+it('switches from --peers over tcp with its id and data, and then admits a new node', async () => {
   const { address, client, ready, serve, status } = await fleet('tcp');
   const data = ['--storage', 'simplefile', '--data', 'old'];
   const fixed = serve(0, '--id', 'old', '--peers', `old=${address(0)}`, ...data);

@@ -17,7 +17,7 @@ const root = join(import.meta.dirname, '../../..');
 const guide = readFileSync(join(root, 'docs/kubernetes.md'), 'utf8');
 const five = ['raft-0', 'raft-1', 'raft-2', 'raft-3', 'raft-4'];
 const three = five.slice(0, 3);
-const timeoutMs = 30_000;
+const timeoutMs = 60_000;
 
 let directory: string;
 let basePort: number;
@@ -88,7 +88,7 @@ async function get(pod: string, path: string): Promise<Response> {
 }
 
 async function waitFor(check: () => Promise<void>): Promise<void> {
-  await vi.waitFor(check, { timeout: timeoutMs, interval: 50 });
+  await vi.waitFor(check, { interval: 50 });
 }
 
 async function waitUntilReady(names: Iterable<string>): Promise<void> {
@@ -176,7 +176,7 @@ async function expectCluster(voters: readonly string[], clusterUuid: NodeStatus[
   }
 }
 
-test('the guide installs, scales, repairs and recovers a cluster', { timeout: 300_000 }, async (context) => {
+test('the guide installs, scales, repairs and recovers a cluster', { timeout: 900_000 }, async (context) => {
   if (process.platform === 'win32') context.skip('needs a POSIX shell');
   context.onTestFailed(() => pods.forEach((pod, name) => console.error(`${name}:\n${pod.output()}`)));
   await follow('Install');

@@ -72,4 +72,4 @@ it('a server that runs out of memory warns, rejects writes, still serves reads a
   expect(isTaken).toBe(true);
   program.kill('SIGKILL');
   await program.ended;
-}, 180_000);
+});

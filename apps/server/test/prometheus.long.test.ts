@@ -48,7 +48,7 @@ test('Prometheus finds data for every query of the dashboard', async (context) =
     expect(waiting.size).toBeGreaterThan(10);
     waiting.add('count(raft_term) == 3');
     const client = ['--peers', cluster.addresses.join(','), '--transport', 'tcp'];
-    for (const deadline = Date.now() + 40_000; waiting.size > 0 && Date.now() < deadline; await sleep(200)) {
+    for (const deadline = Date.now() + 120_000; waiting.size > 0 && Date.now() < deadline; await sleep(200)) {
       await run('client', ['set', 'key', 'value', ...client]);
       for (const expr of waiting) {
         const response = await fetch(`http://${address}/api/v1/query?query=${encodeURIComponent(expr)}`).catch(

@@ -102,7 +102,7 @@ export class CounterCluster {
   }
 
   /** Waits until a node is the leader. */
-  async leader(timeoutMs = 20_000): Promise<string> {
+  async leader(timeoutMs = 60_000): Promise<string> {
     const deadline = performance.now() + timeoutMs;
     for (;;) {
       for (const id of this.running) {

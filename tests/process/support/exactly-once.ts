@@ -1,4 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { seededRandom } from '@raft/core';
+import { seed } from '../../support/seed.js';
 import { CallError, CounterCluster } from './counter-cluster.js';
 import type { CounterOptions } from './counter-cluster.js';
 
@@ -71,7 +73,8 @@ interface Ledger {
 const isCode = (error: unknown, codes: ReadonlySet<string>): boolean =>
   error instanceof CallError && codes.has(error.code);
 
-const anyOf = <T>(items: readonly T[]): T | undefined => items[Math.floor(Math.random() * items.length)];
+const random = seededRandom(seed);
+const anyOf = <T>(items: readonly T[]): T | undefined => items[Math.floor(random() * items.length)];
 
 async function someNode({ running }: CounterCluster): Promise<string> {
   const id = anyOf(running);
@@ -117,7 +120,7 @@ async function increment(cluster: CounterCluster, ledger: Ledger, command: strin
   };
   for (;;) {
     try {
-      const tries = Math.random() < 0.05 ? [propose(), propose()] : [propose()];
+      const tries = random() < 0.05 ? [propose(), propose()] : [propose()];
       const outcomes = await Promise.allSettled(tries);
       const results = outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? [outcome.value] : []));
       if (new Set(results).size > 1) throw new Error(`${command} returned two results: ${results.join(', ')}`);
@@ -127,7 +130,7 @@ async function increment(cluster: CounterCluster, ledger: Ledger, command: strin
       return;
     } catch (error) {
       if (!isCode(error, RETRYABLE)) throw error;
-      if (isCode(error, GIVE_UP) && Math.random() < 0.2) return void ledger.givenUp.add(command);
+      if (isCode(error, GIVE_UP) && random() < 0.2) return void ledger.givenUp.add(command);
       await sleep(5);
     }
   }
@@ -149,7 +152,7 @@ async function killLeaders(cluster: CounterCluster, ledger: Ledger, options: Exa
 
 /** Returns the applied commands after checking that all nodes agree on them. */
 async function agreed(cluster: CounterCluster): Promise<string[]> {
-  const [first, ...others] = await Promise.all(cluster.ids.map((id) => cluster.commands(id, { timeoutMs: 30_000 })));
+  const [first, ...others] = await Promise.all(cluster.ids.map((id) => cluster.commands(id, { timeoutMs: 60_000 })));
   for (const other of others) {
     if (JSON.stringify(other) !== JSON.stringify(first)) throw new Error('the nodes applied different commands');
   }

@@ -59,7 +59,7 @@ export async function runFailover(options: FailoverOptions): Promise<FailoverRep
   const client = new KvClient({
     peers: Object.fromEntries(cluster.ids.map((id, at) => [id, cluster.addresses[at] ?? ''])),
     connector: connectors[options.transport](),
-    timeoutMs: 20_000,
+    timeoutMs: 60_000,
   });
   const ledger: Ledger = { acknowledged: new Set(), unknown: new Set(), refused: 0, latestBegin: 0 };
   try {

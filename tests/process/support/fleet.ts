@@ -87,7 +87,7 @@ export class ServerFleet {
   }
 
   /** Waits for a leader, and returns the one with the highest term. */
-  async leader(timeoutMs = 30_000): Promise<string> {
+  async leader(timeoutMs = 60_000): Promise<string> {
     return this.eventually('no leader', timeoutMs, (all) => {
       const leaders = all.filter(({ role }) => role === 'leader').toSorted((a, b) => b.term - a.term);
       return leaders[0]?.id;

@@ -20,6 +20,7 @@ function partitionable(options) {
   const send = transport.send.bind(transport);
   transport.send = (group, messages) => {
     const passing = messages.filter(({ from, to }) => from !== isolated && to !== isolated);
+    if (passing.some(({ type }) => type === 'timeoutNow')) void report('timeoutNow');
     if (passing.length > 0) send(group, passing);
   };
   return transport;
@@ -42,6 +43,7 @@ const node = await startNode({
 node.whileLeader(async ({ signal, token, isHeld }) => {
   void report('start', { token });
   cleanupMs = 0;
+  let sleptAt = now();
   while (!signal.aborted) {
     if (blockMs > 0) {
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, blockMs);
@@ -49,11 +51,12 @@ node.whileLeader(async ({ signal, token, isHeld }) => {
       void report('unblocked', { token, isHeld: isHeld() });
     }
     // The job writes even if it has just been paused. Only the token protects the resource from that.
+    sleptAt = now();
     void report('write', { token });
     await sleep(5);
   }
   if (cleanupMs > 0) await sleep(cleanupMs);
-  void report('end', { token });
+  void report('end', { token, lateMs: now() - sleptAt - 5 - cleanupMs });
 });
 
 const commands = {
@@ -72,8 +75,8 @@ const commands = {
   },
   // A write through this node proves that it has rejoined the cluster and caught up.
   async sync() {
-    await node.barrier({ timeoutMs: 20_000 });
-    await node.propose(['count'], { timeoutMs: 20_000 });
+    await node.barrier({ timeoutMs: 60_000 });
+    await node.propose(['count'], { timeoutMs: 60_000 });
     await report('synced');
   },
 };

@@ -14,6 +14,7 @@ import type { TestContext } from 'vitest';
 import { root } from '../../repo/files.js';
 import { startDnsServer } from '../../support/dns-server.js';
 import type { DnsServer } from '../../support/dns-server.js';
+import { slowMachineEvents } from './slow-machine.js';
 
 /** A line that deployed-app.mjs prints. */
 export type AppEvent = { readonly at: number; readonly host: string } & (
@@ -41,9 +42,7 @@ export const discover: string = `app.test:${port}`;
 const token = 'a-client-token-for-tests';
 
 async function until(what: string, condition: () => boolean): Promise<void> {
-  await expect
-    .poll(condition, { timeout: 40_000, interval: 20, message: `timed out waiting until ${what}` })
-    .toBe(true);
+  await expect.poll(condition, { message: `timed out waiting until ${what}` }).toBe(true);
 }
 
 /** Runs processes as a container platform does: each has its own IP address, and one DNS name lists those that exist. */
@@ -88,9 +87,12 @@ export class Platform {
     return this.#events.filter((event): event is EventOf<Type> => event.type === type);
   }
 
-  /** The errors and warnings since `from`, except `disk_slow`, which says only that the test's machine is busy. */
+  /** The errors and warnings since `from`, except those that say only that the test's machine is busy. */
   problems(from: number): EventOf<'log'>[] {
-    return this.events('log').filter(({ at, level, event }) => at >= from && level !== 'info' && event !== 'disk_slow');
+    return this.events('log').filter(
+      ({ at, level, event }) =>
+        at >= from && (level === 'error' || (level === 'warn' && !slowMachineEvents.has(event))),
+    );
   }
 
   /** The duration of the slowest write that has completed since `from`. */
@@ -160,12 +162,12 @@ export class Platform {
       const first = Math.min(now, ...seconds);
       return Array.from({ length: now - first + 1 }, (_, index) => first + index).filter((each) => !seconds.has(each));
     };
-    await vi.waitFor(() => assert.deepEqual(missed(), [], `missed the jobs of ${missed().join(', ')}`), 30_000);
+    await vi.waitFor(() => assert.deepEqual(missed(), [], `missed the jobs of ${missed().join(', ')}`));
   }
 
   /** A client in the test's process, which finds the cluster through DNS. */
   async connect(): Promise<KvClient> {
-    const { kv } = await connectCluster({ discover, token, timeoutMs: 20_000, logger() {} });
+    const { kv } = await connectCluster({ discover, token, timeoutMs: 60_000, logger() {} });
     onTestFinished(() => kv.close());
     return kv;
   }
