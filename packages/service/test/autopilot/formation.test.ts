@@ -1,0 +1,192 @@
+import { describe, expect, it } from 'vitest';
+import { mayConfirm, mayPropose, outcomeOf, viewOf } from '../../src/autopilot/formation.js';
+import type { Observation, View } from '../../src/autopilot/formation.js';
+import type { Formation, Report } from '../../src/autopilot/report.js';
+
+const ids = ['a', 'b', 'c'];
+
+/** The report of a running instance without a cluster, whose view is `ids`. */
+function report(id: string, rest: Partial<Report> = {}): Report {
+  return {
+    id,
+    address: `${id}:1`,
+    storeId: id,
+    commandVersion: 1,
+    incarnation: 1,
+    sequence: 1,
+    clusterUuid: '',
+    hasLog: false,
+    term: 0,
+    leaderAddress: '',
+    state: 'running',
+    leaves: false,
+    isUrgent: false,
+    view: ids,
+    viewId: 1,
+    formation: null,
+    confirmed: [],
+    roster: null,
+    ...rest,
+  };
+}
+
+function formationOf(voters: string[], learners: string[] = []): Formation {
+  const founders = [...voters, ...learners].map((id) => ({
+    id,
+    address: `${id}:1`,
+    viewId: 1,
+    isVoter: voters.includes(id),
+  }));
+  return { clusterUuid: 'ours', index: 1, commandVersion: 1, founders };
+}
+
+const byAddress = (...reports: Report[]): Map<string, Report> => new Map(reports.map((one) => [one.address, one]));
+
+const [a, b, c] = [report('a'), report('b'), report('c')];
+const formation = formationOf(ids);
+const rival = { ...formation, clusterUuid: 'theirs' };
+
+describe('viewOf', () => {
+  const view = (observed: Partial<Observation>, bootstrapExpect = 3): View =>
+    viewOf(
+      { self: a, discovered: ['a:1', 'b:1', 'c:1'], suspects: [], responses: byAddress(a, b, c), ...observed },
+      bootstrapExpect,
+    );
+
+  it('returns all instances sorted by id, even more than expected', () => {
+    expect(view({ discovered: ['c:1', 'a:1', 'b:1'] }, 2)).toEqual({ instances: [a, b, c] });
+  });
+
+  it('includes this instance if discovery omits it', () => {
+    expect(view({ discovered: ['b:1', 'c:1'] })).toEqual({ instances: [a, b, c] });
+  });
+
+  it('prefers its own report to an earlier response from itself', () => {
+    const self = report('a', { viewId: 2 });
+    expect(view({ self })).toEqual({ instances: [self, b, c] });
+  });
+
+  it('counts an instance with two addresses once', () => {
+    expect(view({ responses: byAddress(a, b).set('c:1', b) })).toEqual({
+      obstacle: '3 instances to form a cluster (bootstrapExpect); found 2',
+    });
+  });
+
+  it('does not count a suspect that responds but is not discovered', () => {
+    expect(view({ discovered: ['a:1', 'b:1'], suspects: ['c:1'] }, 2)).toEqual({ instances: [a, b] });
+  });
+
+  it.each([{ hasLog: true }, { clusterUuid: 'theirs' }])('waits for the cluster of any instance with %o', (rest) => {
+    expect(view({ responses: byAddress(a, b, c, report('d', rest)) })).toEqual({
+      obstacle: 'a leader of the existing cluster at d:1',
+    });
+  });
+
+  it('never forms a cluster if bootstrapExpect is 0', () => {
+    expect(view({}, 0)).toEqual({ obstacle: 'an existing cluster, because bootstrapExpect is 0' });
+  });
+
+  it('does not form a cluster of one if discovery fails or returns nothing', () => {
+    expect(view({ discovered: undefined }, 1)).toEqual({ obstacle: 'discovery to succeed' });
+    expect(view({ discovered: [] }, 1)).toEqual({ obstacle: 'discovery to return an address' });
+  });
+
+  it('waits for every discovered or suspect address, although enough instances have responded', () => {
+    expect(view({ discovered: ['a:1', 'b:1', 'd:1', 'e:1'], suspects: ['e:1', 'f:1'] }, 2)).toEqual({
+      obstacle: 'a response from d:1, e:1, f:1, which may have a cluster',
+    });
+  });
+
+  it.each(['stopping', 'stopped'] as const)('waits while an instance is %s', (state) => {
+    expect(view({ responses: byAddress(a, b, report('c', { state })) }, 2)).toEqual({
+      obstacle: 'the instance at c:1 to stop',
+    });
+  });
+});
+
+describe('mayPropose', () => {
+  it('allows only the instance with the lowest id', () => {
+    expect([a, b, c].map((self) => mayPropose(self, [a, b, c]))).toEqual([true, false, false]);
+  });
+
+  it('waits until all instances have the same view', () => {
+    expect(mayPropose(a, [a, b, report('c', { view: [...ids, 'd'] })])).toBe(false);
+  });
+
+  it('waits while an instance has confirmed a formation', () => {
+    expect(mayPropose(a, [a, b, report('c', { formation: rival })])).toBe(false);
+  });
+});
+
+describe('mayConfirm', () => {
+  it('confirms a formation that names its id and view id', () => {
+    expect(mayConfirm(b, formation)).toBe(true);
+  });
+
+  it('rejects a formation that was proposed for an earlier view', () => {
+    expect(mayConfirm(report('b', { viewId: 2 }), formation)).toBe(false);
+  });
+
+  it('rejects a formation that does not include it', () => {
+    expect(mayConfirm(report('d'), formation)).toBe(false);
+  });
+
+  it('rejects a second formation', () => {
+    expect(mayConfirm(report('b', { formation: rival }), formation)).toBe(false);
+  });
+});
+
+describe('outcomeOf', () => {
+  const confirmed = (id: string): Report => report(id, { formation, confirmed: [id] });
+  const knowsAll = (id: string): Report => report(id, { formation, confirmed: ids });
+  const outcome = (self: Report, ...others: Report[]): string => outcomeOf(self, formation, byAddress(...others));
+
+  it('founds the cluster once a majority of the voters know that everyone has confirmed', () => {
+    expect(outcome(knowsAll('a'), confirmed('b'), confirmed('c'))).toBe('wait');
+    expect(outcome(knowsAll('a'), knowsAll('b'))).toBe('found');
+  });
+
+  it('waits while only a majority has confirmed', () => {
+    const known = { formation, confirmed: ['a', 'b'] };
+    expect(outcome(report('a', known), report('b', known), c)).toBe('wait');
+  });
+
+  it('counts neither learners nor half of the voters as a majority', () => {
+    const withLearner = formationOf(['a', 'b'], ['c']);
+    expect(outcomeOf(knowsAll('a'), withLearner, byAddress(confirmed('b'), knowsAll('c')))).toBe('wait');
+    expect(outcomeOf(knowsAll('a'), withLearner, byAddress(knowsAll('b'), confirmed('c')))).toBe('found');
+  });
+
+  it('counts a voter that is storing the cluster and has no log yet', () => {
+    expect(outcome(knowsAll('a'), report('b', { clusterUuid: 'ours', confirmed: ids }))).toBe('found');
+  });
+
+  it('founds the cluster if an instance has stored it, whatever the others report', () => {
+    const stored = report('b', { hasLog: true, clusterUuid: 'ours' });
+    expect(outcome(confirmed('a'), stored, report('c', { hasLog: true, clusterUuid: 'theirs' }))).toBe('found');
+  });
+
+  it('abandons the formation if another cluster exists, even with a majority', () => {
+    expect(outcome(knowsAll('a'), knowsAll('b'), report('d', { hasLog: true, clusterUuid: 'theirs' }))).toBe('abandon');
+  });
+
+  it('waits for founders that are silent or can still confirm', () => {
+    expect(outcome(confirmed('a'), b)).toBe('wait');
+  });
+
+  it('waits if the view of a founder changes after it has confirmed', () => {
+    expect(outcome(confirmed('a'), { ...confirmed('b'), viewId: 2 })).toBe('wait');
+  });
+
+  it.each([
+    ['has a new view', report('b', { viewId: 2 })],
+    ['has confirmed another formation', report('b', { formation: rival, confirmed: ids })],
+    ['was replaced at its address', report('d', { address: 'b:1' })],
+  ])('abandons the formation if a founder %s', (_, defector) => {
+    expect(outcome(knowsAll('a'), defector)).toBe('abandon');
+  });
+
+  it('founds the cluster despite a replaced founder once a majority knows that everyone had confirmed', () => {
+    expect(outcome(knowsAll('a'), knowsAll('b'), report('d', { address: 'c:1' }))).toBe('found');
+  });
+});

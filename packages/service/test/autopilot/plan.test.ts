@@ -1,0 +1,269 @@
+import { describe, expect, it } from 'vitest';
+import { hasJoined, mayStop, planOf, successorOf } from '../../src/autopilot/plan.js';
+import type { Member, Situation } from '../../src/autopilot/plan.js';
+
+type Trait = Partial<Member>;
+
+const silent: Trait = { isResponsive: false };
+const dead: Trait = { isResponsive: false, isDead: true, isCurrent: false, isStable: false };
+const expired: Trait = { isExpired: true };
+const lagging: Trait = { isCurrent: false, isStable: false };
+const unstable: Trait = { isStable: false };
+const stopping: Trait = { intent: 'stop' };
+const leaving: Trait = { intent: 'leave' };
+const urgent: Trait = { isUrgent: true };
+const fixed: Trait = { isAutomatic: false };
+
+function voter(id: string, ...traits: Trait[]): Member {
+  const healthy: Member = {
+    id,
+    isVoter: true,
+    isLeader: false,
+    isAutomatic: true,
+    intent: 'stay',
+    isUrgent: false,
+    isResponsive: true,
+    isDead: false,
+    isExpired: false,
+    isCurrent: true,
+    isStable: true,
+  };
+  return Object.assign(healthy, ...traits);
+}
+const leader = (id: string, ...traits: Trait[]): Member => voter(id, { isLeader: true }, ...traits);
+const learner = (id: string, ...traits: Trait[]): Member => voter(id, { isVoter: false }, ...traits);
+
+/** Healthy members. `a` is the leader, `b` to `e` are voters, and `x` and `y` are learners. */
+const [a, b, c, d, e] = [leader('a'), voter('b'), voter('c'), voter('d'), voter('e')];
+const [x, y] = [learner('x'), learner('y')];
+
+function situation(members: Member[], rest: Partial<Situation> = {}): Situation {
+  return { members, targetVoters: 3, hasApplicants: false, ...rest };
+}
+
+/** The ids in each part of the plan. Omits empty parts. */
+function plan(members: Member[], rest?: Partial<Situation>): Record<string, string[]> {
+  const parts = Object.entries({ ...planOf(situation(members, rest)) }).filter(([, part]) => part.length > 0);
+  return Object.fromEntries(parts.map(([name, part]) => [name, part.map(({ id }) => id)]));
+}
+
+describe('planOf', () => {
+  it('changes nothing in a healthy cluster that has its target of voters', () => {
+    expect(plan([a, b, c, x])).toEqual({});
+  });
+
+  describe('with learners', () => {
+    it('promotes only as many as there are vacancies', () => {
+      expect(plan([a, b, x, y])).toEqual({ promote: ['x'] });
+      expect(plan([a, x, y])).toEqual({ promote: ['x', 'y'] });
+    });
+
+    it.each(Object.entries({ unstable, silent, stopping, fixed }))('does not promote one that is %s', (_, trait) => {
+      expect(plan([a, b, learner('x', trait), y])).toEqual({ promote: ['y'] });
+    });
+
+    it('does not grow the cluster while a silent voter may have crashed', () => {
+      expect(plan([a, b, voter('c', silent), x], { targetVoters: 5 })).toEqual({});
+    });
+
+    it('grows the cluster if the silent voter has fixed peers, because no learner can replace it', () => {
+      expect(plan([a, b, voter('c', silent, fixed), x], { targetVoters: 5 })).toEqual({ promote: ['x'] });
+    });
+
+    it('removes one that leaves', () => {
+      expect(plan([a, b, c, learner('x', leaving), learner('y', stopping)])).toEqual({ remove: ['x'] });
+    });
+
+    it('removes one only if it is both dead and expired', () => {
+      const learners = [learner('x', dead), learner('y', expired), learner('z', dead, expired)];
+      expect(plan([a, b, c, ...learners])).toEqual({ remove: ['z'] });
+    });
+
+    it('never removes one with fixed peers', () => {
+      expect(plan([a, b, c, learner('x', fixed, dead, expired)])).toEqual({});
+    });
+  });
+
+  describe.each(Object.entries({ dead, stopping }))('with a %s voter', (_, trait) => {
+    const lost = voter('c', trait);
+
+    it('gives its vote to a learner, and keeps it as a learner', () => {
+      expect(plan([a, b, lost, x])).toEqual({ promote: ['x'], demote: ['c'] });
+    });
+
+    it('lets it keep its vote without a successor, even once it has expired', () => {
+      expect(plan([a, b, { ...lost, ...expired }])).toEqual({});
+    });
+
+    it('does not replace it if it has fixed peers', () => {
+      expect(plan([a, b, { ...lost, ...fixed }, x])).toEqual({});
+    });
+  });
+
+  describe('when it replaces voters', () => {
+    it('leaves a silent voter alone until it is dead', () => {
+      expect(plan([a, b, voter('c', silent), x])).toEqual({});
+    });
+
+    it('replaces a dead voter even while another one is silent', () => {
+      expect(plan([a, voter('b', silent), voter('c', dead), x])).toEqual({ promote: ['x'], demote: ['c'] });
+    });
+
+    it('replaces a dead voter below the target too, instead of raising the quorum', () => {
+      expect(plan([a, b, voter('c', dead), x], { targetVoters: 5 })).toEqual({ promote: ['x'], demote: ['c'] });
+    });
+
+    it('replaces a leaving voter before a dead one, and a dead one before a stopping one', () => {
+      const five = { targetVoters: 5 };
+      const members = [a, b, voter('c', stopping), voter('d', dead)];
+      expect(plan([...members, voter('e', leaving), x], five)).toEqual({ promote: ['x'], remove: ['e'] });
+      expect(plan([...members, e, x], five)).toEqual({ promote: ['x'], demote: ['d'] });
+    });
+
+    it('promotes a successor for a stopping leader, but does not demote the leader', () => {
+      expect(plan([leader('a', stopping), b, c, x])).toEqual({ promote: ['x'] });
+    });
+
+    it('changes no voter if the result would lack a live majority, but still removes learners', () => {
+      const members = [a, voter('b', silent), voter('c', leaving), learner('x', leaving)];
+      expect(plan(members)).toEqual({ remove: ['x'] });
+    });
+  });
+
+  describe('with too many voters', () => {
+    it('demotes the surplus, but never the leader', () => {
+      expect(plan([a, b, c], { targetVoters: 1 })).toEqual({ demote: ['b', 'c'] });
+    });
+
+    it('demotes a stopping voter first, and then a silent one', () => {
+      expect(plan([a, b, c, voter('d', silent), voter('e', stopping)])).toEqual({ demote: ['e', 'd'] });
+    });
+
+    it('keeps them all until the last one has switched from fixed peers', () => {
+      expect(plan([a, b, c, d, voter('e', fixed)])).toEqual({});
+    });
+  });
+
+  describe('with a leaving voter', () => {
+    const leaver = voter('c', leaving);
+
+    it('removes it in the change that promotes its successor', () => {
+      expect(plan([a, b, leaver, x])).toEqual({ promote: ['x'], remove: ['c'] });
+    });
+
+    it('removes it if no successor is expected', () => {
+      expect(plan([a, b, leaver])).toEqual({ remove: ['c'] });
+      expect(plan([a, b, leaver, learner('x', dead), learner('y', fixed)])).toEqual({ remove: ['c'] });
+    });
+
+    it('waits for a learner that is catching up, or for an applicant', () => {
+      expect(plan([a, b, leaver, learner('x', lagging)])).toEqual({});
+      expect(plan([a, b, leaver], { hasApplicants: true })).toEqual({});
+    });
+
+    it('stops waiting once the voter is urgent', () => {
+      expect(plan([a, b, voter('c', leaving, urgent), learner('x', lagging)])).toEqual({ remove: ['c'] });
+    });
+
+    it('does not count a learner as the successor of two voters', () => {
+      expect(plan([a, voter('b', leaving), leaver, x])).toEqual({ promote: ['x'], remove: ['b', 'c'] });
+    });
+
+    it('also demotes a dead voter that the rest would need for a quorum', () => {
+      expect(plan([a, voter('b', dead), leaver])).toEqual({ demote: ['b'], remove: ['c'] });
+    });
+
+    it('keeps a dead voter that the rest do not need for a quorum', () => {
+      expect(plan([a, voter('b', dead), leaver, d, e], { targetVoters: 5 })).toEqual({ remove: ['c'] });
+    });
+
+    it('waits if the rest would need a dead voter with fixed peers', () => {
+      expect(plan([a, voter('b', dead, fixed), leaver])).toEqual({});
+    });
+  });
+
+  describe('with a leaving leader', () => {
+    const leaver = leader('a', leaving);
+
+    it('keeps it while it can transfer leadership', () => {
+      expect(plan([leaver, b, voter('c', stopping)])).toEqual({});
+    });
+
+    it('removes it if all other live voters will restart', () => {
+      expect(plan([leaver, voter('b', stopping), voter('c', stopping)])).toEqual({ remove: ['a'] });
+      expect(plan([leaver, voter('b', stopping), voter('c', dead)])).toEqual({ demote: ['c'], remove: ['a'] });
+    });
+
+    it('keeps it while a successor is expected', () => {
+      expect(plan([leaver, voter('b', stopping), voter('c', stopping)], { hasApplicants: true })).toEqual({});
+    });
+
+    it('keeps it as the last voter if everyone leaves', () => {
+      expect(plan([leaver, voter('b', leaving), voter('c', leaving)])).toEqual({ remove: ['b', 'c'] });
+    });
+  });
+});
+
+describe('successorOf', () => {
+  const successor = (...others: Member[]): string | undefined =>
+    successorOf(situation([leader('a', stopping), ...others]))?.id;
+
+  it('chooses nobody while the leader stays', () => {
+    expect(successorOf(situation([a, b, c]))).toBeUndefined();
+  });
+
+  it.each(Object.entries({ silent, lagging, stopping, leaving }))('skips a %s voter', (_, trait) => {
+    expect(successor(voter('b', trait), c)).toBe('c');
+  });
+
+  it('never chooses a learner', () => {
+    expect(successor(x)).toBeUndefined();
+  });
+
+  it('chooses a voter with fixed peers only if there is no other', () => {
+    expect(successor(voter('b', fixed), c)).toBe('c');
+    expect(successor(voter('b', fixed))).toBe('b');
+  });
+});
+
+describe('hasJoined', () => {
+  it.each<[string, boolean, Member, Member[]]>([
+    ['a voter, even below the target', true, b, [a]],
+    ['a learner if all votes are taken', true, x, [a, b, c]],
+    ['a learner if a vote is vacant', false, x, [a, b]],
+    ['a learner if a voter is stopping', false, x, [a, b, voter('c', stopping)]],
+    ['a learner if a voter is silent', false, x, [a, b, voter('c', silent)]],
+    ['a learner if the silent voter has fixed peers', true, x, [a, b, voter('c', silent, fixed)]],
+  ])('for %s is %s', (_, expected, member, others) => {
+    expect(hasJoined(situation([...others, member]), member)).toBe(expected);
+  });
+});
+
+describe('mayStop', () => {
+  const stopper = voter('c', stopping);
+  const candidate = learner('x', lagging);
+
+  it.each<[string, Member, Member[]]>([
+    ['a stopping learner', learner('x', stopping), [a, b, c]],
+    ['a stopping voter without a successor', stopper, [a, b]],
+    ['a stopping voter whose vote is not needed', stopper, [a, b, d, candidate]],
+    ['an urgent voter whose successor is catching up', voter('c', stopping, urgent), [a, b, candidate]],
+    ['a stopping voter if the member that leaves is dead', stopper, [a, voter('b', leaving, dead)]],
+    ['a stopping leader if no live voter stays', leader('a', stopping), [voter('b', dead), stopper]],
+    ['an urgent leader that has not transferred leadership', leader('a', stopping, urgent), [b, c]],
+    ['the last live voter, although it leaves', leader('a', leaving), [voter('b', dead)]],
+  ])('releases %s', (_, member, others) => {
+    expect(mayStop(situation([...others, member]), member)).toBe(true);
+  });
+
+  it.each<[string, Member, Member[]]>([
+    ['a leaving learner until it is removed', learner('x', leaving), [a, b, c]],
+    ['a leaving voter until it is removed, even if it is urgent', voter('c', leaving, urgent), [a, b]],
+    ['a stopping voter whose successor is catching up', stopper, [a, b, candidate]],
+    ['an urgent voter that is needed to remove another', voter('c', stopping, urgent), [a, voter('b', leaving)]],
+    ['a stopping leader until it has transferred leadership', leader('a', stopping), [b, c]],
+    ['the last voter while its successor is catching up', leader('a', leaving), [candidate]],
+  ])('holds back %s', (_, member, others) => {
+    expect(mayStop(situation([...others, member]), member)).toBe(false);
+  });
+});
