@@ -4,7 +4,7 @@ import { tcpConnector } from '@raft/transport-tcp';
 import { expect, it } from 'vitest';
 import { freeBasePort } from '../support/ports.js';
 import { ServerCluster } from './support/cluster.js';
-import { useBuilds } from './support/releases.js';
+import { useBuilds } from './support/upgrade.js';
 
 /** The last commit that supports only command version 1. */
 const release = '1eaaa8ee';

@@ -5,8 +5,9 @@ import { grpcConnector } from '@raft/transport-grpc';
 import { tcpConnector } from '@raft/transport-tcp';
 import { describe, expect, it } from 'vitest';
 import { freeBasePort } from '../support/ports.js';
+import { releases } from '../support/releases.js';
 import { ServerCluster } from './support/cluster.js';
-import { describeRollingUpgrade, releases, useBuilds } from './support/releases.js';
+import { describeRollingUpgrade, useBuilds } from './support/upgrade.js';
 
 const earliest = '1d222dd';
 /** The last release that supports only command version 0. */

@@ -1,14 +1,14 @@
 // node tests/recorded/record.mjs
 // Records the files that each storage backend writes, to test that later versions can open them. Requires a build.
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { gzipSync } from 'node:zlib';
 import { createNode } from '@raft/core';
 import { encodeDelete, encodeSet, KvStateMachine } from '@raft/kv';
 import { fileStorage } from '@raft/storage-file';
 import { levelStorage } from '@raft/storage-level';
 import { memoryNetwork } from '@raft/transport-memory';
+import { pack } from './directories.mjs';
 
 const storages = {
   simplefile: (directory) => fileStorage({ directory, segmentBytes: 128 * 1024 }),
@@ -42,13 +42,6 @@ for (const [name, makeStorage] of Object.entries(storages)) {
   const second = await start();
   await second.propose(encodeDelete('key 3'), { session: { id, sequence: 2 } });
   await second.stop();
-  const files = readdirSync(directory, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map((entry) => join(entry.parentPath, entry.name))
-    .map((path) => [path.slice(directory.length + 1), gzipSync(readFileSync(path)).toString('base64')]);
-  writeFileSync(
-    join(import.meta.dirname, `${name}.json`),
-    `${JSON.stringify(Object.fromEntries(files), undefined, 2)}\n`,
-  );
+  writeFileSync(join(import.meta.dirname, `${name}.json`), `${JSON.stringify(pack(directory), undefined, 2)}\n`);
   rmSync(directory, { recursive: true });
 }

@@ -1,7 +1,6 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
+import { join } from 'node:path';
 import { createNode } from '@raft/core';
 import type { Storage } from '@raft/core';
 import { encodeDelete, encodeSet, KvStateMachine } from '@raft/kv';
@@ -9,6 +8,7 @@ import { fileStorage } from '@raft/storage-file';
 import { levelStorage } from '@raft/storage-level';
 import { memoryNetwork } from '@raft/transport-memory';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { unpack } from './directories.mjs';
 
 /** The fixtures were written by `record.mjs`, using the oldest version whose data must remain readable. */
 const storages: Readonly<Record<string, (directory: string) => Storage>> = {
@@ -24,16 +24,8 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-function unpack(name: string): void {
-  const files = JSON.parse(readFileSync(new URL(`${name}.json`, import.meta.url), 'utf8')) as Record<string, string>;
-  for (const [path, content] of Object.entries(files)) {
-    mkdirSync(dirname(join(directory, path)), { recursive: true });
-    writeFileSync(join(directory, path), gunzipSync(Buffer.from(content, 'base64')));
-  }
-}
-
 describe.each(Object.entries(storages))('%s data written by commit 1d222dd', (name, makeStorage) => {
-  beforeEach(() => unpack(name));
+  beforeEach(() => unpack(JSON.parse(readFileSync(new URL(`${name}.json`, import.meta.url), 'utf8')), directory));
 
   it('opens without repairs, with its term, vote, log, members and snapshot', async () => {
     const storage = makeStorage(directory);

@@ -1,0 +1,131 @@
+// node tests/recorded/record-release.mjs COMMIT
+// Builds a release and records the directories that it writes, along with what it reads from them after a restart.
+// When a release adds a command or a format, use it in `write`.
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { buildEarlier } from '../../scripts/earlier.mjs';
+import { pack, unpack } from './directories.mjs';
+import { contentsOf, notebook } from './release-data.mjs';
+
+const commit = process.argv[2];
+const scratch = mkdtempSync(join(tmpdir(), 'raft-recorded-'));
+process.on('exit', () => rmSync(scratch, { recursive: true }));
+const checkout = join(scratch, 'checkout');
+buildEarlier(commit, checkout);
+
+const part = (name) => import(join(checkout, name, 'dist/index.js'));
+const core = await part('packages/core');
+const { joinCluster } = await part('packages/embedded');
+const { encodeCompareAndSet, KvClient, kvService, KvStateMachine } = await part('packages/kv');
+const { fileStorage } = await part('packages/storage-file');
+const { levelStorage } = await part('packages/storage-level');
+const { memoryNetwork } = await part('packages/transport-memory');
+const { kvV1 } = await part('proto');
+
+const commandVersion = new KvStateMachine().commandVersions.latest;
+const ttlMs = 3_600_000;
+// The default contains the host name.
+const owner = commandVersion >= 2 && { owner: 'recorder' };
+
+async function startStore(storage) {
+  const network = memoryNetwork();
+  const transport = network.transport({ nodeId: '1', onCall: (call) => serve(call) });
+  const node = core.createNode({
+    id: '1',
+    bootstrap: { 1: '1' },
+    retainedEntries: 0,
+    storage,
+    transport,
+    stateMachine: new KvStateMachine(),
+  });
+  const serve = kvService(node);
+  await transport.start();
+  await node.start();
+  return { node, kv: new KvClient({ peers: { 1: '1' }, connector: network.connector(), ...owner }) };
+}
+
+async function startEmbedded(directory) {
+  const application = commandVersion >= 2 && { stateMachine: notebook(core) };
+  return joinCluster({
+    directory,
+    id: '1',
+    peers: '1=127.0.0.1:7001',
+    listen: '127.0.0.1:0',
+    ...owner,
+    ...application,
+  });
+}
+
+const setups = {
+  simplefile: (directory) => startStore(fileStorage({ directory, segmentBytes: 128 * 1024 })),
+  level: (directory) => startStore(levelStorage({ directory })),
+  embedded: startEmbedded,
+};
+
+/** Uses every kind of command on names that start with `phase`. Returns a session and the result of its last command. */
+async function write({ node, kv, app }, phase) {
+  const name = (suffix) => `${phase}/${suffix}`;
+  const bytes = (suffix) => Buffer.from(name(suffix));
+  const propose = (command) => node.propose(kvV1.Command.encode(command).finish());
+
+  // These come first, because a snapshot holds only the history since the switch to version 2.
+  if (commandVersion >= 2) {
+    for (const waiter of ['c', 'd', 'e'])
+      await propose({ grantPermit: { ttlMs, lock: bytes('semaphore'), permits: 2, owner: waiter } });
+    await kv.json(name('json/')).set('user', { name: 'Zoë', tags: [1, null] });
+    await propose({ etcd: { put: { key: bytes('etcd'), value: Buffer.from('x') } } });
+    await app?.propose(['add', 21n]);
+    await app?.propose(['note', phase, new Date(0)]);
+  }
+
+  await kv.set(name('plain'), 'first');
+  await kv.set(name('plain'), 'second');
+  await kv.set(name('deleted'), 'x');
+  await kv.delete(name('deleted'));
+  await kv.increment('counter', 21);
+  await kv.transaction({
+    compare: [{ key: name('plain'), value: 'second' }],
+    success: ['tree/a', 'tree/b', 'transaction'].map((key) => ({ set: name(key), value: 'x' })),
+  });
+  await kv.deletePrefix(name('tree/'));
+  await kv.set(name('ttl'), 'x', { ttlMs });
+  await kv.set(name('expired'), 'x', { ttlMs: 1 });
+  while (await kv.get(name('expired'))) await sleep(10);
+  const [lease, revoked] = [await kv.lease({ ttlMs }), await kv.lease({ ttlMs })];
+  await kv.set(name('leased'), 'x', { lease });
+  await kv.set(name('revoked'), 'x', { lease: revoked });
+  await revoked.revoke();
+  await propose({ renewLeases: { ids: [lease.id] } });
+  for (const waiter of ['a', 'b']) await propose({ grantLease: { ttlMs, lock: bytes('lock'), owner: waiter } });
+  await kv.once(name('once'), () => 'done');
+
+  const session = { id: await node.registerSession(), sequence: 1 };
+  const result = await node.propose(encodeCompareAndSet(name('session'), { absent: true }, 'x'), { session });
+  // Wait for a tick, which is the only entry that an idle leader writes.
+  const { lastIndex } = node.status();
+  while (node.status().appliedIndex <= lastIndex) await sleep(10);
+  return { key: name('session'), session, result };
+}
+
+const recordings = {};
+for (const [name, start] of Object.entries(setups)) {
+  const directory = join(scratch, name);
+  const first = await start(directory);
+  const sessions = [await write(first, 'snapshot')];
+  await first.node.snapshot();
+  sessions.push(await write(first, 'log'));
+  // Stop only the node, because closing the client would revoke its leases.
+  await first.node.stop();
+  const { snapshotIndex, lastIndex } = first.node.status();
+  const files = pack(directory);
+
+  unpack(files, `${directory}-copy`);
+  const second = await start(`${directory}-copy`);
+  recordings[name] = { snapshotIndex, lastIndex, sessions, contents: await contentsOf(second.kv), files };
+  await second.node.stop();
+}
+writeFileSync(join(import.meta.dirname, `${commit}.json`), `${JSON.stringify(recordings, undefined, 2)}\n`);
+// The clients are still open.
+process.exit();
