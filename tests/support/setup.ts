@@ -1,8 +1,8 @@
-import fc from 'fast-check';
+import { configureGlobal } from 'fast-check';
 import { vi } from 'vitest';
 import { seed } from './seed.js';
 
-fc.configureGlobal({ seed });
+configureGlobal({ seed });
 
 // Unlike `expect.poll`, `vi.waitFor` has no setting for its timeout, and the default of 1 s fails on a busy machine.
 // Test files that share a process each run this module, so keep the original.
