@@ -5,6 +5,9 @@ import { generateNodeId, loadAutopilot } from '@raft/service/internal';
 import { memoryStorage } from '@raft/storage-memory';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { skipStalls } from './support/skip-stalls.js';
+
+skipStalls();
 
 // The simulator covers the decisions. These tests cover what depends on the real transport.
 

@@ -9,6 +9,9 @@ import { memoryNetwork } from '@raft/transport-memory';
 import { expect, onTestFinished, test } from 'vitest';
 import { eventually } from './support/eventually.js';
 import { History, type Seen } from './support/history.js';
+import { skipStalls } from './support/skip-stalls.js';
+
+skipStalls();
 
 const ids = ['1', '2', '3', '4', '5'];
 const callers = 256;

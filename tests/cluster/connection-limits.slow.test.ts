@@ -1,6 +1,7 @@
 import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
+import { systemClock } from '@raft/core';
 import type { Channel } from '@raft/core';
 import { encodeCalls } from '@raft/proto';
 import { parseAddress } from '@raft/net';
@@ -12,6 +13,9 @@ import { until } from '../../packages/testkit/src/transport-suite/world.js';
 import { pause } from './support/eventually.js';
 import { makeAuthority } from '../support/certificates.js';
 import { frame, helloFrame } from '../../packages/transport-tcp/test/support/raw.js';
+import { skipStalls } from './support/skip-stalls.js';
+
+skipStalls();
 
 const ends: (() => unknown)[] = [];
 afterEach(async () => {
@@ -255,7 +259,7 @@ describe.each(['tcp', 'grpc'] as const)('%s: frameTimeoutMs', (kind) => {
   test('restarts for each frame, even if there is always a partial frame', async () => {
     const { stream, isClosed, log, message } = await open(limits);
     stream.write(message.subarray(0, 100));
-    for (const end = performance.now() + 1500; performance.now() < end; await pause(10)) {
+    for (const end = systemClock().now() + 1500; systemClock().now() < end; await pause(10)) {
       stream.write(Buffer.concat([message.subarray(100), message.subarray(0, 100)]));
     }
     expect([log, isClosed()]).toEqual([[], false]);

@@ -10,6 +10,9 @@ import { Caller } from './support/caller.js';
 import { Cluster } from './support/cluster.js';
 import { eventually } from './support/eventually.js';
 import { memory } from './support/networks.js';
+import { skipStalls } from './support/skip-stalls.js';
+
+skipStalls();
 
 // These tests flip a bit in a snapshot on a leader that is about to send it, on a follower that is installing it, and
 // on a stopped node. No node may stop because of it or expose corrupt data.

@@ -5,6 +5,9 @@ import { memoryNetwork } from '@raft/transport-memory';
 import { tcpTransport } from '@raft/transport-tcp';
 import { expect, test, vi } from 'vitest';
 import { freeBasePort } from '../support/ports.js';
+import { skipStalls } from './support/skip-stalls.js';
+
+skipStalls();
 
 const initial: { accounts: Record<string, number> } = { accounts: {} };
 

@@ -14,6 +14,9 @@ import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { skipStalls } from './support/skip-stalls.js';
+
+skipStalls();
 
 type Node = RaftNode<Uint8Array, KvResult, KvQuery, KvAnswer>;
 

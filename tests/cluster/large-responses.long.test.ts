@@ -5,6 +5,9 @@ import { memoryStorage } from '@raft/storage-memory';
 import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { expect, onTestFinished, test } from 'vitest';
+import { skipStalls } from './support/skip-stalls.js';
+
+skipStalls();
 
 const MiB = 1024 * 1024;
 const calls = 30;

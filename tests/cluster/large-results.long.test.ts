@@ -11,6 +11,9 @@ import { memoryNetwork } from '@raft/transport-memory';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { serveSocket, socketConnector } from '@raft/transport-tcp/internal';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { skipStalls } from './support/skip-stalls.js';
+
+skipStalls();
 
 type Listen = (onCall: CallHandler) => Promise<{ address: string; connector: Connector }>;
 

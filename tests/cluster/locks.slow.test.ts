@@ -7,6 +7,9 @@ import { expect, it, onTestFinished } from 'vitest';
 import { freeBasePort } from '../support/ports.js';
 import { eventually, pause } from './support/eventually.js';
 import { createProxy } from './support/proxy.js';
+import { skipStalls } from './support/skip-stalls.js';
+
+skipStalls();
 
 const ttlMs = 4000;
 

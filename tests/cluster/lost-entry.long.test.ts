@@ -11,6 +11,9 @@ import { leaderOrNone } from './support/campaigns.js';
 import { Cluster } from './support/cluster.js';
 import { eventually } from './support/eventually.js';
 import { memory } from './support/networks.js';
+import { skipStalls } from './support/skip-stalls.js';
+
+skipStalls();
 
 // Nodes 1 and 2 acknowledge entry X while node 3 is partitioned. Then all nodes stop, or node 2 is killed. Node 2's
 // copy of X is corrupted or its directory is deleted, and nodes 2 and 3 start without node 1. If either of them became

@@ -8,7 +8,10 @@ import { isLong } from '../support/tier.js';
 import { Cluster } from './support/cluster.js';
 import { eventually } from './support/eventually.js';
 import { clusterId, grpc, memory, tcp } from './support/networks.js';
+import { skipStalls } from './support/skip-stalls.js';
 import { fileStores, levelStores, memoryStores } from './support/stores.js';
+
+skipStalls();
 
 // Tests the largest session table that the defaults allow: the maximum number of sessions and of stored result bytes.
 // One node builds it once, and its snapshot is then transferred over each transport and storage backend.

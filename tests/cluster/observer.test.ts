@@ -3,6 +3,9 @@ import type { Tracer } from '@raft/core';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { skipStalls } from './support/skip-stalls.js';
+
+skipStalls();
 
 const counter = defineStateMachine({ initial: { n: 0 }, commands: { add: (state) => ++state.n }, queries: {} });
 

@@ -15,6 +15,9 @@ import { Cluster } from './support/cluster.js';
 import { corrupt, corruptionKinds } from './support/corrupt.js';
 import { eventually, pause } from './support/eventually.js';
 import { memory } from './support/networks.js';
+import { skipStalls } from './support/skip-stalls.js';
+
+skipStalls();
 
 // One of three nodes lags, so the latest acknowledged writes are only on the other two. The data directory of one of
 // those two is corrupted. That node must either refuse to start with an error that names the directory, or start

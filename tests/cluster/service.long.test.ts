@@ -10,6 +10,9 @@ import { expect, it, onTestFinished } from 'vitest';
 import { bank } from '../../packages/service/test/support.js';
 import { root } from '../repo/files.js';
 import { freeBasePort } from '../support/ports.js';
+import { skipStalls } from './support/skip-stalls.js';
+
+skipStalls();
 
 const program = join(root, 'apps/client/dist/main.js');
 

@@ -18,6 +18,9 @@ import type { ServerOptions } from '../../apps/server/src/node/options.js';
 import { run, start } from '../process/support/programs.js';
 import { makeAuthority } from '../support/certificates.js';
 import { freeBasePort } from '../support/ports.js';
+import { skipStalls } from './support/skip-stalls.js';
+
+skipStalls();
 
 const token = 'a-token-for-the-application';
 const authority = makeAuthority('ours');

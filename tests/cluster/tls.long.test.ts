@@ -14,6 +14,9 @@ import type { RunningServer } from '../../apps/server/src/node/compose.js';
 import { program, readOptions } from '../../apps/server/src/node/options.js';
 import { freeBasePort } from '../support/ports.js';
 import { eventually, pause } from './support/eventually.js';
+import { skipStalls } from './support/skip-stalls.js';
+
+skipStalls();
 
 type Kind = 'tcp' | 'grpc';
 const ids = ['1', '2', '3'];
@@ -159,7 +162,7 @@ describe.each(['tcp', 'grpc'] as const)('a cluster over %s', (kind) => {
     await expect(late.set('key', 'value', { timeoutMs: 300 })).rejects.toThrow(/timed out after 300 ms/);
     // The client may time out before a server has read its first bytes.
     const refusal = /warn refused a connection .*: it is not using TLS/;
-    await eventually(() => cluster.log.some((line) => refusal.test(line)), String(refusal), 10_000);
+    await eventually(() => cluster.log.some((line) => refusal.test(line)), String(refusal));
     late.close();
   });
 

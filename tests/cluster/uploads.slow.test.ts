@@ -1,9 +1,13 @@
+import { systemClock } from '@raft/core';
 import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import type { Call } from '@raft/core';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { startLink } from '../support/link.js';
 import { freeBasePort } from '../support/ports.js';
+import { skipStalls } from './support/skip-stalls.js';
+
+skipStalls();
 
 const limits = { silenceTimeoutMs: 1000, peerTimeoutMs: 1000 };
 const megabyte = new Uint8Array(1_000_000);
@@ -39,9 +43,11 @@ describe.each([
 
   test('times out after the slowest plausible upload time if the server is alive but does not respond', async () => {
     const { channel } = await connect(1);
+    const from = systemClock().now();
     const response = channel.request(new Uint8Array(33_000), { timeoutMs: 800, receivingTimeoutMs: 3_600_000 });
     await expect(response).rejects.toMatchObject({ code: 'RAFT_TIMEOUT' });
-  }, 8000);
+    expect(systemClock().now() - from).toBeLessThan(8000);
+  });
 
   test('times out at its initial deadline if the server is silent', async () => {
     const { channel, link } = await connect();

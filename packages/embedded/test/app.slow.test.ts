@@ -4,10 +4,13 @@ import { connect } from '@raft/service';
 import { inspectFileStorage } from '@raft/storage-file';
 import { tcpConnector } from '@raft/transport-tcp';
 import { describe, expect, expectTypeOf, it, onTestFinished } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { appClient } from '../src/app/client.js';
 import { joinCluster } from '../src/index.js';
 import type { Cluster, JoinOptions } from '../src/index.js';
 import { freePeers, start, temporaryDirectory } from './support.js';
+
+skipStalls();
 
 const noAccounts: Record<string, number> = {};
 const bank = defineStateMachine({

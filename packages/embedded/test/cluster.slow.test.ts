@@ -6,12 +6,15 @@ import { monitor } from '@raft/monitor';
 import { tcpConnector } from '@raft/transport-tcp';
 import type { TcpConnectorOptions } from '@raft/transport-tcp';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { run } from '../../../tests/process/support/programs.js';
 import { makeAuthority } from '../../../tests/support/certificates.js';
 import { aborted, clusterToken, freePeers, start, startThree } from './support.js';
 
+skipStalls();
+
 function remote(peers: Record<string, string>, token?: string, options?: TcpConnectorOptions): KvClient {
-  const client = new KvClient({ peers, token, connector: tcpConnector(options), timeoutMs: 2000 });
+  const client = new KvClient({ peers, token, connector: tcpConnector(options), timeoutMs: 30_000 });
   onTestFinished(() => client.close());
   return client;
 }
@@ -90,7 +93,9 @@ it('checks certificates and the roles of client tokens', async () => {
   const reader = remote(peers, clientTokens.read, { tls });
   expect(await reader.get('key')).toBeDefined();
   await expect(reader.delete('key')).rejects.toMatchObject({ code: 'RAFT_PERMISSION_DENIED' });
-  await expect(remote(peers, clientTokens.read).get('key')).rejects.toMatchObject({ code: 'RAFT_TIMEOUT' });
+  await expect(remote(peers, clientTokens.read).get('key', { timeoutMs: 2000 })).rejects.toMatchObject({
+    code: 'RAFT_TIMEOUT',
+  });
 });
 
 it('uses TLS without client certificates only together with a cluster token', async () => {

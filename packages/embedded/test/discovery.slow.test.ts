@@ -3,18 +3,16 @@ import { once } from 'node:events';
 import { readdir } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { defineStateMachine } from '@raft/core';
-import { loadAutopilot } from '@raft/service/internal';
+import * as service from '@raft/service/internal';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { startDnsServer } from '../../../tests/support/dns-server.js';
 import { certify } from '../../../tests/support/pki.js';
 import { connectCluster, joinCluster } from '../src/index.js';
 import type { Cluster, ConnectOptions, JoinOptions } from '../src/index.js';
-import { aborted, clusterToken, freePeers, start, temporaryDirectory } from './support.js';
+import { aborted, clusterToken, freePeers, listeners, start, temporaryDirectory } from './support.js';
 
-vi.mock(import('@raft/service/internal'), async (importOriginal) => {
-  const original = await importOriginal();
-  return { ...original, loadAutopilot: vi.fn(original.loadAutopilot) };
-});
+skipStalls();
 
 const limits = { timeoutMs: 30_000 };
 
@@ -38,6 +36,7 @@ const membersOf = ({ node }: Cluster): string[] => Object.keys(node.status().mem
 
 it('ephemeral alone is a node without files or ports', async () => {
   const [previous, empty] = [process.cwd(), await temporaryDirectory()];
+  const before = listeners();
   process.chdir(empty);
   onTestFinished(() => process.chdir(previous));
   const [one, other] = [await startEphemeral({}), await startEphemeral({ discover: undefined, voters: 5 })];
@@ -45,7 +44,7 @@ it('ephemeral alone is a node without files or ports', async () => {
   expect(await one.kv.withLock('lock', () => one.kv.set('k', 'v'))).toHaveProperty('revision');
   expect(await other.kv.get('k')).toBeUndefined();
   expect(await readdir(empty)).toEqual([]);
-  expect(process.getActiveResourcesInfo()).not.toContain('TCPServerWrap');
+  expect(listeners()).toBeLessThanOrEqual(before);
 });
 
 it.each(['peers', 'discover'])('ready with %s ends at its timeout, its signal or close', async (option) => {
@@ -65,9 +64,10 @@ it.each(['peers', 'discover'])('ready with %s ends at its timeout, its signal or
 it('releases the directory and the port if the autopilot cannot start', async () => {
   const [[listen], directory] = await Promise.all([freeAddresses(1), temporaryDirectory()]);
   const options = { discover: listen, listen, directory };
-  vi.mocked(loadAutopilot).mockResolvedValueOnce(() => {
+  const load = vi.spyOn(service, 'loadAutopilot').mockResolvedValueOnce(() => {
     throw new Error('cannot start');
   });
+  onTestFinished(() => load.mockRestore());
   await expect(start(options)).rejects.toThrow('cannot start');
   await expect(start(options)).resolves.toHaveProperty('node');
 });

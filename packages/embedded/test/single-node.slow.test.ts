@@ -1,9 +1,10 @@
 import { readdir } from 'node:fs/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { joinCluster } from '../src/index.js';
-import { aborted, clusterToken, freePeers, start, temporaryDirectory } from './support.js';
+import { aborted, clusterToken, freePeers, listeners, start, temporaryDirectory } from './support.js';
 
-const listeners = (): number => process.getActiveResourcesInfo().filter((name) => name === 'TCPServerWrap').length;
+skipStalls();
 
 it('runs without peers, an id or a port, and keeps its data across a restart', async () => {
   const directory = await temporaryDirectory();

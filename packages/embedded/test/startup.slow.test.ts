@@ -2,7 +2,10 @@ import { rm } from 'node:fs/promises';
 import type { Logger } from '@raft/core';
 import { KvStateMachine } from '@raft/kv';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { freePeers, start, temporaryDirectory } from './support.js';
+
+skipStalls();
 
 function recorder(event: string): { readonly logger: Logger; readonly messages: string[] } {
   const messages: string[] = [];

@@ -43,6 +43,10 @@ export async function startThree(options: Partial<JoinOptions> = {}): Promise<Tr
   return { peers, leader, followers: all.filter((one) => one !== leader) as [Cluster, Cluster] };
 }
 
+/** Counts the listening sockets of this process, which other test files share. */
+export const listeners = (): number =>
+  process.getActiveResourcesInfo().filter((name) => name === 'TCPServerWrap').length;
+
 export function aborted(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => (signal.aborted ? resolve() : signal.addEventListener('abort', () => resolve())));
 }

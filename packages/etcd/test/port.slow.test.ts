@@ -7,6 +7,7 @@ import { type Logger, OverloadedError, UnknownOutcomeError } from '@raft/core';
 import { KvMemory, type KvNode, type KvRole } from '@raft/kv';
 import { Etcd3 } from 'etcd3';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { makeAuthority } from '../../../tests/support/certificates.js';
 import {
   LeaseRequest,
@@ -19,6 +20,8 @@ import {
   WatchResponse,
 } from '../src/wire/schema.js';
 import { Client, frame, messages, post, serve, startStore } from './port-support.js';
+
+skipStalls();
 
 const key = Buffer.from('k');
 const k = key.toString('base64');

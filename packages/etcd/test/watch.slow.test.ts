@@ -1,6 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { NotLeaderError } from '@raft/core';
 import { afterEach, expect, it, vi } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { defaultLimits } from '../../kv/src/limits.js';
 import { pairOf } from '../../kv/src/state-machine/map.js';
 import { runQuery } from '../../kv/src/state-machine/queries.js';
@@ -20,6 +21,8 @@ import {
   WatchRequest,
   WatchResponse,
 } from '../src/wire/schema.js';
+
+skipStalls();
 
 afterEach(() => void vi.useRealTimers());
 

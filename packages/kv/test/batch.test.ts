@@ -11,6 +11,7 @@ import { encodeBatch } from '@raft/service/internal';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import {
   encodeCompareAndSet,
   encodeDelete,
@@ -21,6 +22,8 @@ import {
 } from '../src/index.js';
 import type { KvAnswer, KvQuery, KvResult } from '../src/types.js';
 import { ask, type Asked, FakeNode, settled } from './support/node.js';
+
+skipStalls();
 
 /** Records each `proposeMany` call. By default, every command is a set that gets the next revision. */
 class BatchNode extends FakeNode {

@@ -4,8 +4,6 @@ import { describe, expect, it } from 'vitest';
 import { type CommandSpans, parseCommand, wrapCommand } from '../src/wire/command.js';
 import { encodeStep, hex, someStep, type Step } from './support/machine.js';
 
-// These tests do not sleep, but they can be slow on a busy machine.
-
 /** Encodes a step with the generated code. */
 function generated(step: Step): Uint8Array {
   if (step.type === 'set') return kvV1.Command.encode({ set: { key: step.key, value: step.value } }).finish();

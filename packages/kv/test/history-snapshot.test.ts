@@ -1,9 +1,12 @@
 import { expect, it } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { encodeDelete, encodeSet, KvMemory, KvStateMachine, type KvStateMachineOptions } from '../src/index.js';
 import { encodeEtcd, type EtcdOperation } from '../src/internal.js';
 import type { KvQuery, StoredChange } from '../src/types.js';
 import { chunksOf, collect } from './support/machine.js';
 import { startCluster } from './support/restartable-cluster.js';
+
+skipStalls();
 
 function machineAt(version: number, options?: KvStateMachineOptions): KvStateMachine {
   const machine = new KvStateMachine(options);

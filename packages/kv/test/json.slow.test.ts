@@ -1,9 +1,12 @@
 import { runInNewContext } from 'node:vm';
 import { describe, expect, expectTypeOf, it, vi } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { InvalidValueError, type JsonChange, type StandardSchema } from '../src/index.js';
 import { watch as follow } from './support/outcome.js';
 import { startCluster } from './support/restartable-cluster.js';
 import { world } from './support/world.js';
+
+skipStalls();
 
 const invalid = { code: 'RAFT_INVALID_ARGUMENT' };
 const issues = [{ message: 'expected a number', path: [{ key: 'a' }, 0] }];

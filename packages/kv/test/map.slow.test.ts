@@ -1,11 +1,12 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { hashSpan } from '../src/state-machine/arena/hash.js';
 import type { Metadata, Stored } from '../src/state-machine/arena/record.js';
 import type { MapView } from '../src/state-machine/arena/view.js';
 import { KvMap, pairOf } from '../src/state-machine/map.js';
 
-// These tests do not sleep, but they can be slow on a busy machine.
+skipStalls();
 
 const MiB = 1024 * 1024;
 

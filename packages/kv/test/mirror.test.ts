@@ -1,10 +1,13 @@
 import { RaftError } from '@raft/core';
 import { describe, expect, it, vi } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import type { KvChange, KvClient, KvMirror } from '../src/index.js';
 import { watch as follow } from './support/outcome.js';
 import { startCluster } from './support/restartable-cluster.js';
 import { type Script, silent } from './support/servers.js';
 import { world } from './support/world.js';
+
+skipStalls();
 
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 const line = ({ key, value }: { key: Uint8Array; value: Uint8Array }): string => `${text(key)}=${text(value).trim()}`;

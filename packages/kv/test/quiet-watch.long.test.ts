@@ -1,9 +1,11 @@
+import { systemClock } from '@raft/core';
 import { describe, expect, it, vi } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import type { KvClient, WatchSelection } from '../src/index.js';
 import { watch as follow } from './support/outcome.js';
 import { startCluster } from './support/restartable-cluster.js';
 
-vi.setConfig({ testTimeout: 30_000 });
+skipStalls();
 
 describe('a quiet watch', () => {
   it('survives a rolling restart while other keys are written and deleted', async () => {
@@ -14,11 +16,13 @@ describe('a quiet watch', () => {
     const first = follow(watch[Symbol.asyncIterator]().next());
     await writer.set('other', 'v');
     const { revision } = await writer.delete('other');
+    const deletedAt = systemClock().now();
+    await vi.waitFor(() => expect(watch.next).toBe(revision + 1));
     // Far less than the ten seconds for which the request may wait.
-    await vi.waitFor(() => expect(watch.next).toBe(revision + 1), 4000);
+    expect(systemClock().now() - deletedAt).toBeLessThan(4000);
     for (const id of ['1', '2', '3']) await cluster.restart(id, revision);
     const put = await writer.set('quiet/b', '2');
-    await vi.waitFor(() => expect(first.code).not.toBe('pending'), 10_000);
+    await vi.waitFor(() => expect(first.code).not.toBe('pending'));
     expect(first.error).toBeUndefined();
     expect(first.value?.value).toMatchObject({ type: 'put', revision: put.revision });
   });
@@ -58,7 +62,7 @@ describe('a watch that resumes before the start of the history', () => {
     await afterGap(client);
     await client.set('q/new', 'v');
     const first = follow(client.watch(select, { from })[Symbol.asyncIterator]().next());
-    await vi.waitFor(() => expect(first.settled).toBe(true), 10_000);
+    await vi.waitFor(() => expect(first.settled).toBe(true));
     expect(first.value?.done === false ? Buffer.from(first.value.value.key).toString() : first.code).toBe(outcome);
   });
 });

@@ -27,8 +27,6 @@ import type { KvAnswer, KvResult } from '../src/types.js';
 import { hexified } from './support/machine.js';
 import { ask, type Asked, FakeNode, requestOf, settled } from './support/node.js';
 
-// These tests do not sleep, but they can be slow on a busy machine.
-
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 const set = requestOf(encodeSet('key', 'value'));
 const get = protoRequest({ get: { key: bytes('key') } })({ timeoutMs: 700 });

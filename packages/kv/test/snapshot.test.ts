@@ -8,8 +8,6 @@ import { Applier, chunksOf, collect, encodeStep, linesOf, someStep, ReferenceMod
 /** Enough distinct keys that the tree has several levels and deletions merge its nodes. */
 const wideKey = fc.nat(2000).map((n) => Uint8Array.of(n >> 8, n & 0xff));
 
-// These tests do not sleep, but they can be slow on a busy machine.
-
 describe('a snapshot', () => {
   it('captures the state at the time of the call, even with concurrent commands and snapshots', async () => {
     const batches = fc.array(fc.array(someStep(wideKey), { maxLength: 40 }), { minLength: 2, maxLength: 4 });

@@ -15,8 +15,6 @@ import {
   ReferenceModel,
 } from './support/machine.js';
 
-// These tests do not sleep, but they can be slow on a busy machine.
-
 describe('the state machine', () => {
   it('matches the results and state of a reference model for any batching', () => {
     const property = fc.property(

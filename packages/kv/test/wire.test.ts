@@ -31,8 +31,6 @@ import type { StoreAnswer, KvChange, StoreResult } from '../src/types.js';
 import { hexified, hex } from './support/machine.js';
 import { parseRequest } from './support/wire.js';
 
-// These tests do not sleep, but they can be slow on a busy machine.
-
 const someBytes = fc.uint8Array({ maxLength: 200 });
 const index = fc.oneof(fc.nat(300), fc.maxSafeNat(), fc.constantFrom(0, 2 ** 32 - 1, 2 ** 32, 2 ** 53 - 1));
 const timeoutMs = fc.oneof(fc.nat(300), fc.integer({ min: 1, max: 2 ** 31 - 1 }));

@@ -34,8 +34,8 @@ const authorization = 'Bearer secret';
 it('sends throttled events to all viewers and is idle without viewers', async () => {
   const { seen, follow } = await serve();
   expect(seen.reports).toBe(0);
-  const [one, other] = [await follow({ authorization }), await follow({ authorization })];
   const start = performance.now();
+  const [one, other] = [await follow({ authorization }), await follow({ authorization })];
   const events = [];
   for await (const chunk of one.setEncoding('utf8')) {
     events.push(chunk);

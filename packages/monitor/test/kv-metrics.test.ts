@@ -6,7 +6,10 @@ import { kvV1 } from '@raft/proto';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { Metrics } from '../src/metrics.js';
+
+skipStalls();
 
 test('reports the leases, locks and expirations of a key-value store that has no service', async () => {
   const transport = memoryNetwork().transport({ nodeId: '1' });

@@ -5,9 +5,12 @@ import { defineStateMachine } from '@raft/core';
 import { joinCluster } from '@raft/embedded';
 import type { StoreOverview } from '@raft/kv/internal';
 import { expect, onTestFinished, test } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { cronRecord } from '../../../tests/support/cron-records.js';
 import { monitor } from '../src/index.js';
 import type { MonitorOptions } from '../src/index.js';
+
+skipStalls();
 
 const counter = defineStateMachine({ initial: { count: 0 }, commands: { add: (state) => ++state.count }, queries: {} });
 

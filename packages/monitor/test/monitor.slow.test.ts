@@ -8,11 +8,14 @@ import { grpcTransport } from '@raft/transport-grpc';
 import { memoryNetwork } from '@raft/transport-memory';
 import { tcpTransport } from '@raft/transport-tcp';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { monitor } from '../src/index.js';
 import type { StatusReport } from '../src/index.js';
 import type { LiveReport } from '../src/live/report.js';
 import { listen, request } from './support.js';
+
+skipStalls();
 
 const counter = defineStateMachine({
   initial: { count: 0 },

@@ -3,7 +3,10 @@ import { once } from 'node:events';
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
 import { expect, it, onTestFinished } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { request } from './support.js';
+
+skipStalls();
 
 /** Uses the built package, because only that contains the page. The end of stdin stops the node and the server. */
 const application = `

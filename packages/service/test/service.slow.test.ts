@@ -14,8 +14,11 @@ import { kvV1 } from '@raft/proto';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { describe, expect, it, vi } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { connect, type Grant, nodeService } from '../src/index.js';
 import { bank, closedAfterTest, startCluster } from './support.js';
+
+skipStalls();
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const json = <T>(): Codec<T> => ({

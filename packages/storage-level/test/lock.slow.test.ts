@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { afterEach, beforeEach, describe, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, onTestFinished, test, vi } from 'vitest';
 import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
 import { SuperblockFile } from '../src/disk/superblock-file.js';
 import { identity } from './support/model.js';
@@ -62,10 +62,13 @@ describe('storage-level: directory lock', () => {
     const storage = levelStorage({ directory });
     await storage.open(identity);
     const { close } = SuperblockFile.prototype;
-    vi.spyOn(SuperblockFile.prototype, 'close').mockImplementationOnce(async function (this: SuperblockFile) {
+    const spy = vi.spyOn(SuperblockFile.prototype, 'close').mockImplementationOnce(async function (
+      this: SuperblockFile,
+    ) {
       await close.call(this);
       throw new Error('EIO: i/o error, close');
     });
+    onTestFinished(() => spy.mockRestore());
     await assert.rejects(storage.close(), { code: 'RAFT_STORAGE_IO', message: /cannot close .*EIO/ });
     await storage.open(identity);
     await storage.close();

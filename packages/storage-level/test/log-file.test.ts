@@ -146,14 +146,19 @@ describe("storage-level: the tail of LevelDB's WAL", () => {
     });
   });
 
-  test('scans an 8 MiB torn write quickly, even with worst-case contents', () => {
+  test('searches only one block of an 8 MiB torn write, even with worst-case contents', () => {
     // With this pattern, every other offset has a plausible type and length for a 16 KiB record.
     const torn = Buffer.alloc(8 * 1024 * 1024, Buffer.from([1, 0x40]));
-    const started = process.cpuUsage();
+    // The scan reads the stored checksum of each record that it verifies.
+    const readChecksum = torn.readUInt32LE.bind(torn);
+    let verified = 0;
+    torn.readUInt32LE = (offset) => {
+      // Trying every offset in every block would verify millions of records.
+      assert.ok(++verified <= blockBytes, 'verified more records than one block has offsets');
+      return readChecksum(offset);
+    };
     assert.deepEqual(scanLog(torn, { batches: true }).corruption, { kind: 'torn', offset: 0 });
-    const { user, system } = process.cpuUsage(started);
-    // The scan takes about a second. Trying every offset in every block would take minutes.
-    assert.ok(user + system < 10_000_000, `${(user + system) / 1e6} s`);
+    assert.ok(verified > 0);
   });
 });
 

@@ -2,11 +2,14 @@ import { status } from '@grpc/grpc-js';
 import type { Call } from '@raft/core';
 import { decodeCalls, decodeReplies, encodeCalls, encodeReplies } from '@raft/proto';
 import { describe, expect, test } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { virtualClock } from '../../transport-memory/test/support/virtual-clock.js';
 import { openChannel, quick, startNode, tick, until } from './support/nodes.js';
 import type { Node } from './support/nodes.js';
 import { callPath, hello, rawClient, rawStream } from './support/raw.js';
 import { accept, startRawServer } from './support/raw-server.js';
+
+skipStalls();
 
 const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 const bytes = (value: string): Uint8Array => new TextEncoder().encode(value);
@@ -295,12 +298,12 @@ describe('a channel', () => {
     const { node } = await startHolding({ onCall: (call) => call.respond(call.payload) });
     await node.transport.close();
     const channel = openChannel(node.address, { limits: { minBackoffMs: 300, maxBackoffMs: 300 }, random: () => 1 });
+    const from = performance.now();
     const connect = channel.request(bytes('x'));
     await expect(connect).rejects.toMatchObject({
       code: 'RAFT_CHANNEL_LOST',
       message: expect.stringContaining('ECONNREFUSED'),
     });
-    const from = performance.now();
     await startNode({ listen: node.address, onCall: (call) => call.respond(call.payload) });
     await expect(channel.request(bytes('x'))).rejects.toMatchObject({
       delivered: 'no',

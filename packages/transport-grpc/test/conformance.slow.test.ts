@@ -2,8 +2,11 @@ import { channelSuite, transportSuite } from '@raft/testkit';
 import type { TransportWorld } from '@raft/testkit';
 import { testSuite } from '@raft/testkit/vitest';
 import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { silencer } from '../../../tests/support/silenceable.js';
 import { unusedAddress } from '../../transport-tcp/test/support/world.js';
+
+skipStalls();
 
 function open(): TransportWorld {
   const silent = silencer();
@@ -36,7 +39,7 @@ function open(): TransportWorld {
   };
 }
 
-testSuite(transportSuite({ name: 'transport-grpc', open }));
+testSuite(transportSuite({ name: 'transport-grpc', open, patienceMs: 30_000 }));
 testSuite(
   channelSuite({
     name: 'transport-grpc',

@@ -8,12 +8,15 @@ import { encodeCalls } from '@raft/proto';
 import { parseAddress } from '@raft/net';
 import { checksPerTimeout } from '@raft/net/internal';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { virtualClock } from '../../transport-memory/test/support/virtual-clock.js';
 import { AcceptedConnection } from '../src/accepted-connection.js';
 import { RequestProgress } from '../src/request-progress.js';
 import { message as fields, stringField } from '../src/services/fields.js';
 import { openChannel, startNode, until } from './support/nodes.js';
 import { callPath, peerPath } from './support/raw.js';
+
+skipStalls();
 
 const limits = { silenceTimeoutMs: 200 };
 const oneCall = message(encodeCalls([{ id: 1, payload: Uint8Array.of(1) }]));

@@ -3,10 +3,13 @@ import { ChannelError } from '@raft/core';
 import { encodeEnvelope, raftV1 } from '@raft/proto';
 import type { Hello } from '@raft/proto';
 import { describe, expect, test } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { fastClock, numbered, openChannel, quick, startNode, tick, until } from './support/nodes.js';
 import { startOtherServer } from './support/other-server.js';
 import { callPath, hello, peerPath, rawClient, rawStream } from './support/raw.js';
 import { accept, startRawServer } from './support/raw-server.js';
+
+skipStalls();
 
 function withVersion(version: number): (bytes: Uint8Array) => Uint8Array {
   return (bytes) => raftV1.Hello.encode(Object.assign(raftV1.Hello.decode(bytes), { version })).finish();

@@ -3,6 +3,7 @@ import { seededRandom } from '@raft/core';
 import type { Message } from '@raft/core';
 import { decodeEnvelope, encodeEnvelope } from '@raft/proto';
 import { describe, expect, test } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { seed } from '../../../tests/support/seed.js';
 import { virtualClock } from '../../transport-memory/test/support/virtual-clock.js';
 import { numbered, quick, startNode, tick, until, withData } from './support/nodes.js';
@@ -10,6 +11,8 @@ import type { Node } from './support/nodes.js';
 import { startProxy } from './support/proxy.js';
 import { hello, peerPath, rawClient, rawStream } from './support/raw.js';
 import { accept, startRawServer } from './support/raw-server.js';
+
+skipStalls();
 
 async function startPair(): Promise<[Node, Node]> {
   const a = await startNode({ nodeId: '1' });

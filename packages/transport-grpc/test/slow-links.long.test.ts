@@ -2,10 +2,14 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:http2';
 import type { Http2Session } from 'node:http2';
 import type { AddressInfo } from 'node:net';
+import { systemClock } from '@raft/core';
 import { expect, onTestFinished, test } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { startLink } from '../../../tests/support/link.js';
 import type { Link, LinkShape } from '../../../tests/support/link.js';
 import { numbered, openChannel, quick, startNode, until, withData } from './support/nodes.js';
+
+skipStalls();
 
 async function linkTo(target: string, shape: LinkShape): Promise<Link> {
   const link = await startLink({ target, ...shape });
@@ -30,9 +34,9 @@ test('a link with high latency carries megabytes per round trip, in both directi
   const channel = openChannel(address);
   await channel.request(new Uint8Array(1000));
   const timed = async (work: () => Promise<unknown>): Promise<number> => {
-    const from = performance.now();
+    const from = systemClock().now();
     await work();
-    return (performance.now() - from) / roundTripMs;
+    return (systemClock().now() - from) / roundTripMs;
   };
   const toPeer = await timed(async () => {
     a.transport.send('g', [withData('1', '2', 1, bytes)]);

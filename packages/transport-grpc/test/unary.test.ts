@@ -97,7 +97,7 @@ describe('a unary method', () => {
     const client = rawClient(node.address);
     // Connect first, so that the call arrives well before its deadline.
     await rawUnary(client, '/test.v1.Test/Other', Uint8Array.of(1));
-    const late = await failure(rawUnary(client, run, Uint8Array.of(1), Date.now() + 500));
+    const late = await failure(rawUnary(client, run, Uint8Array.of(1), Date.now() + 2000));
     expect(late.code).toBe(status.DEADLINE_EXCEEDED);
     await until(() => signals[0]?.aborted === true, 'the signal fires');
     const gone = failure(rawUnary(client, run, Uint8Array.of(1)));

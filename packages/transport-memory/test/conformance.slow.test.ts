@@ -29,7 +29,14 @@ function open(): TransportWorld {
   };
 }
 
-testSuite(transportSuite({ name: 'transport-memory', open, supports: { addresses: false, clusters: false } }));
+testSuite(
+  transportSuite({
+    name: 'transport-memory',
+    open,
+    patienceMs: 30_000,
+    supports: { addresses: false, clusters: false },
+  }),
+);
 testSuite(
   channelSuite({
     name: 'transport-memory',

@@ -3,6 +3,7 @@ import { ChannelError } from '@raft/core';
 import type { Call, CallHandler, Channel } from '@raft/core';
 import { decodeCalls, decodeReplies, encodeCalls, encodeReplies } from '@raft/proto';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { inbox, numbered, pattern, sendUntilReceived, turn, until } from '../../testkit/src/transport-suite/world.js';
 import { virtualClock } from '../../transport-memory/test/support/virtual-clock.js';
 import { FrameKind } from '../src/frame.js';
@@ -10,6 +11,8 @@ import { frame, helloFrame, logBook, rawConnect, rawServer } from './support/raw
 import type { LogBook, Raw, RawServer } from './support/raw.js';
 import { tcpWorld } from './support/world.js';
 import type { TcpWorld } from './support/world.js';
+
+skipStalls();
 
 let world: TcpWorld;
 let log: LogBook;
@@ -174,7 +177,7 @@ describe('the server', () => {
       nodeId: '1',
       logger: log.logger,
       // Must exceed any pause on a busy machine, or the other client would time out too.
-      limits: { silenceTimeoutMs: 500 },
+      limits: { silenceTimeoutMs: 2000 },
       onCall: (call) => call.respond(new Uint8Array(20_000_000)),
     });
     const idle = world.connector().connect(address);

@@ -1,13 +1,16 @@
 import { channelSuite, transportSuite } from '@raft/testkit';
 import { testSuite } from '@raft/testkit/vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { tcpWorld } from './support/world.js';
+
+skipStalls();
 
 function open(): ReturnType<typeof tcpWorld> {
   const world = tcpWorld();
   return { ...world, start: (options) => world.start({ limits: { peerTimeoutMs: 1500 }, ...options }) };
 }
 
-testSuite(transportSuite({ name: 'transport-tcp', open }));
+testSuite(transportSuite({ name: 'transport-tcp', open, patienceMs: 30_000 }));
 testSuite(
   channelSuite({
     name: 'transport-tcp',

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { ownBytes } from '@raft/net/internal';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { frameChecksum, FrameError, frameHeaderBytes, writeFrameHeader } from '../src/frame.js';
 import { FrameReader } from '../src/frame-reader.js';
 import { frame } from './support/raw.js';
@@ -68,10 +68,13 @@ describe('frame reader', () => {
     const payload = Buffer.alloc(32 * 1024 * 1024, 7);
     const stream = frame(3, payload);
     const { reader, frames } = collector(payload.length);
-    const from = process.cpuUsage();
+    const allocate = vi.spyOn(Buffer, 'allocUnsafeSlow');
+    onTestFinished(() => allocate.mockRestore());
     for (let at = 0; at < stream.length; at += 4096) reader.push(stream.subarray(at, at + 4096));
-    // Quadratic copying of 8192 chunks would take a minute.
-    expect(process.cpuUsage(from).user / 1000).toBeLessThan(2000);
+    // Each new buffer receives a copy of the previous one, so their total size bounds the copying.
+    const allocated = allocate.mock.calls.reduce((sum, [size]) => sum + size, 0);
+    expect(allocated).toBeGreaterThanOrEqual(payload.length);
+    expect(allocated).toBeLessThan(3 * payload.length);
     expect(payload.equals(frames[0]?.payload ?? Buffer.alloc(0))).toBe(true);
     expect(frames[0]?.payload.buffer.byteLength).toBe(payload.length);
   });

@@ -2,12 +2,15 @@ import { ChannelError } from '@raft/core';
 import { decodeHelloReply, encodeHello, PROTOCOL_VERSION, raftV1 } from '@raft/proto';
 import type { Hello } from '@raft/proto';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { inbox, numbered, sendUntilReceived, turn, until } from '../../testkit/src/transport-suite/world.js';
 import { FrameKind } from '../src/frame.js';
 import { frame, helloFrame, logBook, rawConnect, rawServer } from './support/raw.js';
 import type { LogBook, Raw } from './support/raw.js';
 import { tcpWorld } from './support/world.js';
 import type { TcpWorld } from './support/world.js';
+
+skipStalls();
 
 let world: TcpWorld;
 let log: LogBook;

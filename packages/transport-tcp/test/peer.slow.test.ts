@@ -1,5 +1,7 @@
+import { systemClock } from '@raft/core';
 import { decodeEnvelope } from '@raft/proto';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import {
   inbox,
   numbered,
@@ -16,6 +18,8 @@ import { logBook, rawServer } from './support/raw.js';
 import type { LogBook, Raw, RawServer } from './support/raw.js';
 import { tcpWorld } from './support/world.js';
 import type { TcpWorld } from './support/world.js';
+
+skipStalls();
 
 let world: TcpWorld;
 let log: LogBook;
@@ -247,8 +251,8 @@ describe('a peer that vanished', () => {
     const one = await world.start({ nodeId: '1', logger: log.logger, limits: { peerTimeoutMs: 100 } });
     const two = await world.start({ nodeId: '2' });
     one.transport.setPeers('g', new Map([['2', two.address]]));
-    const from = performance.now();
-    while (performance.now() - from < 350) {
+    const from = systemClock().now();
+    while (systemClock().now() - from < 350) {
       one.transport.send('g', [numbered('1', '2', 1)]);
       await turn();
     }
@@ -263,7 +267,7 @@ describe('a peer that vanished', () => {
     one.transport.setPeers('g', new Map([['2', server.address]]));
     await until(() => one.transport.stats().peers['2']?.connected === true, 'it connects');
     const { socket, frames } = server.connections[0]!;
-    const from = performance.now();
+    const from = systemClock().now();
     // One message means one write, so the only sign of progress is how much of that write has been accepted.
     one.transport.send('g', [withData('1', '2', 1, pattern(40_000_000, 1))]);
     // Read the last megabytes without pausing. They sit in the socket buffers, where the sender cannot see progress.
@@ -271,12 +275,12 @@ describe('a peer that vanished', () => {
       socket.resume();
       await until(() => socket.bytesRead >= read, 'a megabyte arrives');
       socket.pause();
-      const pauseEnd = performance.now() + 25;
-      await until(() => performance.now() >= pauseEnd, 'a pause');
+      const pauseEnd = systemClock().now() + 25;
+      await until(() => systemClock().now() >= pauseEnd, 'a pause');
     }
     socket.resume();
     await until(() => frames.length > 1, 'the message arrives');
-    expect(performance.now() - from).toBeGreaterThan(2 * peerTimeoutMs);
+    expect(systemClock().now() - from).toBeGreaterThan(2 * peerTimeoutMs);
     expect(log.at('warn')).toEqual([]);
     expect(one.transport.stats().peers['2']?.connected).toBe(true);
   });

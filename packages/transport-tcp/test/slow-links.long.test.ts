@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { inbox, numbered, pattern, until, withData } from '../../testkit/src/transport-suite/world.js';
 import { startLink } from '../../../tests/support/link.js';
 import type { Link } from '../../../tests/support/link.js';
@@ -6,6 +7,8 @@ import { logBook } from './support/raw.js';
 import type { LogBook } from './support/raw.js';
 import { tcpWorld } from './support/world.js';
 import type { TcpWorld } from './support/world.js';
+
+skipStalls();
 
 const megabyte = 1_000_000;
 /** These timeouts are shorter than the time it takes to transfer a megabyte. */

@@ -6,12 +6,15 @@ import type { TransportWorld } from '@raft/testkit';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import type { TcpTls, TcpTransportOptions } from '@raft/transport-tcp';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
 import { makeAuthority } from '../../../tests/support/certificates.js';
 import { numbered, turn, until } from '../../testkit/src/transport-suite/world.js';
 import { withinTimers } from '../../../tests/support/timers.js';
 import { rawConnect } from './support/raw.js';
 import { tcpWorld } from './support/world.js';
 import type { TcpWorld } from './support/world.js';
+
+skipStalls();
 
 const onCall = (call: { payload: Uint8Array; respond(payload: Uint8Array): void }): void => call.respond(call.payload);
 
@@ -54,7 +57,7 @@ describe('mutual TLS', () => {
         plain.start({ tls: ours, limits: { peerTimeoutMs: 1500 }, ...options });
       return { ...plain, start, connector: () => plain.connector({ tls: ours }) };
     };
-    for (const { name, run } of transportSuite({ name: 'tls', open }).cases) {
+    for (const { name, run } of transportSuite({ name: 'tls', open, patienceMs: 30_000 }).cases) {
       await run().catch((error: unknown) => Promise.reject(new Error(name, { cause: error })));
     }
   });

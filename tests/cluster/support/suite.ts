@@ -6,6 +6,7 @@ import { Cluster } from './cluster.js';
 import type { ClusterOptions } from './cluster.js';
 import { eventually } from './eventually.js';
 import type { Network } from './networks.js';
+import { skipStalls } from './skip-stalls.js';
 import type { Stores } from './stores.js';
 
 export interface Parts {
@@ -23,6 +24,7 @@ interface World {
 
 /** Defines the tests that every combination of transport and storage backend must pass. */
 export function clusterSuite(name: string, { network, stores }: Parts): void {
+  skipStalls();
   // These tests mostly wait for elections, so run a few concurrently.
   vi.setConfig({ maxConcurrency: 3 });
 

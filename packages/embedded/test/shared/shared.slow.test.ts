@@ -5,10 +5,13 @@ import { defineStateMachine } from '@raft/core';
 import type { JobContext } from '@raft/core';
 import { socketConnector } from '@raft/transport-tcp/internal';
 import { expect, expectTypeOf, it, onTestFinished } from 'vitest';
+import { skipStalls } from '../../../../tests/cluster/support/skip-stalls.js';
 import { joinCluster } from '../../src/index.js';
 import type { JoinOptions, SharedCluster } from '../../src/index.js';
 import { MeetingPoint } from '../../src/shared/meeting-point.js';
 import { aborted, clusterToken, freePeers, start, temporaryDirectory } from '../support.js';
+
+skipStalls();
 
 // The locks also exclude each other within one process, so each `joinCluster` here stands for a worker.
 

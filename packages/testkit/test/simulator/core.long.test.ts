@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { seed as firstSeed } from '../../../../tests/support/seed.js';
 import { simulateMany } from '../../src/index.js';
 import { CoreCoverage } from '../../src/simulator/core/coverage.js';
 import { simulateCore } from '../../src/simulator/core/simulation.js';
@@ -23,7 +24,6 @@ describe('a simulated cluster', () => {
   it.each(Array.from({ length: BATCHES }, (_, batch) => 1 + batch * SEEDS_PER_BATCH))(
     `stays safe under faults and converges afterward (${SEEDS_PER_BATCH} seeds from %i)`,
     (from) => run(from, SEEDS_PER_BATCH, coverage),
-    // Each batch takes about a second on an idle machine.
   );
 
   it('covers every tracked situation', () => {
@@ -31,7 +31,7 @@ describe('a simulated cluster', () => {
   });
 
   it.each([1, 2, 3, 4, 5, 6, 7])('works with %i nodes', (nodes) => {
-    run(1000, 5, new CoreCoverage(), nodes);
+    run(firstSeed, 5, new CoreCoverage(), nodes);
   });
 
   it('injects only the requested faults', () => {

@@ -1,6 +1,7 @@
 import { defineStateMachine } from '@raft/core';
 import type { Applied } from '@raft/core';
 import { describe, expect, it } from 'vitest';
+import { seed as firstSeed } from '../../../../tests/support/seed.js';
 import { simulate, stateMachineSuite } from '../../src/index.js';
 import type { SimulationResult } from '../../src/index.js';
 import { testSuite } from '../../src/vitest.js';
@@ -44,10 +45,10 @@ describe('a state machine under test', () => {
 
   it('runs without sessions if it has no resultCodec', async () => {
     const create = (): Bank => Object.defineProperty(new Bank(), 'resultCodec', { value: undefined });
-    for (let seed = 1; seed <= 4; seed++) {
+    for (let seed = firstSeed; seed < firstSeed + 4; seed++) {
       const { failure, counts } = await simulate({ seed, nodes: 3, stateMachine: { ...bank, create } });
-      expect(failure).toBeUndefined();
-      expect(counts.sessionsOpened).toBe(0);
+      expect(failure, `seed ${seed}`).toBeUndefined();
+      expect(counts.sessionsOpened, `seed ${seed}`).toBe(0);
     }
   }, 300_000);
 

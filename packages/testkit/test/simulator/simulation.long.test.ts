@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { seed as firstSeed } from '../../../../tests/support/seed.js';
 import { simulate } from '../../src/index.js';
 
 /**
@@ -21,14 +22,14 @@ describe('a simulated cluster of real nodes', () => {
   it.each([1, 2, 3, 4, 5, 6, 7, 8, 9])(
     'stays safe under faults and converges afterward with %i nodes',
     async (nodes) => {
-      await run(1000, 2, nodes);
+      await run(firstSeed, 2, nodes);
     },
     300_000,
   );
 
   it('produces the same run for the same seed, and a different run for another seed', async () => {
-    const hashes = await run(1, 3, 5);
-    expect(await run(1, 3, 5)).toEqual(hashes);
+    const hashes = await run(firstSeed, 3, 5);
+    expect(await run(firstSeed, 3, 5)).toEqual(hashes);
     expect(new Set(hashes).size).toBe(3);
   }, 300_000);
 
