@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { withGrowingTimeout } from '../../../tests/process/support/growing-timeout.js';
 import { launch, run, start, version } from '../../../tests/process/support/programs.js';
 import type { RunningProgram } from '../../../tests/process/support/programs.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
@@ -55,22 +54,17 @@ describe('the built commands', () => {
 
   it('raft-client reports a transport mismatch, and the addresses it tried when the server is down', async () => {
     const { server, address, env } = await startServer();
-    // Protocol detection gives up after one second, which a busy machine may exceed, so poll.
-    await expect
-      .poll(async () => run('client', ['get', 'k', '--transport', 'grpc'], { env }))
-      .toMatchObject({
-        code: 1,
-        stderr: `raft-client: ${address} uses tcp, not grpc: add --transport tcp\n`,
-      });
+    expect(await run('client', ['get', 'k', '--transport', 'grpc'], { env })).toMatchObject({
+      code: 1,
+      stderr: `raft-client: ${address} uses tcp, not grpc: add --transport tcp\n`,
+    });
     server.kill('SIGKILL');
     await server.ended;
-    await withGrowingTimeout(async (timeoutMs) => {
-      expect(await run('client', ['get', 'k', '--timeout', `${timeoutMs}ms`], { env })).toMatchObject({
-        code: 1,
-        stderr: expect.stringContaining(
-          `no server is reachable over tcp: ${address} (connection refused); check that the servers are running`,
-        ),
-      });
+    expect(await run('client', ['get', 'k', '--timeout', '3s'], { env })).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining(
+        `no server is reachable over tcp: ${address} (connection refused); check that the servers are running`,
+      ),
     });
   });
 
@@ -78,11 +72,9 @@ describe('the built commands', () => {
     const { env } = await startServer('--max-clients', '1');
     await run('client', ['set', 'key', 'seen', '--timeout', '60s'], { env });
     await untilTestEnds(start('client', ['watch', 'key', '--from-revision', '1'], { env })).says(/seen/);
-    await withGrowingTimeout(async (timeoutMs) => {
-      expect(await run('client', ['get', 'key', '--timeout', `${timeoutMs}ms`], { env })).toMatchObject({
-        code: 1,
-        stderr: expect.stringContaining('close other clients, or start the servers with a higher --max-clients'),
-      });
+    expect(await run('client', ['get', 'key', '--timeout', '3s'], { env })).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('close other clients, or start the servers with a higher --max-clients'),
     });
   });
 

@@ -10,7 +10,6 @@ import { UnknownOutcomeError } from '@raft/core';
 import type { KvItem } from '@raft/kv';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ServerCluster } from '../../../tests/process/support/cluster.js';
-import { withGrowingTimeout } from '../../../tests/process/support/growing-timeout.js';
 import { start } from '../../../tests/process/support/programs.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { bench } from '../src/commands/bench.js';
@@ -196,14 +195,12 @@ describe('command output', () => {
 
   it('lists the servers that a benchmark tried if none is reachable', async () => {
     const address = `127.0.0.1:${await freeBasePort()}`;
-    await withGrowingTimeout(async (timeoutMs) => {
-      const args = ['bench', '--peers', address, '--duration', '0.3', '--warm-up', '0', '--timeout', `${timeoutMs}ms`];
-      const { code, stderr } = await start('client', args, { env }).ended;
-      expect([code, stderr]).toEqual([
-        1,
-        expect.stringContaining(`over tcp: ${address} (connection refused); check that`),
-      ]);
-    });
+    const args = ['bench', '--peers', address, '--duration', '0.3', '--warm-up', '0', '--timeout', '3s'];
+    const { code, stderr } = await start('client', args, { env }).ended;
+    expect([code, stderr]).toEqual([
+      1,
+      expect.stringContaining(`over tcp: ${address} (connection refused); check that`),
+    ]);
   });
 
   it('lists the servers that a watch tried after the default timeout, and keeps trying', async () => {

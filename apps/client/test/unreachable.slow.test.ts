@@ -6,7 +6,7 @@ import { ChannelError, RaftError } from '@raft/core';
 import type { Call, ChannelErrorCode, Connector, Transport } from '@raft/core';
 import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it } from 'vitest';
 import { encodeError } from '../../../packages/kv/src/wire/response.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { Attempts } from '../src/connection/attempts.js';
@@ -16,7 +16,6 @@ import type { Candidate } from '../src/connection/local-clusters.js';
 import { startCommand } from '@raft/cli/internal';
 import type { TransportName } from '../src/connection/transports.js';
 import { ServerCluster } from '../../../tests/process/support/cluster.js';
-import { withGrowingTimeout } from '../../../tests/process/support/growing-timeout.js';
 
 const closing: (() => Promise<void> | void)[] = [];
 afterEach(async () => {
@@ -33,12 +32,6 @@ async function client(...args: string[]): Promise<{ code: number; stdout: string
   });
   return outcome;
 }
-
-/**
- * Repeats a check until it passes. The client's probes have fixed deadlines of 100 ms to 1 s, and its diagnosis is less
- * specific when a busy machine misses one.
- */
-const despiteLateProbes = async (check: () => Promise<void>): Promise<void> => vi.waitFor(check);
 
 /** Starts a server that is already at its limit of one client. */
 async function fullServer(transport: TransportName): Promise<string> {
@@ -74,23 +67,12 @@ describe('a client that cannot reach any server', () => {
     const port = await freeBasePort();
     const peers = `127.0.0.1:${port},127.0.0.1:${port + 1}`;
     for (const transport of ['grpc', 'tcp']) {
-      await withGrowingTimeout(async (timeoutMs) => {
-        const { code, stderr } = await client(
-          'get',
-          'k',
-          '--peers',
-          peers,
-          '--transport',
-          transport,
-          '--timeout',
-          `${timeoutMs}ms`,
-        );
-        expect([code, stderr]).toEqual([
-          1,
-          `raft-client: timed out after ${timeoutMs} ms: no server is reachable over ${transport}: 127.0.0.1:${port} (connection refused), ` +
-            `127.0.0.1:${port + 1} (connection refused); check that the servers are running and that --peers and --transport are correct\n`,
-        ]);
-      });
+      const { code, stderr } = await client('get', 'k', '--peers', peers, '--transport', transport, '--timeout', '3s');
+      expect([code, stderr]).toEqual([
+        1,
+        `raft-client: timed out after 3000 ms: no server is reachable over ${transport}: 127.0.0.1:${port} (connection refused), ` +
+          `127.0.0.1:${port + 1} (connection refused); check that the servers are running and that --peers and --transport are correct\n`,
+      ]);
     }
   });
 
@@ -113,35 +95,27 @@ describe('a client that cannot reach any server', () => {
 
   it.each(['grpc', 'tcp'] as const)('reports why a server rejected it over %s', async (transport) => {
     const listen = await fullServer(transport);
-    await withGrowingTimeout(async (timeoutMs) => {
-      const args = ['set', 'k', 'v', '--peers', listen, '--transport', transport, '--timeout', `${timeoutMs}ms`];
-      const { code, stderr } = await client(...args);
-      expect([code, stderr]).toEqual([
-        1,
-        expect.stringContaining(`${listen} (the server is at capacity: 1 clients are connected, more are not allowed)`),
-      ]);
-    });
+    const args = ['set', 'k', 'v', '--peers', listen, '--transport', transport, '--timeout', '3s'];
+    const { code, stderr } = await client(...args);
+    expect([code, stderr]).toEqual([
+      1,
+      expect.stringContaining(`${listen} (the server is at capacity: 1 clients are connected, more are not allowed)`),
+    ]);
     const candidates = [{ name: 'here', addresses: [listen], transport }];
-    await despiteLateProbes(async () =>
-      expect(findCluster({ candidates, transport, timeoutMs: 1, note: () => {} })).rejects.toThrow(
-        `; ${listen} rejected the connection: the server is at capacity: 1 clients are connected, more are not allowed`,
-      ),
+    await expect(findCluster({ candidates, transport, timeoutMs: 1, note: () => {} })).rejects.toThrow(
+      `; ${listen} rejected the connection: the server is at capacity: 1 clients are connected, more are not allowed`,
     );
   });
 
   it('reports where it looked for a cluster, and how to start one', async () => {
     const candidates = [{ name: 'here', addresses: [`127.0.0.1:${await freeBasePort()}`], transport: 'tcp' }] as const;
-    await despiteLateProbes(async () =>
-      expect(findCluster({ candidates, transport: undefined, timeoutMs: 1, note: () => {} })).rejects.toThrow(
-        `timed out after 1 ms: no cluster found on this machine; tried here; start a cluster with ${startCommand('raft-cluster')}, or specify `,
-      ),
+    await expect(findCluster({ candidates, transport: undefined, timeoutMs: 1, note: () => {} })).rejects.toThrow(
+      `timed out after 1 ms: no cluster found on this machine; tried here; start a cluster with ${startCommand('raft-cluster')}, or specify `,
     );
     const address = await listener();
     const taken = [{ ...candidates[0], addresses: [...candidates[0].addresses, address] }];
-    await despiteLateProbes(async () =>
-      expect(findCluster({ candidates: taken, transport: 'tcp', timeoutMs: 1, note: () => {} })).rejects.toThrow(
-        `no cluster found on this machine over tcp; ${address} (closed by the other side); tried here; start a cluster with `,
-      ),
+    await expect(findCluster({ candidates: taken, transport: 'tcp', timeoutMs: 1, note: () => {} })).rejects.toThrow(
+      `no cluster found on this machine over tcp; ${address} (closed by the other side); tried here; start a cluster with `,
     );
   });
 
@@ -269,7 +243,7 @@ describe('a client that cannot reach any server', () => {
       const stderr = `raft-client: ${address} uses ${transport}, not ${other}: add --transport ${transport}\n`;
       for (const command of ['set k v', 'status', 'snapshot']) {
         const args = [...command.split(' '), '--peers', address, '--transport', other];
-        await despiteLateProbes(async () => expect(await client(...args)).toEqual({ code: 1, stdout: '', stderr }));
+        expect(await client(...args)).toEqual({ code: 1, stdout: '', stderr });
       }
       // Without --peers, discovery finds the server on either transport and skips unresponsive addresses.
       const recorded: Candidate = { name: 'cluster.json', addresses: [`127.0.0.1:${basePort + 5}`], transport: 'grpc' };
@@ -280,21 +254,16 @@ describe('a client that cannot reach any server', () => {
       };
       const notes: string[] = [];
       const search = { timeoutMs: 60_000, note: (text: string) => void notes.push(text) };
-      await despiteLateProbes(async () => {
-        notes.length = 0;
-        const found = await findCluster({ ...search, candidates: [recorded, candidate], transport: undefined });
-        expect(found).toMatchObject({ addresses: candidate.addresses, transport });
-        const twice = { ...search, candidates: [candidate, { ...candidate, name: 'there' }], transport };
-        expect(await findCluster(twice)).toMatchObject({ name: 'here' });
-        expect(notes).toEqual([
-          `using the cluster at here (${transport}); the cluster in cluster.json is not responding`,
-          `using the cluster at here (${transport}); another is running at there: choose one with --peers`,
-        ]);
-      });
-      await despiteLateProbes(async () =>
-        expect(findCluster({ ...search, timeoutMs: 1, candidates: [candidate], transport: other })).rejects.toThrow(
-          `no cluster found on this machine over ${other}; the cluster at here uses ${transport}: add --transport ${transport}`,
-        ),
+      const found = await findCluster({ ...search, candidates: [recorded, candidate], transport: undefined });
+      expect(found).toMatchObject({ addresses: candidate.addresses, transport });
+      const twice = { ...search, candidates: [candidate, { ...candidate, name: 'there' }], transport };
+      expect(await findCluster(twice)).toMatchObject({ name: 'here' });
+      expect(notes).toEqual([
+        `using the cluster at here (${transport}); the cluster in cluster.json is not responding`,
+        `using the cluster at here (${transport}); another is running at there: choose one with --peers`,
+      ]);
+      await expect(findCluster({ ...search, timeoutMs: 1, candidates: [candidate], transport: other })).rejects.toThrow(
+        `no cluster found on this machine over ${other}; the cluster at here uses ${transport}: add --transport ${transport}`,
       );
     }
   });
