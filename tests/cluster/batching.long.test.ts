@@ -9,7 +9,7 @@ import { memoryNetwork } from '@raft/transport-memory';
 import { expect, onTestFinished, test } from 'vitest';
 import { eventually } from './support/eventually.js';
 import { History, type Seen } from './support/history.js';
-import { skipStalls } from './support/skip-stalls.js';
+import { skipStalls } from '../support/stall-free-clock.js';
 
 skipStalls();
 

@@ -9,7 +9,7 @@ import { numbered, until, withData } from '../../packages/testkit/src/transport-
 import * as grpc from '../../packages/transport-grpc/test/support/raw.js';
 import * as tcp from '../../packages/transport-tcp/test/support/raw.js';
 import { createProxy } from './support/proxy.js';
-import { skipStalls } from './support/skip-stalls.js';
+import { skipStalls } from '../support/stall-free-clock.js';
 
 skipStalls();
 

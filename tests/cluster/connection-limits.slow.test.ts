@@ -13,7 +13,7 @@ import { until } from '../../packages/testkit/src/transport-suite/world.js';
 import { pause } from './support/eventually.js';
 import { makeAuthority } from '../support/certificates.js';
 import { frame, helloFrame } from '../../packages/transport-tcp/test/support/raw.js';
-import { skipStalls } from './support/skip-stalls.js';
+import { skipStalls } from '../support/stall-free-clock.js';
 
 skipStalls();
 

@@ -10,7 +10,7 @@ import { Caller } from './support/caller.js';
 import { Cluster } from './support/cluster.js';
 import { eventually } from './support/eventually.js';
 import { memory } from './support/networks.js';
-import { skipStalls } from './support/skip-stalls.js';
+import { skipStalls } from '../support/stall-free-clock.js';
 
 skipStalls();
 

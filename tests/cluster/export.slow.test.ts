@@ -13,7 +13,7 @@ import { importStore } from '../../apps/client/src/backup/import.js';
 import { EntryReader } from '../../apps/client/src/backup/reader.js';
 import { exitCodeOf } from '../../apps/client/src/output/exit-codes.js';
 import type { CommonOptions } from '../../apps/client/src/flags/options.js';
-import { skipStalls } from './support/skip-stalls.js';
+import { skipStalls } from '../support/stall-free-clock.js';
 
 skipStalls();
 

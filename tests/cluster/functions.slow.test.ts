@@ -5,7 +5,7 @@ import { memoryNetwork } from '@raft/transport-memory';
 import { tcpTransport } from '@raft/transport-tcp';
 import { expect, test, vi } from 'vitest';
 import { freeBasePort } from '../support/ports.js';
-import { skipStalls } from './support/skip-stalls.js';
+import { skipStalls } from '../support/stall-free-clock.js';
 
 skipStalls();
 

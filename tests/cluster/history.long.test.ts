@@ -14,7 +14,7 @@ import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { skipStalls } from './support/skip-stalls.js';
+import { skipStalls } from '../support/stall-free-clock.js';
 
 skipStalls();
 

@@ -11,7 +11,7 @@ import { memoryNetwork } from '@raft/transport-memory';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { serveSocket, socketConnector } from '@raft/transport-tcp/internal';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { skipStalls } from './support/skip-stalls.js';
+import { skipStalls } from '../support/stall-free-clock.js';
 
 skipStalls();
 

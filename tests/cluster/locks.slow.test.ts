@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { freeBasePort } from '../support/ports.js';
 import { eventually, pause } from './support/eventually.js';
 import { createProxy } from './support/proxy.js';
-import { skipStalls } from './support/skip-stalls.js';
+import { skipStalls } from '../support/stall-free-clock.js';
 
 skipStalls();
 

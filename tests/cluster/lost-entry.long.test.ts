@@ -11,7 +11,7 @@ import { leaderOrNone } from './support/campaigns.js';
 import { Cluster } from './support/cluster.js';
 import { eventually } from './support/eventually.js';
 import { memory } from './support/networks.js';
-import { skipStalls } from './support/skip-stalls.js';
+import { skipStalls } from '../support/stall-free-clock.js';
 
 skipStalls();
 

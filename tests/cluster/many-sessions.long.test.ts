@@ -8,7 +8,7 @@ import { isLong } from '../support/tier.js';
 import { Cluster } from './support/cluster.js';
 import { eventually } from './support/eventually.js';
 import { clusterId, grpc, memory, tcp } from './support/networks.js';
-import { skipStalls } from './support/skip-stalls.js';
+import { skipStalls } from '../support/stall-free-clock.js';
 import { fileStores, levelStores, memoryStores } from './support/stores.js';
 
 skipStalls();

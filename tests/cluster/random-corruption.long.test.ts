@@ -15,7 +15,7 @@ import { Cluster } from './support/cluster.js';
 import { corrupt, corruptionKinds } from './support/corrupt.js';
 import { eventually, pause } from './support/eventually.js';
 import { memory } from './support/networks.js';
-import { skipStalls } from './support/skip-stalls.js';
+import { skipStalls } from '../support/stall-free-clock.js';
 
 skipStalls();
 

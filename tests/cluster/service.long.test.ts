@@ -10,7 +10,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { bank } from '../../packages/service/test/support.js';
 import { root } from '../repo/files.js';
 import { freeBasePort } from '../support/ports.js';
-import { skipStalls } from './support/skip-stalls.js';
+import { skipStalls } from '../support/stall-free-clock.js';
 
 skipStalls();
 

@@ -18,7 +18,7 @@ import type { ServerOptions } from '../../apps/server/src/node/options.js';
 import { run, start } from '../process/support/programs.js';
 import { makeAuthority } from '../support/certificates.js';
 import { freeBasePort } from '../support/ports.js';
-import { skipStalls } from './support/skip-stalls.js';
+import { skipStalls } from '../support/stall-free-clock.js';
 
 skipStalls();
 

@@ -14,7 +14,7 @@ import type { RunningServer } from '../../apps/server/src/node/compose.js';
 import { program, readOptions } from '../../apps/server/src/node/options.js';
 import { freeBasePort } from '../support/ports.js';
 import { eventually, pause } from './support/eventually.js';
-import { skipStalls } from './support/skip-stalls.js';
+import { skipStalls } from '../support/stall-free-clock.js';
 
 skipStalls();
 

@@ -5,7 +5,7 @@ import type { Call } from '@raft/core';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { startLink } from '../support/link.js';
 import { freeBasePort } from '../support/ports.js';
-import { skipStalls } from './support/skip-stalls.js';
+import { skipStalls } from '../support/stall-free-clock.js';
 
 skipStalls();
 

@@ -4,7 +4,7 @@ import { connect } from '@raft/service';
 import { inspectFileStorage } from '@raft/storage-file';
 import { tcpConnector } from '@raft/transport-tcp';
 import { describe, expect, expectTypeOf, it, onTestFinished } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { appClient } from '../src/app/client.js';
 import { joinCluster } from '../src/index.js';
 import type { Cluster, JoinOptions } from '../src/index.js';

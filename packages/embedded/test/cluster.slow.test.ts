@@ -6,7 +6,7 @@ import { monitor } from '@raft/monitor';
 import { tcpConnector } from '@raft/transport-tcp';
 import type { TcpConnectorOptions } from '@raft/transport-tcp';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { run } from '../../../tests/process/support/programs.js';
 import { makeAuthority } from '../../../tests/support/certificates.js';
 import { aborted, clusterToken, freePeers, start, startThree } from './support.js';

@@ -5,7 +5,7 @@ import { createServer } from 'node:net';
 import { defineStateMachine } from '@raft/core';
 import * as service from '@raft/service/internal';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { startDnsServer } from '../../../tests/support/dns-server.js';
 import { certify } from '../../../tests/support/pki.js';
 import { connectCluster, joinCluster } from '../src/index.js';

@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { joinCluster } from '../src/index.js';
 import { aborted, clusterToken, freePeers, listeners, start, temporaryDirectory } from './support.js';
 

@@ -2,7 +2,7 @@ import { rm } from 'node:fs/promises';
 import type { Logger } from '@raft/core';
 import { KvStateMachine } from '@raft/kv';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { freePeers, start, temporaryDirectory } from './support.js';
 
 skipStalls();

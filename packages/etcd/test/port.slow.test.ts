@@ -7,7 +7,7 @@ import { type Logger, OverloadedError, UnknownOutcomeError } from '@raft/core';
 import { KvMemory, type KvNode, type KvRole } from '@raft/kv';
 import { Etcd3 } from 'etcd3';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { makeAuthority } from '../../../tests/support/certificates.js';
 import {
   LeaseRequest,

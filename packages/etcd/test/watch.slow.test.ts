@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { NotLeaderError } from '@raft/core';
 import { afterEach, expect, it, vi } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { defaultLimits } from '../../kv/src/limits.js';
 import { pairOf } from '../../kv/src/state-machine/map.js';
 import { runQuery } from '../../kv/src/state-machine/queries.js';

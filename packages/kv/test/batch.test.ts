@@ -11,7 +11,7 @@ import { encodeBatch } from '@raft/service/internal';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import {
   encodeCompareAndSet,
   encodeDelete,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { encodeDelete, encodeSet, KvMemory, KvStateMachine, type KvStateMachineOptions } from '../src/index.js';
 import { encodeEtcd, type EtcdOperation } from '../src/internal.js';
 import type { KvQuery, StoredChange } from '../src/types.js';

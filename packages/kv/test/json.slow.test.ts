@@ -1,6 +1,6 @@
 import { runInNewContext } from 'node:vm';
 import { describe, expect, expectTypeOf, it, vi } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { InvalidValueError, type JsonChange, type StandardSchema } from '../src/index.js';
 import { watch as follow } from './support/outcome.js';
 import { startCluster } from './support/restartable-cluster.js';

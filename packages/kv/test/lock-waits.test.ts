@@ -3,7 +3,7 @@ import { kvV1 } from '@raft/proto';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { type KvGrant, kvService, type KvServiceOptions, KvStateMachine, kvUnaryService } from '../src/index.js';
 import { LockChanges } from '../src/state-machine/lock-changes.js';
 import { ask, type Asked, settled } from './support/node.js';

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { hashSpan } from '../src/state-machine/arena/hash.js';
 import type { Metadata, Stored } from '../src/state-machine/arena/record.js';
 import type { MapView } from '../src/state-machine/arena/view.js';

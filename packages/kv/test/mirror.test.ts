@@ -1,6 +1,6 @@
 import { RaftError } from '@raft/core';
 import { describe, expect, it, vi } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import type { KvChange, KvClient, KvMirror } from '../src/index.js';
 import { watch as follow } from './support/outcome.js';
 import { startCluster } from './support/restartable-cluster.js';

@@ -5,7 +5,7 @@ import { defineStateMachine } from '@raft/core';
 import { joinCluster } from '@raft/embedded';
 import type { StoreOverview } from '@raft/kv/internal';
 import { expect, onTestFinished, test } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { cronRecord } from '../../../tests/support/cron-records.js';
 import { monitor } from '../src/index.js';
 import type { MonitorOptions } from '../src/index.js';

@@ -8,7 +8,7 @@ import { grpcTransport } from '@raft/transport-grpc';
 import { memoryNetwork } from '@raft/transport-memory';
 import { tcpTransport } from '@raft/transport-tcp';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { monitor } from '../src/index.js';
 import type { StatusReport } from '../src/index.js';

@@ -4,7 +4,7 @@ import { kvV1 } from '@raft/proto';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { connect, nodeService, type ServedNode } from '../src/index.js';
 import { bank, closedAfterTest, startCluster } from './support.js';
 

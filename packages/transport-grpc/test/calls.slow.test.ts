@@ -2,7 +2,7 @@ import { status } from '@grpc/grpc-js';
 import type { Call } from '@raft/core';
 import { decodeCalls, decodeReplies, encodeCalls, encodeReplies } from '@raft/proto';
 import { describe, expect, test } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { virtualClock } from '../../transport-memory/test/support/virtual-clock.js';
 import { openChannel, quick, startNode, tick, until } from './support/nodes.js';
 import type { Node } from './support/nodes.js';

@@ -2,7 +2,7 @@ import { channelSuite, transportSuite } from '@raft/testkit';
 import type { TransportWorld } from '@raft/testkit';
 import { testSuite } from '@raft/testkit/vitest';
 import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { silencer } from '../../../tests/support/silenceable.js';
 import { unusedAddress } from '../../transport-tcp/test/support/world.js';
 

@@ -8,7 +8,7 @@ import { encodeCalls } from '@raft/proto';
 import { parseAddress } from '@raft/net';
 import { checksPerTimeout } from '@raft/net/internal';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { virtualClock } from '../../transport-memory/test/support/virtual-clock.js';
 import { AcceptedConnection } from '../src/accepted-connection.js';
 import { RequestProgress } from '../src/request-progress.js';

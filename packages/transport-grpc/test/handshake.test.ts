@@ -3,7 +3,7 @@ import { ChannelError } from '@raft/core';
 import { encodeEnvelope, raftV1 } from '@raft/proto';
 import type { Hello } from '@raft/proto';
 import { describe, expect, test } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { fastClock, numbered, openChannel, quick, startNode, tick, until } from './support/nodes.js';
 import { startOtherServer } from './support/other-server.js';
 import { callPath, hello, peerPath, rawClient, rawStream } from './support/raw.js';

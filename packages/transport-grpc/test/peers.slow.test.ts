@@ -3,7 +3,7 @@ import { seededRandom } from '@raft/core';
 import type { Message } from '@raft/core';
 import { decodeEnvelope, encodeEnvelope } from '@raft/proto';
 import { describe, expect, test } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { seed } from '../../../tests/support/seed.js';
 import { virtualClock } from '../../transport-memory/test/support/virtual-clock.js';
 import { numbered, quick, startNode, tick, until, withData } from './support/nodes.js';

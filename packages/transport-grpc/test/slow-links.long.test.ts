@@ -4,7 +4,7 @@ import type { Http2Session } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { systemClock } from '@raft/core';
 import { expect, onTestFinished, test } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { startLink } from '../../../tests/support/link.js';
 import type { Link, LinkShape } from '../../../tests/support/link.js';
 import { numbered, openChannel, quick, startNode, until, withData } from './support/nodes.js';

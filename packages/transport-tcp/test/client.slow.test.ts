@@ -3,7 +3,7 @@ import { ChannelError } from '@raft/core';
 import type { Call, CallHandler, Channel } from '@raft/core';
 import { decodeCalls, decodeReplies, encodeCalls, encodeReplies } from '@raft/proto';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { inbox, numbered, pattern, sendUntilReceived, turn, until } from '../../testkit/src/transport-suite/world.js';
 import { virtualClock } from '../../transport-memory/test/support/virtual-clock.js';
 import { FrameKind } from '../src/frame.js';

@@ -1,6 +1,6 @@
 import { channelSuite, transportSuite } from '@raft/testkit';
 import { testSuite } from '@raft/testkit/vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { tcpWorld } from './support/world.js';
 
 skipStalls();

@@ -2,7 +2,7 @@ import { ChannelError } from '@raft/core';
 import { decodeHelloReply, encodeHello, PROTOCOL_VERSION, raftV1 } from '@raft/proto';
 import type { Hello } from '@raft/proto';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { inbox, numbered, sendUntilReceived, turn, until } from '../../testkit/src/transport-suite/world.js';
 import { FrameKind } from '../src/frame.js';
 import { frame, helloFrame, logBook, rawConnect, rawServer } from './support/raw.js';

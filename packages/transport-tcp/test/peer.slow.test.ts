@@ -1,7 +1,7 @@
 import { systemClock } from '@raft/core';
 import { decodeEnvelope } from '@raft/proto';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import {
   inbox,
   numbered,

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { inbox, numbered, pattern, until, withData } from '../../testkit/src/transport-suite/world.js';
 import { startLink } from '../../../tests/support/link.js';
 import type { Link } from '../../../tests/support/link.js';

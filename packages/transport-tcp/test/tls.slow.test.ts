@@ -6,7 +6,7 @@ import type { TransportWorld } from '@raft/testkit';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import type { TcpTls, TcpTransportOptions } from '@raft/transport-tcp';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { skipStalls } from '../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { makeAuthority } from '../../../tests/support/certificates.js';
 import { numbered, turn, until } from '../../testkit/src/transport-suite/world.js';
 import { withinTimers } from '../../../tests/support/timers.js';

@@ -6,7 +6,7 @@ import { Cluster } from './cluster.js';
 import type { ClusterOptions } from './cluster.js';
 import { eventually } from './eventually.js';
 import type { Network } from './networks.js';
-import { skipStalls } from './skip-stalls.js';
+import { skipStalls } from '../../support/stall-free-clock.js';
 import type { Stores } from './stores.js';
 
 export interface Parts {

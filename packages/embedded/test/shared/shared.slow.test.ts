@@ -5,7 +5,7 @@ import { defineStateMachine } from '@raft/core';
 import type { JobContext } from '@raft/core';
 import { socketConnector } from '@raft/transport-tcp/internal';
 import { expect, expectTypeOf, it, onTestFinished } from 'vitest';
-import { skipStalls } from '../../../../tests/cluster/support/skip-stalls.js';
+import { skipStalls } from '../../../../tests/support/stall-free-clock.js';
 import { joinCluster } from '../../src/index.js';
 import type { JoinOptions, SharedCluster } from '../../src/index.js';
 import { MeetingPoint } from '../../src/shared/meeting-point.js';
