@@ -14,6 +14,8 @@ if (isLong) {
   process.env['RAFT_LONG'] = '1';
   process.env['RAFT_SEED'] ??= String(randomInt(1_000_000_000));
 }
+// Vitest does not apply this flag to projects, but it does apply the variable.
+if (options.maxWorkers !== undefined) process.env['VITEST_MAX_WORKERS'] = String(options.maxWorkers);
 const seed = process.env['RAFT_SEED'];
 if (seed !== undefined) console.log(`RAFT_SEED=${seed}`);
 
