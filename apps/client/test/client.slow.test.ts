@@ -253,7 +253,7 @@ describe('an unknown outcome', () => {
 
   it('has a dedicated exit code', async () => {
     const leader = await servers.leader();
-    // After this write, a new leader has nothing of its own left to append.
+    // After this write, a new leader has no more entries to append.
     expect((await inProcess(['set', 'k', 'known'])).code).toBe(0);
     // The leader appends the command but cannot commit it.
     await servers.kill(leader === '1' ? '2' : '1');

@@ -113,7 +113,7 @@ export class Roles {
     }
   }
 
-  /** Takes the error of a node in this process. Returns true if the process can go on and look for a new role. */
+  /** Takes the error of a node in this process. Returns true if the process can keep running and look for a new role. */
   survives(error: unknown): boolean {
     if (!isTemporaryFailure(error)) return this.#stopHostingIfTooOld(error);
     const now = realTime.now();
