@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
+import { seed as defaultSeed } from '../support/seed.js';
 import { corpusText } from './corpus.js';
 import { cpuMs, examine, Inputs, usedBytes } from './examine.js';
 import type { Parser } from './parser.js';
@@ -48,7 +49,7 @@ async function main(): Promise<number> {
   const { values } = parseArgs({
     options: {
       inputs: { type: 'string', default: '200000' },
-      seed: { type: 'string', default: process.env['RAFT_SEED'] ?? String(Date.now() % 1_000_000) },
+      seed: { type: 'string', default: String(defaultSeed) },
       only: { type: 'string', default: '' },
       'max-ms': { type: 'string', default: '250' },
     },
