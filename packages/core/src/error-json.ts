@@ -29,7 +29,7 @@ function plainError(error: Error & { code?: unknown; errors?: unknown }, seen: S
   const nested = (inner: unknown): unknown => {
     if (inner === undefined || isJsonPrimitive(inner)) return inner;
     if (!isError(inner)) return typeof inner === 'bigint' ? String(inner) : `[${typeof inner}]`;
-    if (seen.has(inner) || seen.size >= MAX_ERRORS) return inner.message;
+    if (seen.has(inner) || seen.size >= MAX_ERRORS) return String(inner.message as unknown);
     // An error with its own `toJSON` may be hiding credentials.
     return 'toJSON' in inner ? inner : plainError(inner, seen);
   };

@@ -26,3 +26,9 @@ it('reduces a cause that is not an error to a short string', () => {
   const error = new AggregateError([request, 1n, 'text'], 'failed', { cause: request });
   expect(logged(error)).toMatchObject({ cause: '[object]', errors: ['[object]', '1', 'text'] });
 });
+
+it('logs an error that is its own cause and has an object as its message', () => {
+  const error = Object.assign(new Error('failed'), { message: request });
+  error.cause = error;
+  expect(logged(error)).toMatchObject({ cause: '[object Object]' });
+});
