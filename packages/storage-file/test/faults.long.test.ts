@@ -242,7 +242,7 @@ describe('storage-file: fault injection at every I/O operation', { timeout: isLo
     for (let first = 5; ; first += isLong ? 1 : 35) {
       const fault = first % 2 === 0 ? 'kill' : 'torn write';
       let reached = true;
-      for (const kind of isLong ? faults : faults.filter((each) => !each.endsWith('forever'))) {
+      for (const kind of isLong ? faults : faults.filter((each) => !each.endsWith('for ever'))) {
         for (let at = 1; ; at++) {
           const disk = new SimulatedDisk(seededRandom(first * 1000 + at));
           disk.failAt(first, fault);

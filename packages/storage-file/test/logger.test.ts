@@ -35,7 +35,7 @@ describe('storage-file: a logger that throws', () => {
     const storage = make(disk.fileSystem());
     await storage.open(identity);
     await storage.append({ entries: [entry(1, 1)] });
-    disk.failAt(1, 'EIO forever');
+    disk.failAt(1, 'EIO for ever');
     const printed = vi.spyOn(console, 'error').mockImplementation(() => {});
     onTestFinished(() => printed.mockRestore());
     const failed = { code: 'RAFT_STORAGE_IO', message: /^cannot .*EIO/ };

@@ -33,7 +33,7 @@ interface Fault {
 const writes: readonly Call[] = ['write', 'pwrite64'];
 const faults: Record<string, Fault> = {
   'EIO once': { calls, inject: (call, at) => `${call}:error=EIO:when=${at}` },
-  'EIO forever': { calls: [...calls, calls.join()], inject: (call, at) => `${call}:error=EIO:when=${at}+` },
+  'EIO for ever': { calls: [...calls, calls.join()], inject: (call, at) => `${call}:error=EIO:when=${at}+` },
   'ENOSPC once': { calls, inject: (call, at) => `${call}:error=ENOSPC:when=${at}` },
   kill: { calls, inject: (call, at) => `${call}:signal=SIGKILL:when=${at}` },
   'torn write': { calls: writes, leavesPart: true, inject: (call, at) => `${call}:signal=SIGKILL:when=${at}` },

@@ -6,18 +6,18 @@ import type { File, FileSystem, OpenMode } from '@raft/storage-file';
 /** The fault to inject. `kill` simulates a process crash, and `torn write` simulates a power failure. */
 export type Fault =
   | 'EIO once'
-  | 'EIO forever'
+  | 'EIO for ever'
   | 'ENOSPC once'
-  | 'ENOSPC forever'
+  | 'ENOSPC for ever'
   | 'short write'
   | 'kill'
   | 'torn write';
 
 export const faults: readonly Fault[] = [
   'EIO once',
-  'EIO forever',
+  'EIO for ever',
   'ENOSPC once',
-  'ENOSPC forever',
+  'ENOSPC for ever',
   'short write',
   'kill',
   'torn write',
@@ -264,9 +264,9 @@ export class SimulatedDisk {
   #due(): Fault | undefined {
     const fault = this.#fault;
     if (fault === undefined) return undefined;
-    const isForever = fault.kind === 'EIO forever' || fault.kind === 'ENOSPC forever';
+    const forEver = fault.kind === 'EIO for ever' || fault.kind === 'ENOSPC for ever';
     const next = this.#operations + 1;
-    return next === fault.at || (isForever && next > fault.at) ? fault.kind : undefined;
+    return next === fault.at || (forEver && next > fault.at) ? fault.kind : undefined;
   }
 
   async #step<T>(life: number, what: string, work: () => T): Promise<T> {
