@@ -29,7 +29,9 @@ function plainError(error: Error & { code?: unknown; errors?: unknown }, seen: S
   const nested = (inner: unknown): unknown => {
     if (inner === undefined || isJsonPrimitive(inner)) return inner;
     if (!isError(inner)) return typeof inner === 'bigint' ? String(inner) : `[${typeof inner}]`;
-    if (seen.has(inner) || seen.size >= MAX_ERRORS) return String(inner.message as unknown);
+    // Despite its type, a message can be any value, including one that is circular.
+    const text: unknown = inner.message;
+    if (seen.has(inner) || seen.size >= MAX_ERRORS) return String(text);
     // An error with its own `toJSON` may be hiding credentials.
     return 'toJSON' in inner ? inner : plainError(inner, seen);
   };
