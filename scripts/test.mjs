@@ -4,7 +4,7 @@
 // pnpm test:long [FILE|FOLDER …]        runs every test, or the given ones, at full size and with a new seed
 import { randomInt } from 'node:crypto';
 import { relative } from 'node:path';
-import { parseCLI, startVitest } from 'vitest/node';
+import { createVitest, parseCLI } from 'vitest/node';
 
 const args = process.argv.slice(2);
 const isLong = args.includes('--long');
@@ -21,9 +21,18 @@ if (seed !== undefined) console.log(`RAFT_SEED=${seed}`);
 
 const isSelected = filter.length > 0 || options.testNamePattern !== undefined;
 const skippedTiers = args.includes('--all') ? ['long'] : isLong || isSelected ? [] : ['slow', 'long'];
-const cliExclude = [...(options.exclude ?? []), ...skippedTiers.map((tier) => `**/*.${tier}.test.ts`)];
-const globalSetup = ['./scripts/build-for-tests.mjs'];
-const vitest = await startVitest('test', filter, { ...options, exclude: cliExclude, globalSetup, run: true });
+const { exclude = [], ...others } = options;
+Object.assign(process.env, { NODE_ENV: 'test', VITEST: 'true' });
+const vitest = await createVitest('test', { ...others, globalSetup: ['./scripts/build-for-tests.mjs'], watch: false });
+// Vitest does not apply its `exclude` option to projects either.
+for (const { config } of vitest.projects) {
+  config.exclude = [...config.exclude, ...exclude, ...skippedTiers.map((tier) => `**/*.${tier}.test.ts`)];
+}
+await vitest.start(filter).catch((/** @type {unknown} */ error) => {
+  process.exitCode = 1;
+  // The reporter has already said that no file matches.
+  if (/** @type {{ code?: string }} */ (error).code !== 'VITEST_FILES_NOT_FOUND') console.error(error);
+});
 
 const failed = vitest.state.getTestModules().filter((module) => module.state() === 'failed');
 if (failed.length > 0) console.log('To repeat the failures:');

@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { canReachBuild } from '../../scripts/build-for-tests.mjs';
@@ -9,6 +10,13 @@ test.for([
   { file: 'packages/storage-level/test/faults.long.test.ts', isNeeded: true, why: 'spawns a process from a helper' },
 ])('a test that $why needs the build: $isNeeded', ({ file, isNeeded }) => {
   expect(canReachBuild([join(root, file)])).toBe(isNeeded);
+});
+
+test('the merge gate leaves out the long tests', () => {
+  const args = ['scripts/test.mjs', '--all', '--reporter=dot', 'packages/storage-file/test/faults.long', '-t', 'none'];
+  const { status, stderr } = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' });
+  expect(stderr).toContain('No test files found');
+  expect(status).toBe(1);
 });
 
 test('only seed.ts and tier.ts read the variables that control seeds and sizes', () => {
