@@ -156,17 +156,18 @@ function simulateOnFiles() {
  * @param {string} tier
  */
 function runTests(paths, tier) {
-  const files = testFiles.filter((file) => tierOf(file) === tier && paths.some((path) => file.includes(path)));
+  const files = testFiles
+    .filter((file) => tierOf(file) === tier && paths.some((path) => file.includes(path)))
+    // Skip the power-loss tests: they are slow, and simulated disk faults kill the same mutants.
+    .filter((file) => !file.endsWith('/power.long.test.ts'));
   if (files.length === 0) return undefined;
   // This path is set in vitest.config.ts.
   const report = join(copy, 'reports/tests.json');
   rmSync(report, { force: true });
-  // Skip the power-loss tests: they are slow, and simulated disk faults kill the same mutants.
   const { status } = run('vitest', [
     'run',
     '--passWithNoTests',
     '--bail=1',
-    '--exclude=**/power.long.test.ts',
     // Only the mutated file changes between runs, and transforming the others would take most of the time.
     '--experimental.fsModuleCache',
     `--experimental.fsModuleCachePath=${join(copy, 'reports/modules')}`,
