@@ -3,12 +3,19 @@
 // pnpm test FILE|FOLDER … [-t NAME]     runs the given tests of any tier
 // pnpm test:long [FILE|FOLDER …]        runs every test, or the given ones, at full size and with a new seed
 import { randomInt } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
-import { createVitest, parseCLI } from 'vitest/node';
+import { BaseSequencer, createVitest, parseCLI } from 'vitest/node';
 
-const args = process.argv.slice(2);
+const args = process.argv.slice(2).filter((arg) => arg !== '--');
 const isLong = args.includes('--long');
 const { filter, options } = parseCLI(['vitest', 'run', ...args.filter((arg) => arg !== '--long' && arg !== '--all')]);
+// The parser has printed the help or the version.
+if ('help' in options || 'version' in options) process.exit(0);
+if (options.watch === true) {
+  console.error('pnpm test does not watch files; use pnpm exec vitest FILE');
+  process.exit(2);
+}
 
 if (isLong) {
   process.env['RAFT_LONG'] = '1';
@@ -19,14 +26,32 @@ if (options.maxWorkers !== undefined) process.env['VITEST_MAX_WORKERS'] = String
 const seed = process.env['RAFT_SEED'];
 if (seed !== undefined) console.log(`RAFT_SEED=${seed}`);
 
+/** Starts the sweeps of disk faults first. At full size, one that started last would run alone for a long time. */
+class SweepsFirst extends BaseSequencer {
+  /** @override @param {import('vitest/node').TestSpecification[]} files */
+  async sort(files) {
+    /** @type {(file: { moduleId: string }) => number} */
+    const rank = ({ moduleId }) =>
+      Number(/\/storage-\w+\/test\//.test(moduleId) && readFileSync(moduleId, 'utf8').includes('isLong'));
+    return (await super.sort(files)).toSorted((a, b) => rank(b) - rank(a));
+  }
+}
+
 const isSelected = filter.length > 0 || options.testNamePattern !== undefined;
-const skippedTiers = args.includes('--all') ? ['long'] : isLong || isSelected ? [] : ['slow', 'long'];
+const skippedTiers = isLong ? [] : args.includes('--all') ? ['long'] : isSelected ? [] : ['slow', 'long'];
 const { exclude = [], ...others } = options;
 Object.assign(process.env, { NODE_ENV: 'test', VITEST: 'true' });
-const vitest = await createVitest('test', { ...others, globalSetup: ['./scripts/build-for-tests.mjs'], watch: false });
+const vitest = await createVitest('test', {
+  ...(isLong && { sequence: { sequencer: SweepsFirst } }),
+  includeTaskLocation: filter.some((path) => /:\d+$/.test(path)),
+  ...others,
+  globalSetup: ['./scripts/build-for-tests.mjs'],
+  watch: false,
+});
 // Vitest does not apply its `exclude` option to projects either.
 for (const { config } of vitest.projects) {
   config.exclude = [...config.exclude, ...exclude, ...skippedTiers.map((tier) => `**/*.${tier}.test.ts`)];
+  config.includeTaskLocation = vitest.config.includeTaskLocation;
 }
 await vitest.start(filter).catch((/** @type {unknown} */ error) => {
   process.exitCode = 1;
@@ -35,9 +60,11 @@ await vitest.start(filter).catch((/** @type {unknown} */ error) => {
 });
 
 const failed = vitest.state.getTestModules().filter((module) => module.state() === 'failed');
-if (failed.length > 0) console.log('To repeat the failures:');
-for (const { moduleId } of failed) {
-  const command = `pnpm ${isLong ? 'test:long' : 'test'} ${relative(process.cwd(), moduleId)}`;
-  console.log(`  ${seed === undefined ? '' : `RAFT_SEED=${seed} `}${command}`);
+const selections = failed.map(({ moduleId }) => relative(process.cwd(), moduleId));
+// An unhandled error belongs to no file, so only the whole run repeats it.
+if (vitest.state.getUnhandledErrors().length > 0) selections.push(args.filter((arg) => arg !== '--long').join(' '));
+if (selections.length > 0) console.log('To repeat the failures:');
+for (const selection of selections) {
+  console.log(`  ${seed === undefined ? '' : `RAFT_SEED=${seed} `}pnpm ${isLong ? 'test:long' : 'test'} ${selection}`);
 }
 await vitest.exit();
