@@ -221,7 +221,7 @@ describe('storage-file: fault injection at every I/O operation', { timeout: isLo
   });
 
   test('a recovery that fails while truncating the log can be retried', async () => {
-    for (let seed = 0; seed < 100; seed++) {
+    for (let seed = firstSeed; seed < firstSeed + 100; seed++) {
       for (let change = 0; change < 3; change++) {
         const disk = new SimulatedDisk(seededRandom(seed));
         disk.failAt(anAppend, 'kill');

@@ -5,6 +5,7 @@ import { firstUnexplained } from '../../src/checker/linearizable.js';
 import { simplify } from '../../src/checker/register.js';
 import { hasWitness } from '../../src/checker/witness.js';
 import type { Operation } from '../../src/index.js';
+import { seed } from '../../../../tests/support/seed.js';
 import { isLinearizableByBruteForce } from './support/brute-force.js';
 
 type Ends = readonly [call: number, end: number | null];
@@ -136,7 +137,6 @@ describe('linearizability', () => {
   });
 
   it('agrees with a brute-force search on thousands of small random histories', () => {
-    const seed = 20;
     const random = seededRandom(seed);
     const verdicts = { true: 0, false: 0 };
     for (let run = 0; run < 6000; run++) {
@@ -151,7 +151,7 @@ describe('linearizability', () => {
   });
 
   it('returns counterexamples that are not linearizable and contain no redundant reads', () => {
-    const random = seededRandom(21);
+    const random = seededRandom(seed);
     let found = 0;
     for (let run = 0; run < 2000; run++) {
       const [anomaly] = checkLinearizable(randomHistory(random));

@@ -3,6 +3,7 @@ import type { Storage } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
 import { memoryStorage } from '@raft/storage-memory';
 import { describe, expect, it } from 'vitest';
+import { seed as firstSeed } from '../../../../tests/support/seed.js';
 import { SimulatedDisk } from '../../../storage-file/test/support/simulated-disk.js';
 import { simulate } from '../../src/index.js';
 import type { OwnStorage } from '../../src/index.js';
@@ -63,8 +64,9 @@ function compactsLate(storage: Storage): Storage {
   });
 }
 
-async function failureOf(make: () => OwnStorage, seeds = 30): Promise<string | undefined> {
-  for (let seed = 1; seed <= seeds; seed++) {
+/** The default seeds are fixed, because they must reveal each flaw. */
+async function failureOf(make: () => OwnStorage, seeds = 30, from = 1): Promise<string | undefined> {
+  for (let seed = from; seed < from + seeds; seed++) {
     const { failure } = await simulate({ seed, nodes: 3, storage: make() });
     if (failure !== undefined) return failure.message;
   }
@@ -79,7 +81,7 @@ describe('a storage under test', () => {
   ])(
     '%s passes under faults',
     async (_, make) => {
-      expect(await failureOf(make, 8)).toBeUndefined();
+      expect(await failureOf(make, 8, firstSeed)).toBeUndefined();
     },
     300_000,
   );

@@ -2,9 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { seed as firstSeed } from '../../../../tests/support/seed.js';
 import { simulate } from '../../src/index.js';
 
-/**
- * Runs a few seeds and returns their hashes. The simulator checks the invariants itself, and CI runs many more seeds.
- */
+/** Runs a few seeds and returns their hashes. The simulator checks the invariants itself. */
 async function run(from: number, seeds: number, nodes?: number): Promise<string[]> {
   const hashes: string[] = [];
   for (let seed = from; seed < from + seeds; seed++) {

@@ -1,0 +1,20 @@
+import { spawnSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { seed } from '../support/seed.js';
+import { isLong } from '../support/tier.js';
+
+const program = fileURLToPath(new URL('../../packages/testkit/dist/simulator/main.js', import.meta.url));
+
+// The batches that must cover every fault have fixed seeds. These explore new ones on each run of the long tier.
+test.for([
+  { level: 'core', seeds: isLong ? 300 : 20 },
+  { level: 'node', seeds: isLong ? 60 : 4 },
+  { level: 'membership', seeds: isLong ? 60 : 3 },
+  { level: 'recovery', seeds: isLong ? 40 : 2 },
+])('the $level simulator finds no violation in $seeds seeds', { timeout: 900_000 }, ({ level, seeds }) => {
+  const args = [program, '--level', level, '--from', String(seed), '--seeds', String(seeds), '--workers', '1'];
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+  expect(status, `${stdout}${stderr}`).toBe(0);
+  expect(stdout).toContain(`${seeds} seeds passed`);
+});
