@@ -1,4 +1,4 @@
-// `pnpm check` runs all static checks. CI runs it before the tests.
+// `pnpm check` runs all static checks. CI runs it alongside the tests.
 // Every step runs even if another fails, and output is shown only for failed steps.
 // --no-tests leaves out the step that is also part of `pnpm test`.
 import { spawn } from 'node:child_process';

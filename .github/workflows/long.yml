@@ -26,4 +26,6 @@ jobs:
           node-version: ${{ matrix.node }}
       # Root is needed to install tools, and for the tests that mount file systems or create network namespaces.
       - run: sudo git config --global --add safe.directory "$PWD"
+      # The test of the container image does not pull its base image.
+      - run: sudo buildah pull "$(sed -n 's/^ARG BASE=//p' apps/server/deploy/Dockerfile)"
       - run: sudo env "PATH=$PATH" .ci/run --long
