@@ -113,6 +113,10 @@ describe('planOf', () => {
       expect(plan([a, b, voter('c', dead), x], { targetVoters: 5 })).toEqual({ promote: ['x'], demote: ['c'] });
     });
 
+    it('keeps the votes of two dead voters if no member leaves', () => {
+      expect(plan([a, voter('b', dead), voter('c', dead)])).toEqual({});
+    });
+
     it('replaces a leaving voter before a dead one, and a dead one before a stopping one', () => {
       const five = { targetVoters: 5 };
       const members = [a, b, voter('c', stopping), voter('d', dead)];
