@@ -201,14 +201,14 @@ describe.each(['tcp', 'grpc'] as const)('%s traffic recorded from commit 1d222dd
     const { node, address } = await startCurrentNode(kind, '2', { ...traffic.addresses }, leader.address);
     replay(address, traffic.leader);
     const { lastIndex, term } = traffic;
-    await expect.poll(() => node.status(), { timeout: 5000 }).toMatchObject({ appliedIndex: lastIndex, term });
+    await expect.poll(() => node.status()).toMatchObject({ appliedIndex: lastIndex, term });
     const read = await node.read({ type: 'get', key: new TextEncoder().encode('a') }, { level: 'local' });
     expect(read.type === 'get' && new TextDecoder().decode(read.found?.value)).toBe('last');
 
     const responses = () =>
       decode<Envelope>('raft.v1.Envelope', leader.received.flatMap(messages)).flatMap((envelope) => envelope.messages);
     const matched = () => responses().map(({ appendEntriesResponse }) => appendEntriesResponse?.matchIndex ?? 0);
-    await expect.poll(() => Math.max(0, ...matched()), { timeout: 5000 }).toBe(lastIndex);
+    await expect.poll(() => Math.max(0, ...matched())).toBe(lastIndex);
     expect(responses().filter((each) => each.appendEntriesResponse?.rejection !== undefined)).toEqual([]);
     const votes = responses().flatMap(({ requestVoteResponse }) => requestVoteResponse ?? []);
     expect(votes).toContainEqual(expect.objectContaining({ granted: true }));

@@ -1,14 +1,17 @@
 import { createServer } from 'node:net';
+import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Each test worker gets its own port range, so that it cannot take a port that another worker just found free. */
-const ownRange = Number(process.env['VITEST_POOL_ID'] ?? 0) % 4;
+const ranges = Math.min(availableParallelism() + 2, 40);
+const rangeSize = Math.floor(20_000 / ranges);
+const rangeStart = 10_000 + (Number(process.env['VITEST_POOL_ID'] ?? 0) % ranges) * rangeSize;
 
 /** Finds a base port for a cluster, such that `base` to `base + 9` and `base + 100` to `base + 109` are free. */
 export async function freeBasePort(): Promise<number> {
   for (let attempt = 0; attempt < 50; attempt++) {
     // Stay below the ephemeral port range.
-    const base = 10_000 + ownRange * 5000 + Math.floor(Math.random() * 5000);
+    const base = rangeStart + Math.floor(Math.random() * (rangeSize - 110));
     const ports = Array.from({ length: 20 }, (_, at) => base + (at < 10 ? at : 90 + at));
     const free = await Promise.all(ports.map(isFree));
     if (free.every(Boolean)) return base;

@@ -116,24 +116,19 @@ export function clusterSuite(name: string, { network, stores }: Parts): void {
       );
     }
 
-    test('a deposed leader that still believes it leads serves no reads', (context) =>
+    test('a deposed leader that still believes it leads serves no reads', () =>
       // Without checkQuorum, a leader steps down on its own only if it stalls for longer than its election timeout.
       inCluster({ node: { checkQuorum: false } }, async ({ cluster, caller }) => {
         await caller.setSurely('x', 'old');
         const old = await cluster.leader();
         old.node.configure({ electionTimeoutMs: { min: 10_000, max: 20_000 } });
-        const stillLeads = (): void => {
-          if (old.node.status().role !== 'leader') context.skip('the machine is too busy: the leader has stepped down');
-        };
         cluster.partition([old.id], 'stalled');
         await cluster.leader(cluster.ids.filter((id) => id !== old.id));
         await caller.setSurely('x', 'new');
 
-        stillLeads();
         const answer = await readOrCode(get(old.node, 'x', { timeoutMs: 300 }));
         const waiting = readOrCode(get(old.node, 'x'));
-        expect(['RAFT_TIMEOUT', 'RAFT_NOT_LEADER']).toContain(answer);
-        stillLeads();
+        expect(old.node.status().role).toBe('leader');
         expect(answer).toBe('RAFT_TIMEOUT');
         cluster.heal();
         // Even if it was reelected in the meantime, it must return the new value.
