@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { freeBasePort } from '../support/ports.js';
-import { launch, run, start } from './support/programs.js';
+import { launch, plainEnv, run, start } from './support/programs.js';
 import type { RunningProgram } from './support/programs.js';
 
 const clientFile = fileURLToPath(new URL('../../apps/client/dist/main.js', import.meta.url));
@@ -77,7 +77,7 @@ test.for(['bash', 'zsh'] as const)('%s completes the command lines of all three 
   const scripts = await Promise.all(
     (['client', 'server', 'cluster'] as const).map(async (name) => run(name, ['completion', shell])),
   );
-  const env = { ...process.env, CLIENT: scripts[0]?.stdout, SERVER: scripts[1]?.stdout, CLUSTER: scripts[2]?.stdout };
+  const env = { ...plainEnv(), CLIENT: scripts[0]?.stdout, SERVER: scripts[1]?.stdout, CLUSTER: scripts[2]?.stdout };
   const complete = (line: string): string => {
     const { stdout, stderr } = spawnSync(shell, ['-c', shells[shell], shell, ...line.split(' ')], {
       env,

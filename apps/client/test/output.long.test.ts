@@ -10,7 +10,7 @@ import { UnknownOutcomeError } from '@raft/core';
 import type { KvItem } from '@raft/kv';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ServerCluster } from '../../../tests/process/support/cluster.js';
-import { start } from '../../../tests/process/support/programs.js';
+import { plainEnv, start } from '../../../tests/process/support/programs.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { bench } from '../src/commands/bench.js';
 import { runClient } from '../src/cli.js';
@@ -176,7 +176,7 @@ describe('command output', () => {
     // A write past this limit (in blocks) is partial, as on a disk that fills up.
     const command = `ulimit -f 100; exec "$0" "$1" get large > "$2"`;
     const child = spawn('sh', ['-c', command, process.execPath, clientProgram, file], {
-      env: { ...process.env, ...env },
+      env: { ...plainEnv(), ...env },
     });
     let stderr = '';
     child.stderr.on('data', (text) => (stderr += String(text)));

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { freeBasePort } from '../../../tests/support/ports.js';
-import { run, start } from '../../../tests/process/support/programs.js';
+import { plainEnv, run, start } from '../../../tests/process/support/programs.js';
 
 test('the logged command that adds a node works as printed', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'raft logged-'));
@@ -27,6 +27,6 @@ test('the logged command that adds a node works as printed', async () => {
   await startNode('1', first).says(/--session-timeout 86400 means[^]*leader in term/);
   const newcomer = startNode('2', `${first},${second}`);
   const [, command] = await newcomer.says(/ run "(.* members add .*?)"/);
-  const env = { ...process.env, RAFT_TIMEOUT: '60s' };
+  const env = { ...plainEnv(), RAFT_TIMEOUT: '60s' };
   expect((await promisify(exec)(command!, { env })).stdout).toMatch(/^2 +voter /m);
 });

@@ -7,6 +7,7 @@ import { encodeConfiguration, EntryType } from '@raft/core';
 import type { Entry, Storage, StorageInspector } from '@raft/core';
 import { fileStorage, inspectFileStorage } from '@raft/storage-file';
 import { levelDatabase, levelStorage } from '@raft/storage-level';
+import { plainEnv } from '../../../tests/process/support/programs.js';
 import { readFlags } from '../src/flags/flags.js';
 import { verify } from '../src/storage/inspect.js';
 import { program, readStorageOptions } from '../src/storage/options.js';
@@ -293,7 +294,7 @@ describe('raft-server storage', () => {
     const directory = await stopped('json', [1, 1, 2]);
     await corrupt(directory, '1-1');
     const run = (...args: string[]): unknown[] => {
-      const env = { ...process.env, RAFT_OUTPUT: 'json' };
+      const env = { ...plainEnv(), RAFT_OUTPUT: 'json' };
       const program = ['apps/server/dist/main.js', 'storage', ...args];
       const { status, stdout, stderr } = spawnSync(process.execPath, program, { encoding: 'utf8', env });
       return [status, stdout, (JSON.parse(stderr) as { error: unknown }).error];

@@ -72,12 +72,16 @@ function fileOf(name: ProgramName, root: string = here): string {
   throw new Error(`${file} does not exist; run "pnpm build", then run the tests again`);
 }
 
+/** This process's environment without the variables that would configure a command, or make it print a warning. */
+export function plainEnv(): NodeJS.ProcessEnv {
+  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(RAFT_|npm_|VITEST|NODE_)/.test(name)));
+}
+
 /** Starts an arbitrary executable. */
 export function launch(file: string, args: readonly string[], options: RunOptions): RunningProgram {
-  const own = Object.entries(process.env).filter(([variable]) => !/^(RAFT_|npm_|VITEST|NODE_)/.test(variable));
   const child = spawn(file, [...args], {
     stdio: ['pipe', options.stdout ?? 'pipe', options.stderr ?? 'pipe'],
-    env: { ...Object.fromEntries(own), ...options.env },
+    env: { ...plainEnv(), ...options.env },
     ...(options.cwd === undefined ? {} : { cwd: options.cwd }),
     ...(options.uid === undefined ? {} : { uid: options.uid, gid: options.uid }),
   });
