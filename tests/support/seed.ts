@@ -3,3 +3,11 @@ if (!/^\d{1,9}$/.test(given)) throw new Error(`invalid RAFT_SEED "${given}": mus
 
 /** The seed of every random test. `pnpm test:long` draws a new one, and `RAFT_SEED` overrides it. */
 export const seed: number = Number(given);
+
+/**
+ * Returns the seeds 1 to `count`, and as many from {@link seed}. A test that asserts what its sample has covered needs the
+ * fixed ones, because another sample may miss a rare case.
+ */
+export function fixedAndNewSeeds(count: number): Set<number> {
+  return new Set([1, seed].flatMap((first) => Array.from({ length: count }, (_, offset) => first + offset)));
+}

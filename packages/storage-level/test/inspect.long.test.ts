@@ -9,7 +9,7 @@ import type { StorageInspector } from '@raft/core';
 import { inspectLevelStorage, levelDatabase, levelStorage } from '@raft/storage-level';
 import { levelOptions } from '../src/leveldb/options.js';
 import { GroupKeys, Kind, lastSnapshot } from '../src/format/keys.js';
-import { seed as firstSeed } from '../../../tests/support/seed.js';
+import { fixedAndNewSeeds } from '../../../tests/support/seed.js';
 import { damage, filesOf, isDiagnosticFile, kinds, openContent, writeFiles, written } from './support/corruption.js';
 import type { Files } from './support/corruption.js';
 import { contentOf, entries, entry, identity, takeSnapshot } from './support/model.js';
@@ -321,7 +321,7 @@ describe('storage-level: inspector', () => {
     const records = recordsIn(files);
     const tables = [...files.keys()].filter((path) => path.endsWith('.ldb'));
     const counts = { whole: 0, cut: 0, empty: 0 };
-    for (let seed = firstSeed; seed < firstSeed + 30; seed++) {
+    for (const seed of fixedAndNewSeeds(30)) {
       const random = seededRandom(seed);
       const below = (limit: number): number => Math.floor(random() * limit);
       const record = records[below(records.length)]!;

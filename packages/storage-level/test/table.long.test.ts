@@ -10,7 +10,7 @@ import { isTable } from '../src/leveldb/file-names.js';
 import { readManifest } from '../src/leveldb/manifest.js';
 import { findUnreadable } from '../src/leveldb/table-check.js';
 import { savable } from '../src/leveldb/table-salvage.js';
-import { seed as firstSeed } from '../../../tests/support/seed.js';
+import { fixedAndNewSeeds } from '../../../tests/support/seed.js';
 import { filesOf, writeFiles } from './support/corruption.js';
 
 // Compacting a block with corrupt keys aborts the process with a LevelDB assertion, so a regression fails this whole
@@ -109,7 +109,7 @@ describe.each(['compressed', 'not compressed'])('storage-level: corrupt tables, 
     for (const path of tables) assert.equal(findUnreadable(Buffer.from(files.get(path)!).fill(0x80, 0, 1000)), 0);
     const keys = await merge(directory);
     const outcomes = { read: 0, saved: 0 };
-    for (let seed = firstSeed; seed < firstSeed + 100; seed++) {
+    for (const seed of fixedAndNewSeeds(100)) {
       const random = seededRandom(seed);
       const path = tables[seed % tables.length]!;
       const table = Buffer.from(files.get(path)!);
