@@ -100,8 +100,10 @@ async function play(world: World, profile: MembershipProfile, rng: Rng, { onlyFa
 /** In the end, no dead learner is left, and the members talk only to the leader. */
 async function checkSteadyState(world: World): Promise<void> {
   const { network, running } = world;
-  // After a full restart, nobody knows whether a dead member with a fixed id had switched to discovery, so it stays.
-  const hasForgotten = (id: NodeId): boolean => 'fullRestarts' in world.counts && !id.startsWith('node-');
+  // Only the leader's roster says whether a dead member with a fixed id had switched to discovery. A node that restarts
+  // and is elected before it has received a roster does not know, so that member stays.
+  const hasLostRoster = 'fullRestarts' in world.counts || 'majoritiesLost' in world.counts;
+  const hasForgotten = (id: NodeId): boolean => hasLostRoster && !id.startsWith('node-');
   await world.until(
     'silent members to be removed',
     world.deployment.removeAfterMs + 5000,
