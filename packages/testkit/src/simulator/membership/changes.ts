@@ -141,6 +141,7 @@ export const changes: Readonly<Record<string, Scenario>> = {
     const tookMs = world.agenda.now - startedAt;
     must(tookMs < 2000 * old.length + 1000, () => `stopping all instances took ${Math.round(tookMs)} ms`);
     if (world.ephemeral) world.expectNewCluster();
+    world.hasLostRoster = true;
     disturbDiscovery(world, rng);
     for (const instance of old) world.restart(instance, world.newAddress());
     if (world.ephemeral) world.startMany(Math.max(0, 3 - old.length));
@@ -161,8 +162,12 @@ export const changes: Readonly<Record<string, Scenario>> = {
     await world.sleep(5000);
     world.discovery.overrides.clear();
     must(world.leader === undefined, () => `${world.leader?.id} leads without a majority`);
-    if (!world.ephemeral) return void victims.map((victim) => world.restart(victim, world.newAddress()));
-    world.expectNewCluster();
-    await world.stop(survivors, leave);
+    if (world.ephemeral) {
+      world.expectNewCluster();
+      return world.stop(survivors, leave);
+    }
+    const restarted = victims.map((victim) => world.restart(victim, world.newAddress()));
+    await world.until('a leader', 20_000, () => world.leader !== undefined);
+    world.hasLostRoster ||= restarted.includes(world.leader!);
   },
 };

@@ -102,8 +102,7 @@ async function checkSteadyState(world: World): Promise<void> {
   const { network, running } = world;
   // Only the leader's roster says whether a dead member with a fixed id had switched to discovery. A node that restarts
   // and is elected before it has received a roster does not know, so that member stays.
-  const hasLostRoster = 'fullRestarts' in world.counts || 'majoritiesLost' in world.counts;
-  const hasForgotten = (id: NodeId): boolean => hasLostRoster && !id.startsWith('node-');
+  const hasForgotten = (id: NodeId): boolean => world.hasLostRoster && !id.startsWith('node-');
   await world.until(
     'silent members to be removed',
     world.deployment.removeAfterMs + 5000,

@@ -40,6 +40,8 @@ export class World implements Surroundings {
   /** How many more clusters may form. */
   allowedClusters = 1;
   isWriting = true;
+  /** Whether a node was elected right after a restart, without the roster of an earlier leader. */
+  hasLostRoster = false;
   /** Called when an instance logs that it has confirmed a formation. */
   onForming: ((instance: Instance) => void) | undefined;
   readonly #rng: Rng;
