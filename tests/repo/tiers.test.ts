@@ -13,7 +13,9 @@ test.for([
 });
 
 test('the merge gate leaves out the long tests', () => {
-  const args = ['scripts/test.mjs', '--all', '--reporter=dot', 'packages/storage-file/test/faults.long', '-t', 'none'];
+  const file = 'packages/storage-file/test/faults.long.test.ts';
+  expect(repositoryFiles()).toContain(file);
+  const args = ['scripts/test.mjs', '--all', '--reporter=dot', file, '-t', 'none'];
   const { status, stderr } = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' });
   expect(stderr).toContain('No test files found');
   expect(status).toBe(1);
