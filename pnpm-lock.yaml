@@ -180,6 +180,9 @@ importers:
       '@raft/kv':
         specifier: workspace:^
         version: link:../../packages/kv
+      '@raft/member':
+        specifier: workspace:^
+        version: link:../../packages/member
       '@raft/monitor':
         specifier: workspace:^
         version: link:../../packages/monitor
@@ -252,6 +255,9 @@ importers:
       '@raft/kv':
         specifier: workspace:^
         version: link:../kv
+      '@raft/member':
+        specifier: workspace:^
+        version: link:../member
       '@raft/net':
         specifier: workspace:^
         version: link:../net
@@ -311,6 +317,27 @@ importers:
       sorted-btree:
         specifier: 2.1.0
         version: 2.1.0
+
+  packages/member:
+    dependencies:
+      '@raft/core':
+        specifier: workspace:^
+        version: link:../core
+      '@raft/kv':
+        specifier: workspace:^
+        version: link:../kv
+      '@raft/net':
+        specifier: workspace:^
+        version: link:../net
+      '@raft/proto':
+        specifier: workspace:^
+        version: link:../../proto
+      '@raft/service':
+        specifier: workspace:^
+        version: link:../service
+      '@raft/storage-common':
+        specifier: workspace:^
+        version: link:../storage-common
 
   packages/monitor:
     dependencies:
@@ -389,6 +416,9 @@ importers:
       '@raft/kv':
         specifier: workspace:^
         version: link:../kv
+      '@raft/member':
+        specifier: workspace:^
+        version: link:../member
       '@raft/proto':
         specifier: workspace:^
         version: link:../../proto

@@ -1,7 +1,7 @@
 import { startNode } from '@raft/core';
 import type { Address, LogLevel } from '@raft/core';
 import { kvService, KvStateMachine } from '@raft/kv';
-import { generateNodeId, loadAutopilot } from '@raft/service/internal';
+import { generateNodeId, loadAutopilot } from '@raft/member/internal';
 import { memoryStorage } from '@raft/storage-memory';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';

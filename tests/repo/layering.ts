@@ -26,8 +26,12 @@ const allowed: readonly (readonly [folder: RegExp, imports: RegExp])[] = [
   [/^packages\/(transport-|cli$)/, /^(packages\/(core|net)|proto)$/],
   [/^packages\/(kv|monitor)$/, /^(packages\/(core|service)|proto)$/],
   [/^packages\/etcd$/, /^(packages\/(core|service|kv|net)|proto)$/],
-  [/^packages\/embedded$/, /^(packages\/(core|net|service|kv|storage-(common|file|memory)|transport-tcp)|proto)$/],
-  [/^packages\/testkit$/, /^(packages\/(core|service|kv)|proto)$/],
+  [/^packages\/member$/, /^(packages\/(core|service|kv|net|storage-common)|proto)$/],
+  [
+    /^packages\/embedded$/,
+    /^(packages\/(core|member|net|service|kv|storage-(common|file|memory)|transport-tcp)|proto)$/,
+  ],
+  [/^packages\/testkit$/, /^(packages\/(core|member|service|kv)|proto)$/],
   [/^apps\/cluster$/, /^apps\/server$/],
   [/^apps\//, /^(packages\/|proto$)/],
 ];

@@ -15,7 +15,7 @@ import {
 import { parseAddress } from '@raft/net';
 import type { Discover } from '@raft/net';
 import { defaultListen, isReachable, parseDiscover, tlsForDiscovery, tryParseAddress } from '@raft/net/internal';
-import { generateNodeId, resolveAutopilotSettings } from '@raft/service/internal';
+import { generateNodeId, resolveAutopilotSettings } from '@raft/member/internal';
 import type { TcpTransportOptions } from '@raft/transport-tcp';
 import type { AppStateMachine } from './app/types.js';
 import { parseTokens } from './client-tokens.js';

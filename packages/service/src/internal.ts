@@ -1,7 +1,4 @@
 /** @internal Building blocks for the @raft/kv service and client. Not covered by compatibility guarantees. */
-export { generateNodeId, resolveAutopilotSettings } from './autopilot/api.js';
-export type { Autopilot, AutopilotOptions, AutopilotSettings, StartAutopilot } from './autopilot/api.js';
-export { loadAutopilot } from './autopilot/load.js';
 export { protoCommand } from './client/batch.js';
 export type { Command } from './client/batch.js';
 export { ClusterClient } from './client/cluster-client.js';
@@ -25,7 +22,7 @@ export { transferBeforeStop } from './transfer-before-stop.js';
 export { nextIteration } from './event-loop.js';
 export { LocalChannel } from './local-channel.js';
 export { batchElementBytes, decodeBatchResponse, encodeBatch, maxBatchBytes, maxBatchCommands } from './wire/batch.js';
-export { withMessage } from './wire/errors.js';
+export { errorFrom, withMessage } from './wire/errors.js';
 export { parseReadLevel, readLevelFrom, readLevelToProto } from './wire/read-level.js';
 export { headerBytes, protoRequest, sessionWithin, writeHeader } from './wire/request.js';
 export type { EncodeRequest } from './wire/request.js';

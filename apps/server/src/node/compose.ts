@@ -6,7 +6,7 @@ import type { KvNode } from '@raft/kv';
 import { totalMemoryBytes } from '@raft/kv/internal';
 import { hostOf, Readiness } from '@raft/monitor/internal';
 import { transferBeforeStop } from '@raft/service/internal';
-import type { Autopilot } from '@raft/service/internal';
+import type { Autopilot } from '@raft/member/internal';
 import { openTokenFile } from '../auth/token-file.js';
 import { prepareDirectory } from './data-directory.js';
 import type { ServerDiscovery } from './discovery.js';

@@ -1,7 +1,7 @@
 import { createNode } from '@raft/core';
 import type { Address, Clock, LogIndex, LogLevel, Membership, NodeId, RaftNode, StateMachine } from '@raft/core';
 import { nodeService } from '@raft/service';
-import type { Autopilot, AutopilotSettings, StartAutopilot } from '@raft/service/internal';
+import type { Autopilot, AutopilotSettings, StartAutopilot } from '@raft/member/internal';
 import type { NodeDisk } from '../node/cluster/disk.js';
 import { SimulatedStorage } from '../node/cluster/storage.js';
 import type { EventQueue } from '../shared/event-queue.js';

@@ -1,6 +1,6 @@
 import { systemClock } from '@raft/core';
 import type { NodeId } from '@raft/core';
-import { loadAutopilot } from '@raft/service/internal';
+import { loadAutopilot } from '@raft/member/internal';
 import { SituationCounter } from '../shared/coverage.js';
 import type { PlannedFault } from '../shared/fault-schedule.js';
 import { checkOptions } from '../shared/options.js';

@@ -1,6 +1,6 @@
 import type { Address, LogIndex, LogLevel, Membership, NodeId } from '@raft/core';
-import { generateNodeId } from '@raft/service/internal';
-import type { StartAutopilot } from '@raft/service/internal';
+import { generateNodeId } from '@raft/member/internal';
+import type { StartAutopilot } from '@raft/member/internal';
 import { NodeDisk } from '../node/cluster/disk.js';
 import { EventQueue } from '../shared/event-queue.js';
 import type { Rng } from '../shared/rng.js';

@@ -1,8 +1,6 @@
 import type { Address, LogIndex, MemberStatus, NodeId, Term } from '@raft/core';
 import { DecodeError, decodeMessage, kvV1 } from '@raft/proto';
-import { errorFrom } from '../wire/errors.js';
-import { protoRequest } from '../wire/request.js';
-import { encodeResponse } from '../wire/response.js';
+import { encodeResponse, errorFrom, protoRequest } from '@raft/service/internal';
 
 // Instances use a single request, in which both sides describe themselves. kv.proto documents the fields.
 
