@@ -21,7 +21,7 @@ export interface AutopilotOptions extends AutopilotSettings {
    * because a removed member joins again with the data that it has. Data from another cluster is reported and left alone.
    */
   readonly node: object;
-  /** The address at which other instances reach this one. */
+  /** The address at which other instances reach this one. It is read on every use, so a getter can correct it. */
   readonly address: Address;
   /** Connects to other instances as a member, with this node's id and the cluster's credentials. */
   readonly connector: Connector;
@@ -50,6 +50,11 @@ export interface Autopilot {
    * or {@link NodeStoppedError}.
    */
   ready(options?: CallOptions): Promise<void>;
+  /**
+   * Starts to hand over this node's leadership and vote. The node remains a member, so that it can serve its application
+   * until {@link handOver} is called.
+   */
+  beginHandOver(options?: Pick<HandoverOptions, 'leave'>): void;
   /**
    * Hands over this node's leadership and vote, and tells the other members that it is stopping. Call it after the last
    * write through this node, and then stop the node. Never rejects: if the handover fails, it logs the reason. Later

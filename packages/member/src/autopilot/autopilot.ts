@@ -54,7 +54,7 @@ class Pilot implements Autopilot, MembershipManager {
   #isClosed = false;
 
   constructor(options: AutopilotOptions) {
-    const { address, connector, discover, random = Math.random } = options;
+    const { connector, discover, random = Math.random } = options;
     const settings = resolveAutopilotSettings(options);
     const host = instrumentsOf(options.node)?.host;
     const control = host?.membership();
@@ -65,7 +65,9 @@ class Pilot implements Autopilot, MembershipManager {
       id: control.options.id,
       node: options.node as Context['node'],
       clock: host.clock,
-      address,
+      get address() {
+        return options.address;
+      },
       control,
       settings,
       random,
@@ -97,6 +99,12 @@ class Pilot implements Autopilot, MembershipManager {
 
   ready(options: CallOptions = {}): Promise<void> {
     return this.#readiness.wait(options, () => this.#waitingFor() ?? 'the leader to respond');
+  }
+
+  beginHandOver(): void {
+    if (this.#state === 'running') this.#state = 'stopping';
+    this.#readiness.close();
+    this.#wake();
   }
 
   handOver({ leave = false, timeoutMs = this.#context.timing.alarmMs }: HandoverOptions = {}): Promise<void> {
