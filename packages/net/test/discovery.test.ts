@@ -5,7 +5,7 @@ import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { startDnsServer } from '../../../tests/support/dns-server.js';
 import { createDiscovery } from '../src/discovery/discovery.js';
 import { defaultListen, findOwnAddress } from '../src/discovery/own-address.js';
-import { searchedNames } from '../src/link/resolver.js';
+import { searchedNames } from '../src/link/resolver-config.js';
 
 const server = await startDnsServer();
 const usualServers = dns.getServers();

@@ -1,41 +1,101 @@
 import dns from 'node:dns';
 import type { LookupAddress } from 'node:dns';
+import { isIP } from 'node:net';
 import { onAbort } from '@raft/core';
 import { hosts } from '../link/lookup.js';
-import { isMissingName, listedInHostsFile, searchedNames } from '../link/resolver.js';
+import { listedInHostsFile, otherNameServices } from '../link/resolver-config.js';
+import { isMissingName, queryNameServers, settlesWithin } from '../link/resolver.js';
+
+type Addresses = readonly LookupAddress[];
+
+/** Long enough for a query whose packet was lost to be retried. */
+const otherFamilyMs = 1500;
+/** If the name servers take longer than this, the system resolver would probably hang too. */
+const slowMs = 1000;
+const maxProcesses = 8;
+let processes = 0;
+
+/** Node.js keeps reporting these after the system's configuration has changed. */
+const initialServers = systemServers();
 
 /**
  * Returns all A and AAAA records of a name, or none if it does not exist. Rejects if that is unknown. Asks the name
- * servers directly, because the system resolver waits for the thread pool and may return a cached or partial list.
+ * servers first, because the system resolver waits for the thread pool and may return a cached or partial list.
  */
-export async function findRecords(name: string, signal: AbortSignal): Promise<readonly LookupAddress[]> {
+export async function findRecords(name: string, signal: AbortSignal): Promise<Addresses> {
   const listed = listedInHostsFile(name);
   if (listed.length > 0) return listed;
-  const resolver = new dns.promises.Resolver({ timeout: 1000, tries: 2 });
-  // A new resolver has the system's servers. `setServers` replaces the functions of the module that it is called on.
-  const system = resolver.getServers().join();
-  const custom = [dns.promises.getServers(), dns.getServers()].find((servers) => servers.join() !== system);
-  if (custom !== undefined) resolver.setServers(custom);
-  onAbort(signal, () => resolver.cancel());
+  const servers = customServers();
+  if (servers !== undefined) return queryNameServers(name, { otherFamilyMs, servers, signal });
 
-  let failure: Error | undefined;
-  for (const candidate of searchedNames(name)) {
-    signal.throwIfAborted();
-    const results = await Promise.allSettled([
-      resolver.resolve4(candidate).then((found) => found.map((address) => ({ address, family: 4 }))),
-      resolver.resolve6(candidate).then((found) => found.map((address) => ({ address, family: 6 }))),
-    ]);
-    const records = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
+  signal.throwIfAborted();
+  const done = new AbortController();
+  const unwatch = onAbort(signal, () => done.abort());
+  try {
+    const direct = queryNameServers(name, { otherFamilyMs, signal: done.signal });
+    const isPrompt = await settlesWithin(direct, slowMs);
+    // A failure is reported below, unless the system finds the name.
+    const records = isPrompt ? await direct.catch(() => []) : [];
     if (records.length > 0) return records;
-    for (const result of results) {
-      if (result.status === 'rejected' && !isMissingName(result.reason)) failure ??= result.reason as Error;
-    }
+    signal.throwIfAborted();
+    // Only the system knows some names, such as those of mDNS, and localhost on Windows.
+    const system = isPrompt || process.platform !== 'linux' ? askSystem(name) : askOtherServices(name, done.signal);
+    return await firstWithRecords([direct, system]);
+  } finally {
+    unwatch();
+    done.abort();
   }
-  if (failure !== undefined) throw failure;
-  if (custom !== undefined) return [];
-  // Only the system knows some names, such as those of mDNS, and localhost on Windows.
-  return hosts.find(name).catch((error: unknown) => {
+}
+
+function systemServers(): string {
+  return new dns.promises.Resolver().getServers().join();
+}
+
+/** Returns the name servers that the application has chosen with `dns.setServers`, if any. */
+function customServers(): string[] | undefined {
+  const system = new Set([initialServers, systemServers()]);
+  // `setServers` replaces the functions of the module that it is called on.
+  return [dns.promises.getServers(), dns.getServers()].find((servers) => !system.has(servers.join()));
+}
+
+/** Returns no records only if all lookups agree that the name does not exist. */
+function firstWithRecords(lookups: readonly Promise<Addresses>[]): Promise<Addresses> {
+  return new Promise((resolve, reject) => {
+    const all = lookups.map(async (lookup) => {
+      const records = await lookup;
+      if (records.length > 0) resolve(records);
+    });
+    void Promise.allSettled(all).then((results) => {
+      const failed = results.find((result) => result.status === 'rejected');
+      return failed === undefined ? resolve([]) : reject(failed.reason);
+    });
+  });
+}
+
+async function askSystem(name: string): Promise<Addresses> {
+  try {
+    return await hosts.findUncached(name);
+  } catch (error) {
     if (isMissingName(error)) return [];
     throw error;
-  });
+  }
+}
+
+/**
+ * Asks the name services other than DNS, in a child process. A lookup in this process could not be canceled, so it would
+ * occupy a thread and delay the exit for as long as the name servers are silent.
+ */
+async function askOtherServices(name: string, signal: AbortSignal): Promise<Addresses> {
+  const services = otherNameServices();
+  if (services.length === 0) return [];
+  const { execFile } = await import('node:child_process');
+  if (processes >= maxProcesses) throw new Error(`too many slow lookups (the limit is ${maxProcesses})`);
+  processes += 1;
+  return new Promise<Addresses>((resolve, reject) => {
+    execFile('getent', ['-s', `hosts:${services.join(' ')}`, 'ahosts', '--', name], { signal }, (error, output) => {
+      // Exit code 2 means that the name was not found.
+      if (error !== null && error.code !== 2) return reject(error);
+      resolve([...new Set(output.match(/^\S+/gm))].map((address) => ({ address, family: isIP(address) })));
+    });
+  }).finally(() => (processes -= 1));
 }

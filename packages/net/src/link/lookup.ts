@@ -47,7 +47,13 @@ export class HostLookup {
   /** Resolves a name. Rejects with the system resolver's error. */
   async find(name: string): Promise<Addresses> {
     const { clock } = this.#sources;
-    const result = this.#lookUpOnce(name);
+    const lookup = this.findUncached(name);
+    const result = lookup.catch((error: NodeJS.ErrnoException) => {
+      const known = this.#known.get(name);
+      // EAI_AGAIN means that no name server responded, so the cached addresses may still be valid.
+      if (known !== undefined && error.code === 'EAI_AGAIN') return known;
+      throw error;
+    });
     const slow = Symbol('slow');
     let stop = (): void => {};
     const timeout = new Promise<typeof slow>((resolve) => {
@@ -60,7 +66,7 @@ export class HostLookup {
     // Query the name servers even if an address is cached, because it may change while the system resolver hangs.
     const before = this.#known.get(name);
     const fallback = this.#sources.servers(name).then((addresses) => {
-      const hasSystemResult = this.#inFlight.get(name) !== result && this.#known.get(name) !== before;
+      const hasSystemResult = this.#inFlight.get(name) !== lookup && this.#known.get(name) !== before;
       return hasSystemResult ? addresses : this.#remember(name, addresses);
     });
     fallback.catch(() => {});
@@ -74,14 +80,12 @@ export class HostLookup {
     return addresses;
   }
 
-  /** Concurrent requests for the same name share one lookup. */
-  #lookUpOnce(name: string): Promise<Addresses> {
+  /** Asks only the system resolver. Concurrent requests for the same name share one lookup. */
+  findUncached(name: string): Promise<Addresses> {
     const present = this.#inFlight.get(name);
     if (present !== undefined) return present;
     const result = this.#lookUp(name).finally(() => this.#inFlight.delete(name));
     this.#inFlight.set(name, result);
-    // Avoid an unhandled rejection if all callers have already continued with a fallback result.
-    result.catch(() => {});
     return result;
   }
 
@@ -90,11 +94,6 @@ export class HostLookup {
     else this.#lookups += 1;
     try {
       return this.#remember(name, await this.#sources.system(name));
-    } catch (error) {
-      const known = this.#known.get(name);
-      // EAI_AGAIN means that no name server responded, so the cached addresses may still be valid.
-      if (known !== undefined && (error as NodeJS.ErrnoException).code === 'EAI_AGAIN') return known;
-      throw error;
     } finally {
       const next = this.#waiting.shift();
       if (next === undefined) this.#lookups -= 1;
