@@ -1,10 +1,6 @@
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { expect, onTestFinished, test } from 'vitest';
-import type { TestContext } from 'vitest';
+import { expect, test } from 'vitest';
+import { runInOwnNetwork } from './support/own-network.js';
 
 /** The name server resolves near.example, ignores queries for "dead" names, and returns NXDOMAIN for the rest. */
 const program = `
@@ -27,26 +23,11 @@ const program = `
   // A normal exit would wait for the blocked lookup threads.
   process.kill(process.pid, 'SIGKILL');`;
 
-/** Runs a module in a private network namespace, with a name server on loopback and lookups that time out after 150 seconds. */
-function runInOwnNetwork(context: TestContext, source: string): { stdout: string; stderr: string } {
-  if (spawnSync('unshare', ['-nm', 'ip', 'link', 'set', 'lo', 'up']).status !== 0) {
-    context.skip('needs root, unshare and iproute2 to create network and mount namespaces');
-  }
-  const cwd = mkdtempSync(join(tmpdir(), 'raft-lookups-'));
-  onTestFinished(() => rmSync(cwd, { recursive: true }));
-  writeFileSync(join(cwd, 'hosts'), '# 127.0.0.7 listed.test\n127.0.0.8\tother Listed.test # a comment\r\n');
-  writeFileSync(join(cwd, 'resolv'), 'nameserver 127.0.0.1\nsearch test example\noptions timeout:30 attempts:5\n');
-  const setUp = 'ip link set lo up && mount --bind hosts /etc/hosts && mount --bind resolv /etc/resolv.conf';
-  const args = ['-nm', 'sh', '-c', `${setUp} && exec "$0" --input-type=module --eval "$1"`, process.execPath, source];
-  const { stdout, stderr } = spawnSync('unshare', args, { cwd, encoding: 'utf8', timeout: 90_000 });
-  return { stdout, stderr };
-}
-
-test('resolves names from the hosts file and search domains while other lookups block the system resolver', (context) => {
-  expect(runInOwnNetwork(context, program)).toEqual({ stdout: '127.0.0.8,127.0.0.9\n', stderr: '' });
+test('resolves names from the hosts file and search domains while other lookups block the system resolver', async (context) => {
+  expect(await runInOwnNetwork(context, program)).toEqual({ stdout: '127.0.0.8,127.0.0.9\n', stderr: '' });
 });
 
-test('raft-client exits without waiting for a name server that does not respond', (context) => {
+test('raft-client exits without waiting for a name server that does not respond', async (context) => {
   const client = fileURLToPath(new URL('../../apps/client/dist/main.js', import.meta.url));
   const source = `
     import { spawnSync } from 'node:child_process';
@@ -56,5 +37,5 @@ test('raft-client exits without waiting for a name server that does not respond'
     const args = [${JSON.stringify(client)}, 'get', 'k', '--peers', 'dead.test.:1', '--transport', 'tcp', '--timeout', '300'];
     const { status, stderr } = spawnSync(process.execPath, args, { env: {}, timeout: 60_000, killSignal: 'SIGKILL' });
     console.log(status, String(stderr));`;
-  expect(runInOwnNetwork(context, source).stdout).toMatch(/^1 raft-client: .*dead\.test/);
+  expect((await runInOwnNetwork(context, source)).stdout).toMatch(/^1 raft-client: .*dead\.test/);
 });

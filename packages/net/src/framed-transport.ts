@@ -11,6 +11,7 @@ import { probe } from './peer/probe.js';
 import type { PipeListener } from './pipe/pipe.js';
 import type { TlsConfig } from './security/tls.js';
 import { InboundConnections } from './server/inbound.js';
+import { LoopbackName } from './server/loopback-name.js';
 import type { TokenOptions } from './server/unauthenticated.js';
 import { guardTokenCheck } from './server/unauthenticated.js';
 
@@ -30,6 +31,7 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
   protected readonly inbound: InboundConnections;
   protected readonly isValidToken: TokenOptions['isValidToken'];
   #listening: Promise<PipeListener> | undefined;
+  readonly #loopbackName: LoopbackName;
 
   /** Without `onCall`, client handshakes are rejected. */
   constructor(options: FramedOptions, dialer: Dialer, onCall?: CallHandler) {
@@ -42,6 +44,7 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
     );
     super(options, dialer.limits, dialPeer);
     this.dialer = dialer;
+    this.#loopbackName = new LoopbackName(options.nodeId, dialer.clock, this.logger);
     this.isValidToken = options.isValidToken && guardTokenCheck(options.isValidToken, this.logger);
     this.inbound = new InboundConnections({
       self: this.self,
@@ -54,6 +57,11 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
       peerLost: (peer) => this.peerLost(peer),
       receive: (peer, envelope) => this.receive(peer, envelope),
     });
+  }
+
+  override setPeers(...peers: Parameters<Transport['setPeers']>): void {
+    super.setPeers(...peers);
+    this.#loopbackName.setMembers(peers[0], peers[1]);
   }
 
   serve(handler: CallHandler): void {
@@ -94,10 +102,12 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
     });
     if (this.state === 'closed')
       throw new TransportError('RAFT_TRANSPORT', 'the transport was closed while it was starting');
+    this.#loopbackName.listening(address, listener);
     return listener.address ?? address;
   }
 
   protected async end(): Promise<void> {
+    this.#loopbackName.close();
     this.inbound.close(`node ${this.self.nodeId} is stopping`);
     // If listening failed, `start` has already rejected with the error.
     const listener = await this.#listening?.catch(() => undefined);

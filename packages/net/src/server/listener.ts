@@ -1,9 +1,10 @@
 import { createServer } from 'node:net';
-import type { AddressInfo, Socket, TcpNetConnectOpts } from 'node:net';
+import type { AddressInfo, Server, Socket, TcpNetConnectOpts } from 'node:net';
 import type { Address } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import type { Limits } from '../limits.js';
 import { formatAddress, parseAddress } from '../link/address.js';
+import type { HostPort } from '../link/address.js';
 import type { ThrottledLog } from '../log/throttled-log.js';
 import type { PipeListener } from '../pipe/pipe.js';
 import { tlsAcceptor } from '../security/tls-acceptor.js';
@@ -37,8 +38,14 @@ export interface ListenOptions {
   readonly accepted: (socket: Socket) => void;
 }
 
+export interface TcpListener extends PipeListener {
+  readonly address: Address;
+  /** Also listens on another local address, with the same port and shared limits. Rejects with the socket's error. */
+  addHost(host: string): Promise<void>;
+}
+
 /** Listens on a TCP port, within the connection limits. Rejects with the socket's error. */
-export async function listen(address: Address, options: ListenOptions): Promise<PipeListener> {
+export async function listen(address: Address, options: ListenOptions): Promise<TcpListener> {
   const { limits, log, tls, admission } = options;
   const { handshakeTimeoutMs } = limits;
   const maxConnections = limits.maxClients + limits.maxHandshakes + options.spareConnections;
@@ -47,7 +54,7 @@ export async function listen(address: Address, options: ListenOptions): Promise<
     tls === undefined ? accepted : tlsAcceptor({ ...options, identity: tls, handshakeTimeoutMs, accepted });
   // Includes the sockets that are still in the TLS handshake and have no other owner.
   const open = new Set<Socket>();
-  const server = createServer(socketOptions, (socket) => {
+  const onConnection = (socket: Socket): void => {
     if (!admission.admits(socket)) return;
     if (open.size >= maxConnections && options.evictIdle?.() !== true) {
       log('accept', 1, 'warn', `refused a connection: too many open connections (limit ${maxConnections})`, {
@@ -59,26 +66,36 @@ export async function listen(address: Address, options: ListenOptions): Promise<
     socket.on('close', () => open.delete(socket));
     options.admitted?.(socket);
     accept(socket);
-  });
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', reject);
-    // Without `exclusive`, the workers of node:cluster (PM2) would share the port, each with its own copy of the node.
-    server.listen({ ...parseAddress(address), exclusive: true }, () => {
-      server.off('error', reject);
-      resolve();
+  };
+  const bind = async (local: HostPort): Promise<Server> => {
+    const created = createServer(socketOptions, onConnection);
+    await new Promise<void>((resolve, reject) => {
+      created.once('error', reject);
+      // Without `exclusive`, the workers of node:cluster (PM2) would share the port, each with its own copy of the node.
+      created.listen({ ...local, exclusive: true }, () => {
+        created.off('error', reject);
+        resolve();
+      });
     });
-  });
-  server.on('error', (error) =>
-    log('accept', 1, 'error', `cannot accept connections: ${error.message}`, { event: 'accept_failed', error }),
-  );
+    return created.on('error', (error) =>
+      log('accept', 1, 'error', `cannot accept connections: ${error.message}`, { event: 'accept_failed', error }),
+    );
+  };
+  const server = await bind(parseAddress(address));
+  const servers = [server];
   const { address: host, port } = server.address() as AddressInfo;
   return {
     address: formatAddress({ host, port }),
+    async addHost(other) {
+      const added = await bind({ host: other, port });
+      if (server.listening) servers.push(added);
+      else added.close();
+    },
     async close() {
       const deadline = realTime.setTimeout(() => {
         for (const socket of open) socket.destroy();
       }, closeTimeoutMs);
-      await new Promise((resolve) => void server.close(resolve));
+      await Promise.all(servers.map((each) => new Promise((resolve) => void each.close(resolve))));
       deadline.cancel();
     },
   };
