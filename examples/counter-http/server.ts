@@ -41,8 +41,9 @@ const http = createServer((request, response) => void answer(request.method, res
 http.listen(port + 100 + Number(id), '127.0.0.1', () => console.log(`node ${id} is ready`));
 
 function stop(): void {
-  http.close();
-  void node.stop();
+  // Requests in flight need the node, so it stops last.
+  http.close(() => void node.stop());
+  setTimeout(() => http.closeAllConnections(), 10_000).unref();
 }
 process.once('SIGINT', stop).once('SIGTERM', stop);
 // A node stops after a fatal error, such as a failed fsync.

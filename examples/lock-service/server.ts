@@ -55,6 +55,7 @@ const http = createServer((request, response) => {
 http.listen(port + 100 + Number(id), '127.0.0.1', () => console.log(`node ${id} is ready`));
 
 function stop(): void {
+  // A response that holds a lock never ends, so waiting for requests in flight would block the handover.
   http.close().closeAllConnections();
   void close();
 }

@@ -1,0 +1,79 @@
+// Runs the web server at the top of docs/deploying.md in real processes.
+import { once } from 'node:events';
+import { request } from 'node:http';
+import type { IncomingMessage } from 'node:http';
+import { text } from 'node:stream/consumers';
+import { expect, it, onTestFinished } from 'vitest';
+import { launch } from '../process/support/programs.js';
+import type { RunningProgram } from '../process/support/programs.js';
+import { root } from '../repo/files.js';
+import { freeBasePort } from '../support/ports.js';
+import { blocksOf } from './documents.js';
+
+interface Instance extends RunningProgram {
+  readonly url: string;
+}
+
+/** Uses the cluster only after the request's body has ended, so the test decides how long a request is in flight. */
+const application = `{
+  console.log('request received');
+  const write = () => cluster.kv.set('key', 'value', { timeoutMs: 30_000 }).then(() => 'written', String);
+  request.resume().on('end', async () => response.end(await write()));
+}`;
+
+function start(port: number, index: number, edits: Record<string, string> = {}): Instance {
+  const httpPort = port + 100 + index;
+  let code = blocksOf('docs/deploying.md')[0]?.text ?? '';
+  for (const [from, to] of Object.entries({
+    'ephemeral: true,': `ephemeral: true, listen: '127.0.0.1:${port + index}',`,
+    'listen(3000)': `listen(${httpPort}, '127.0.0.1')`,
+    "response.end('hello');": application,
+    ...edits,
+  })) {
+    expect(code).toContain(from);
+    code = code.replace(from, to);
+  }
+  const DISCOVER = [0, 1, 2].map((each) => `127.0.0.1:${port + each}`).join();
+  const program = launch(process.execPath, ['--input-type=module', '-e', code], { cwd: root, env: { DISCOVER } });
+  onTestFinished(() => program.kill('SIGKILL'));
+  return { ...program, url: `http://127.0.0.1:${httpPort}` };
+}
+
+const probe = ({ url }: Instance): Promise<number | 'down'> =>
+  fetch(`${url}/ready`).then(
+    ({ status }) => status,
+    () => 'down',
+  );
+
+it('finishes a request in flight on SIGTERM, then hands over and exits', async () => {
+  const port = await freeBasePort();
+  const instances = [start(port, 0), start(port, 1), start(port, 2)] as const;
+  await expect.poll(() => Promise.all(instances.map(probe))).toEqual([200, 200, 200]);
+
+  for (const instance of instances.slice(0, 2)) {
+    const inFlight = request(instance.url, { method: 'POST', agent: false });
+    const responded = once(inFlight, 'response') as Promise<[IncomingMessage]>;
+    inFlight.flushHeaders();
+    await instance.says(/request received/);
+    instance.kill('SIGTERM');
+    await expect.poll(() => probe(instance)).toBe('down');
+    inFlight.end();
+    expect(await text((await responded)[0])).toBe('written');
+    expect((await instance.ended).code).toBe(0);
+  }
+  // One of three instances has a quorum only if the others have given up their votes.
+  expect(await (await fetch(instances[2].url)).text()).toBe('written');
+});
+
+it('becomes ready when there is no cluster to join, as on the first rollout', async () => {
+  const instance = start(await freeBasePort(), 0, { 'ready({ timeoutMs: 30_000 })': 'ready({ timeoutMs: 100 })' });
+  await instance.says(/not ready after 100 ms/);
+  expect(await probe(instance)).toBe(200);
+});
+
+it('is unready while it waits to join, and exits on SIGTERM meanwhile', async () => {
+  const instance = start(await freeBasePort(), 0);
+  await expect.poll(() => probe(instance)).toBe(503);
+  instance.kill('SIGTERM');
+  expect((await instance.ended).code).toBe(0);
+});
