@@ -21,6 +21,7 @@ const benchmarks = {
   cost: 'CPU time of a write or a read, by stage',
   overload: 'load shedding at ten times the sustainable load',
   recovery: 'time until writes, locks and cron work again after a network fault or a crash',
+  healing: 'outages and lost writes of an ephemeral cluster after a lost majority or a bad deploy',
   coordination: 'lock handoffs, transactions, key expiry and live leases, compared with etcd and Redis',
   etcd: 'writes and reads through --etcd-listen, compared with etcd under the same load generator',
   embedded: 'latency, lock handoffs and start-up of joinCluster, on the leader and on followers',

@@ -72,6 +72,18 @@ export const oneOf = (choices, description) => ({
   parse: (argument) => choices.find((choice) => choice === argument),
 });
 
+/**
+ * The default is all choices.
+ * @type {(choices: string[], description: string) => Flag<string[]>}
+ */
+export const someOf = (choices, description) => ({
+  description,
+  fallback: choices,
+  placeholder: 'NAME,NAME',
+  expected: `some of ${choices.join(', ')}, separated by commas`,
+  parse: (argument) => [argument.split(',')].find((names) => names.every((name) => choices.includes(name))),
+});
+
 export const transportFlag = oneOf(['tcp', 'grpc'], 'transport');
 export const storageFlag = oneOf(['simplefile', 'level', 'inmemory'], 'storage backend');
 export const buildFlag = text('DIRECTORY', 'measure another checkout, which must be built');

@@ -29,3 +29,23 @@ export function waitsBetween(runs, from) {
   const times = [from, ...runs.map(({ startedAt }) => startedAt).toSorted((a, b) => a - b)];
   return times.map((startedAt, at) => ({ startedAt, endedAt: times[at + 1] }));
 }
+
+/**
+ * Returns the longest time without a success. Time before the first success ever is not an outage.
+ * @param {number[]} times Of all successes, in ascending order.
+ * @param {{ from: number, until: number }} observation
+ */
+export function longestGap(times, { from, until }) {
+  return times.reduce((longest, at, index) => Math.max(longest, (times[index + 1] ?? until) - Math.max(at, from)), 0);
+}
+
+/**
+ * Returns the first success after `from` that is followed by no gap of more than `slowMs`, or Infinity.
+ * @param {number[]} times Of all successes, in ascending order.
+ * @param {{ from: number, until: number, slowMs: number }} observation
+ */
+export function steadySince(times, { from, until, slowMs }) {
+  const later = times.filter((at) => at >= from);
+  const lastGap = later.findLastIndex((at, index) => (later[index + 1] ?? until) - at > slowMs);
+  return later[lastGap + 1] ?? Infinity;
+}

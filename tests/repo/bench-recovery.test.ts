@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { recoveredAt, waitsBetween } from '../../bench/harness/recovery-time.mjs';
+import { longestGap, recoveredAt, steadySince, waitsBetween } from '../../bench/harness/recovery-time.mjs';
 
 const observation = { slowMs: 10, until: 100 };
 const ok = (startedAt: number, endedAt = startedAt + 1) => ({ startedAt, endedAt });
@@ -17,4 +17,17 @@ it.each([
   ['no recovery of a cron job that has stopped', waitsBetween([ok(5), ok(10)], 0), Infinity],
 ])('the recovery benchmark reports %s', (_, calls, expected) => {
   expect(recoveredAt(calls, observation)).toBe(expected);
+});
+
+it('measures an outage from the start of the fault, and up to the end of the observation', () => {
+  expect(longestGap([0, 50, 51, 60], { from: 48, until: 61 })).toBe(9);
+  expect(longestGap([0, 50], { from: 0, until: 200 })).toBe(150);
+  expect(longestGap([90, 91], { from: 0, until: 92 })).toBe(1);
+});
+
+it('counts work as steady only after its last long gap', () => {
+  const observation = { from: 10, until: 22, slowMs: 2 };
+  expect(steadySince([9, 11, 20, 21], observation)).toBe(20);
+  expect(steadySince([9, 11, 12], observation)).toBe(Infinity);
+  expect(steadySince([], observation)).toBe(Infinity);
 });

@@ -1,0 +1,77 @@
+// An application instance for `pnpm bench healing`:
+//   node pod.mjs SETTINGS-AS-JSON
+// It follows the recipe in docs/deploying.md, and reports each success immediately, because it may be killed.
+import { joinCluster } from '@raft/embedded';
+import { now } from '../harness/processes.mjs';
+
+/** @typedef {'writes' | 'lock' | 'cron' | 'own cron'} Work */
+/** @typedef {{ work: Work, at: number, key?: string, token?: number }} Success */
+/** @typedef {{ listen: string, addresses: string[], bootstrapExpect: number, clusterToken: string, rate: number }} Settings */
+/** @typedef {{ isReady?: true, isLeader?: boolean, success?: Success, log?: string, error?: string, keys?: string[] }} Message */
+
+/** @type {Settings} */
+const { addresses, rate, ...options } = JSON.parse(process.argv[2]);
+const locksPerSecond = 2;
+const name = `${process.pid}-${Math.round(now())}`;
+let discovered = addresses;
+
+/** @param {Message} message */
+const send = (message) => void process.send?.(message);
+/** @type {(work: Work, details?: { key?: string, token?: number }) => void} */
+const succeeded = (work, details) => send({ success: { work, at: now(), ...details } });
+/** @param {unknown} error */
+const failed = (error) => send({ error: String(error) });
+
+process.on('disconnect', () => process.exit());
+process.on('message', (/** @type {string[] | 'list keys'} */ message) => {
+  if (message === 'list keys') void listKeys();
+  else discovered = message;
+});
+
+const cluster = await joinCluster({
+  ...options,
+  discover: () => discovered,
+  ephemeral: true,
+  logger: (level, message) => void (level === 'debug' || send({ log: `${level} ${message}` })),
+});
+const { kv, node } = cluster;
+send({ isLeader: node.status().role === 'leader' });
+node.on('role', ({ role }) => send({ isLeader: role === 'leader' }));
+
+async function listKeys() {
+  const keys = [];
+  for await (const { key } of kv.list('writes/')) keys.push(new TextDecoder().decode(key));
+  send({ keys });
+}
+
+/** @type {(perSecond: number, call: (index: number) => Promise<unknown>) => NodeJS.Timeout} */
+function atFixedRate(perSecond, call) {
+  const startedAt = now();
+  let calls = 0;
+  // Timers fire late, so the clock decides how many calls are due.
+  return setInterval(() => {
+    for (const due = ((now() - startedAt) * perSecond) / 1000; calls < due; calls++) call(calls).catch(failed);
+  }, 1000 / perSecond);
+}
+
+const timers = [
+  atFixedRate(rate, async (index) => {
+    const key = `writes/${name}/${index}`;
+    await kv.set(key, 'value');
+    succeeded('writes', { key });
+  }),
+  atFixedRate(locksPerSecond, () =>
+    kv.withLock('shared', ({ token }) => succeeded('lock', { token }), { timeoutMs: 5000 }),
+  ),
+];
+cluster.cron('shared', '* * * * * *', ({ token }) => succeeded('cron', { token }));
+// Any one instance can keep the shared job running. This job shows that the scheduler works on each of them.
+cluster.cron(name, '* * * * * *', () => succeeded('own cron'));
+
+process.once('SIGTERM', () => {
+  for (const timer of timers) clearInterval(timer);
+  void cluster.close().then(() => process.disconnect());
+});
+
+await cluster.ready({ timeoutMs: 30_000 }).catch(failed);
+send({ isReady: true });
