@@ -3,11 +3,15 @@
 /** @typedef {import('./scripts/packages.mjs').Manifest} Manifest */
 
 /**
- * All packages share one version. Before 1.0, a caret range would exclude the next minor release, which is compatible.
+ * All packages share one version, and `/internal` entry points that can change in any release. With a range, a package
+ * could be installed with a newer version of another one.
  * @param {Manifest} manifest
  */
-function compatibleRange({ version }) {
-  return `>=${version} <${Number.parseInt(version, 10) + 1}`;
+function pinSiblings(manifest) {
+  const siblings = Object.keys(manifest.dependencies ?? {}).filter((name) => /^(@raft\/|raft-server$)/.test(name));
+  if (siblings.length === 0) return manifest;
+  const pinned = Object.fromEntries(siblings.map((name) => [name, manifest.version]));
+  return { ...manifest, dependencies: { ...manifest.dependencies, ...pinned } };
 }
 
 /**
@@ -18,8 +22,7 @@ function compatibleRange({ version }) {
 function shareCore(manifest) {
   const { '@raft/core': core, ...dependencies } = manifest.dependencies ?? {};
   if (core === undefined) return manifest;
-  const range = compatibleRange(manifest);
-  return { ...manifest, dependencies, peerDependencies: { ...manifest.peerDependencies, '@raft/core': range } };
+  return { ...manifest, dependencies, peerDependencies: { ...manifest.peerDependencies, '@raft/core': core } };
 }
 
 /**
@@ -33,7 +36,7 @@ const compatTargets = { '@raft/proto': ['@raft/net', '@raft/storage-common'], '@
  * @param {Manifest} manifest
  */
 function addCompatPeers(manifest) {
-  const peers = (compatTargets[manifest.name] ?? []).map((name) => [name, compatibleRange(manifest)]);
+  const peers = (compatTargets[manifest.name] ?? []).map((name) => [name, manifest.version]);
   if (peers.length === 0) return manifest;
   return { ...manifest, peerDependencies: { ...manifest.peerDependencies, ...Object.fromEntries(peers) } };
 }
@@ -49,6 +52,6 @@ function nameRepository(manifest) {
 }
 
 /** @type {(manifest: Manifest) => Manifest} */
-const beforePacking = (manifest) => nameRepository(addCompatPeers(shareCore(manifest)));
+const beforePacking = (manifest) => nameRepository(addCompatPeers(shareCore(pinSiblings(manifest))));
 
 module.exports = { hooks: { beforePacking } };

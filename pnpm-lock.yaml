@@ -4,7 +4,7 @@ settings:
   autoInstallPeers: true
   excludeLinksFromLockfile: false
 
-pnpmfileChecksum: sha256-j/1qZEqFTiOyViT+H3PeyOEN/aYs/HhE67rYxSOrBKc=
+pnpmfileChecksum: sha256-OOBlXjmM/iDvWqsrG8k9a2EYDYRgINPcsAownFf/zVE=
 
 importers:
 

@@ -25,7 +25,7 @@ const bundle = await rolldown({
   // and croner, whose objects never leave the package that uses them. Importing them separately slows down startup.
   external: (id) => !id.startsWith('.') && !isAbsolute(id) && id !== 'sorted-btree' && id !== 'croner',
   resolve: { mainFields: ['main'], extensionAlias: { '.js': ['.ts', '.js'] } },
-  transform: { target: 'es2023' },
+  transform: { target: 'es2023', define: { RAFT_PACKAGE_VERSION: JSON.stringify(manifest.version) } },
   plugins: [
     { name: 'minify-generated', renderChunk: minifyGenerated },
     { name: 'mark-pure', renderChunk: markPure },
@@ -42,6 +42,7 @@ const { output } = await bundle.generate({
       { name: 'btree', test: /sorted-btree|[\\/]btree\.ts$/ },
     ],
   },
+  banner: ({ isEntry }) => (isEntry && manifest.name !== '@raft/core' ? versionCheck() : ''),
   // Bundlers preserve a comment that starts with /*!, so the license stays with the code.
   postBanner: ({ moduleIds }) => {
     const text = licenses(moduleIds);
@@ -66,6 +67,12 @@ writeBundle(
     output.map((file) => [file.fileName, file.type === 'chunk' ? escapeNonAscii(file.code) : String(file.source)]),
   ),
 );
+
+/** Returns code that throws if the installed core has another version. The other dependencies have exact versions. */
+function versionCheck() {
+  const { name, version } = manifest;
+  return `import { requireCoreVersion } from "@raft/core/internal";\nrequireCoreVersion("${name} ${version}", "${version}");`;
+}
 
 /**
  * Returns the output name and source file of each entry point in an `exports` map, including conditional ones.

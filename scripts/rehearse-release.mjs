@@ -2,7 +2,7 @@
 // Rehearses a release: publishes all packages to a local registry, bumps the version with a changeset, and publishes
 // again. Then installs the packages into empty directories and runs three nodes in each, using the library or the
 // binaries. Finally repeats the test with an installation from a Git URL.
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -38,7 +38,7 @@ try {
     ['level', 'storage-level', 'transport-grpc'],
   ])
     await useLibrary(name, storage, transport);
-  await upgradeCore(first);
+  await usePrevious(first);
   await usePrograms('raft-server, raft-client', emptyFolder('programs', ['raft-server', 'raft-client']));
   await runByName();
   for (const manager of ['npm', 'pnpm']) await useRepository(`from Git by ${manager}`, manager, `git+file://${root}`);
@@ -131,14 +131,20 @@ async function useLibrary(name, storage, transport) {
 }
 
 /**
- * Tests the new core with the previous version's storage backend and transport, which must not install a second core.
+ * Tests that the previous version installs none of the new packages, and that npm refuses to mix it with the new core.
  * @param {string} before
  */
-async function upgradeCore(before) {
+async function usePrevious(before) {
   const parts = /** @type {const} */ (['storage-file', 'transport-tcp']);
-  const directory = emptyFolder('mixed', ['@raft/core', ...parts.map((name) => `@raft/${name}@${before}`)]);
+  const directory = emptyFolder(
+    'previous',
+    parts.map((name) => `@raft/${name}@${before}`),
+  );
   writeFileSync(join(directory, 'counter.js'), counterProgram(...parts, await freeBasePort()));
-  expectOutput(`one new @raft/core with the others of ${before}`, run(directory, 'node', 'counter.js'), '3 3 3');
+  expectOutput(`the packages of ${before}`, run(directory, 'node', 'counter.js'), '3 3 3');
+  const mixed = ['install', ...registryFlags(registry), '@raft/core@latest', `@raft/storage-file@${before}`];
+  const { stderr } = spawnSync('npm', mixed, { cwd: directory, env: environment, encoding: 'utf8' });
+  expectOutput(`a new @raft/core with the others of ${before}`, /ERESOLVE/.exec(stderr)?.[0] ?? stderr, 'ERESOLVE');
 }
 
 /**

@@ -66,7 +66,7 @@ test('the tarballs from `pnpm pack:all`, installed as it suggests, are enough to
       const packed = JSON.parse(readFileSync(join(place, `node_modules/@raft/${storage}/package.json`), 'utf8'));
       expect(packed.dependencies).not.toHaveProperty('@raft/core');
       expect(packed).toMatchObject({
-        peerDependencies: { '@raft/core': expect.stringContaining(`>=${packed.version} <`) },
+        peerDependencies: { '@raft/core': packed.version },
         repository: { url: 'git+https://git.example/owner/raft.git', directory: `packages/${storage}` },
       });
       // A bundler or a linked directory can still give the storage package a separate copy of the core.

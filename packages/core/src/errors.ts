@@ -68,7 +68,7 @@ export class RaftError extends Error {
 
   /**
    * Makes `instanceof` work across copies of this package by comparing class names. An application can load two copies
-   * when only some of its packages were upgraded to a new major version.
+   * through a bundler, a linked directory or a dependency that uses another version.
    */
   static override [Symbol.hasInstance](value: unknown): boolean {
     if (!(value instanceof Error)) return false;

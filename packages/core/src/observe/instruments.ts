@@ -2,13 +2,14 @@ import type { Clock } from '../clock.js';
 import type { Logger } from '../logger.js';
 import type { RaftNode } from '../node/api.js';
 import type { MembershipControl } from '../node/membership/control.js';
+import { mixedVersions, packageVersion } from '../package-version.js';
 import type { Connector } from '../transport.js';
 import { Observer } from './observer.js';
 import { SentMessages } from './sent-messages.js';
 import type { SentCount } from './sent-messages.js';
 import { WriteTimes } from './write-times.js';
 
-/** A registered symbol, so that tools also work with a node from another copy of this package. */
+/** A registered symbol, so that tools also work with a node from another copy of this package at the same version. */
 const INSTRUMENTS = Symbol.for('raft.instruments');
 
 export interface InstrumentsHost {
@@ -40,6 +41,7 @@ export interface HistogramCounts {
  * node has instruments, so users need no setup. Nothing is measured until a tool asks for it.
  */
 export class Instruments {
+  readonly packageVersion: string = packageVersion;
   readonly host: InstrumentsHost;
   /** The node uses its storage and its transport through this observer. */
   readonly observer: Observer;
@@ -85,7 +87,13 @@ export class Instruments {
   }
 }
 
-/** Returns undefined for an object that `createNode` did not create, such as a wrapper or a test double. */
+/**
+ * Returns undefined for an object that `createNode` did not create, such as a wrapper or a test double. Throws
+ * {@link InvalidArgumentError} for a node from another version of this package.
+ */
 export function instrumentsOf(node: object): Instruments | undefined {
-  return (node as { readonly [INSTRUMENTS]?: Instruments })[INSTRUMENTS];
+  const instruments = (node as { readonly [INSTRUMENTS]?: Instruments })[INSTRUMENTS];
+  if (instruments === undefined || instruments.packageVersion === packageVersion) return instruments;
+  const theirs = instruments.packageVersion ?? 'preview';
+  throw mixedVersions(`cannot use a node from @raft/core ${theirs} with packages of version ${packageVersion}`);
 }
