@@ -88,7 +88,11 @@ export async function run(values) {
   for (const name of values.scenarios) {
     console.error(scenarios[name].keepsCrashing ? `${name}, seed ${values.seed}` : name);
     const deployment = new Deployment({ ...values, replicas: scenarios[name].replicas ?? 3 });
-    results.push(await measure(name, deployment, values).finally(() => deployment.stop()));
+    try {
+      results.push(await measure(name, deployment, values));
+    } finally {
+      await deployment.stop();
+    }
   }
   return { results: results.map(({ row }) => row), failures: results.flatMap(({ failures }) => failures) };
 }

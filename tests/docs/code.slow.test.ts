@@ -108,7 +108,8 @@ it('the runnable examples finish and print what their comments say', async ({ si
 
 it('the first example of each library runs, even if it prints nothing', async ({ signal }) => {
   const imports = manual
-    .filter((path) => path.startsWith('packages/'))
+    // @raft/member has no public API to show.
+    .filter((path) => path.startsWith('packages/') && path !== 'packages/member/README.md')
     .map((readme) => blocks.find(({ path }) => path === readme) ?? expect.unreachable(`${readme} has no example`))
     .filter(({ runs }) => !runs)
     .map(({ path, line, file = `line-${line}.ts` }) => `import './${path}/${file}';\n`);
