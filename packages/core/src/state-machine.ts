@@ -49,6 +49,15 @@ export interface AttachContext<Command = unknown, Result = unknown> {
   readonly logger: Logger;
 }
 
+/** The second argument of {@link StateMachine.recovered}. All founding members get the same values. */
+export interface RecoveryContext {
+  /**
+   * The cluster takes over, without an operator, from one that may have been running until now: it has healed, or one
+   * of its founders has seen an earlier cluster. Clients may still rely on what that cluster granted them.
+   */
+  readonly hasPredecessor: boolean;
+}
+
 /** Makes `codec` optional if `Command` is bytes or unknown, and required otherwise. */
 type CodecPresence<Command> = {
   /** Encodes commands. Required unless commands are `Uint8Array`. */
@@ -148,8 +157,9 @@ export interface StateMachine<
    * Invalidate whatever assumes an unbroken history, such as a change feed. The node then takes a snapshot and restores
    * it, and other members receive that snapshot instead of this call. A crash may cause a second call. The founding
    * members of a cluster that is formed by discovery also get this call, because it may replace a cluster that was lost.
+   * So does the survivor from which an ephemeral cluster continues after it has lost its majority.
    */
-  recovered?(index: LogIndex): void;
+  recovered?(index: LogIndex, context?: RecoveryContext): void;
   /** The default for the node option `commandVersions`. */
   // oxlint-disable-next-line typescript/no-explicit-any -- `{ ...machine, codec, apply }` may change the command type.
   readonly commandVersions?: CommandVersions<any>;

@@ -6943,6 +6943,9 @@ export namespace kv {
             /** GrantLeaseResponse holdsLock. */
             holdsLock: boolean;
 
+            /** GrantLeaseResponse delayMs. */
+            delayMs: number;
+
             /**
              * Encodes the specified GrantLeaseResponse message. Does not implicitly {@link kv.v1.GrantLeaseResponse.verify|verify} messages.
              * @param message GrantLeaseResponse message or plain object to encode
@@ -6972,6 +6975,9 @@ export namespace kv {
 
                 /** GrantLeaseResponse holdsLock */
                 holdsLock?: (boolean|null);
+
+                /** GrantLeaseResponse delayMs */
+                delayMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -10469,6 +10469,7 @@ export const kv = $root.kv = (() => {
 
             GrantLeaseResponse.prototype.id = 0;
             GrantLeaseResponse.prototype.holdsLock = false;
+            GrantLeaseResponse.prototype.delayMs = 0;
 
             GrantLeaseResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -10481,6 +10482,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(8).uint64(message.id);
                 if (message.holdsLock != null && $Object.hasOwnProperty.call(message, "holdsLock") && message.holdsLock !== false)
                     writer.uint32(16).bool(message.holdsLock);
+                if (message.delayMs != null && $Object.hasOwnProperty.call(message, "delayMs") && (typeof message.delayMs === "object" ? message.delayMs.low || message.delayMs.high : message.delayMs !== 0))
+                    writer.uint32(24).uint64(message.delayMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -10530,6 +10533,15 @@ export const kv = $root.kv = (() => {
                                 message.holdsLock = value;
                             else
                                 delete message.holdsLock;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.delayMs = value;
+                            else
+                                delete message.delayMs;
                             continue;
                         }
                     }

@@ -1,5 +1,5 @@
 import { CommandRejectedError, InvalidArgumentError } from '@raft/core';
-import type { Applied, AttachContext, Codec, CommandVersions, LogIndex, RaftError, StateMachine } from '@raft/core';
+import type { Applied, AttachContext, Codec, CommandVersions, LogIndex, RaftError, RecoveryContext, StateMachine } from '@raft/core';
 import {
   checkInteger,
   firstVersion,
@@ -174,10 +174,10 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
     return appVersion === 0 ? undefined : this.#app.upgraded?.(appVersion);
   }
 
-  recovered(index: LogIndex): void {
-    this.#store.recovered(index);
+  recovered(index: LogIndex, context?: RecoveryContext): void {
+    this.#store.recovered(index, context);
     // Until it is enabled, snapshots omit the application's state, so a change would reach no other member.
-    return this.#isEnabled ? this.#app.recovered?.(index) : undefined;
+    return this.#isEnabled ? this.#app.recovered?.(index, context) : undefined;
   }
 
   attach(context: AttachContext): () => void {

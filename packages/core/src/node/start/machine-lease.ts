@@ -79,7 +79,7 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
     return this.#machine.appliedIndex?.bind(this.#machine);
   }
 
-  get recovered(): ((index: LogIndex) => void) | undefined {
+  get recovered(): StateMachine['recovered'] {
     return this.#machine.recovered?.bind(this.#machine);
   }
 
