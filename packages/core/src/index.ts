@@ -40,7 +40,14 @@ export type {
 export type { CommandVersions } from './node/commands/command-versions.js';
 export type { NodeSettings, RaftNodeOptions } from './node/options/options.js';
 export { checkSettings } from './node/options/settings.js';
-export type { Applied, AttachContext, Codec, RecoveryContext, StateMachine, StateMachineCodecs } from './state-machine.js';
+export type {
+  Applied,
+  AttachContext,
+  Codec,
+  RecoveryContext,
+  StateMachine,
+  StateMachineCodecs,
+} from './state-machine.js';
 export {
   AbortedError,
   ChannelError,

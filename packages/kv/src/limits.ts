@@ -13,6 +13,8 @@ export const defaultLimits: KvLimits = { maxKeyBytes: 4096, maxValueBytes: 1024 
 
 export const defaultMaxWatches = 10_000;
 
+export const defaultLeaseTtlMs = 10_000;
+
 /** The maximum length of each list in a transaction, and of the keys of a `getMany`. */
 export const maxListItems = 128;
 

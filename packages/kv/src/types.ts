@@ -158,7 +158,8 @@ export type StoreResult =
   | ({ readonly type: 'compareAndSet' } & CompareAndSetResult)
   | ({ readonly type: 'transaction' } & TransactionResult)
   /** `id` is 0 if the lock was held and the request had `ifFree`. */
-  | { readonly type: 'grantLease'; readonly id: LogIndex; readonly holdsLock: boolean }
+  /** Only a server adds `delayMs` (see `LockDelays`). */
+  | { readonly type: 'grantLease'; readonly id: LogIndex; readonly holdsLock: boolean; readonly delayMs?: number }
   | { readonly type: 'renewLeases'; readonly missing: readonly LogIndex[] }
   | { readonly type: 'revokeLease'; readonly existed: boolean; readonly revision: LogIndex }
   /** The result of the leader's `expire` and `tick` commands. */
@@ -186,6 +187,8 @@ export type StoreQuery =
     }
   | { readonly type: 'lease'; readonly id: LogIndex }
   | { readonly type: 'leaseTime'; readonly id: LogIndex; readonly withKeys: boolean }
+  /** `hasPredecessor` is set if the server has seen a sign of an earlier cluster that the store may not know of. */
+  | { readonly type: 'lockDelay'; readonly id: LogIndex; readonly hasPredecessor: boolean }
   | { readonly type: 'historyBounds' }
   /** Like `changes`, but `visit` gets a {@link DetailedChange} for each key that `needsValue` accepts. */
   | {
@@ -264,6 +267,8 @@ export type StoreAnswer =
       readonly type: 'leaseTime';
       readonly lease: { ttlMs: number; remainingMs: number; keyCount: number; keys: Uint8Array[] } | undefined;
     }
+  /** `markerTtlMs` is the TTL of a marker that the server must create, or 0. */
+  | { readonly type: 'lockDelay'; readonly delayMs: number; readonly markerTtlMs: number }
   /** `leases` is undefined if the changes are no longer known, so any lease may be affected. */
   | { readonly type: 'lockChanges'; readonly leases: readonly LogIndex[] | undefined; readonly next: number }
   | {

@@ -104,7 +104,7 @@ it('needs no ReadIndex round for a lease that it has applied, unless it has no l
   await idle();
   reads.mockClear();
   expect([await outcome(wait(holder)), await outcome(wait(next, 0))]).toEqual([true, false]);
-  expect(reads.mock.calls.map(([, options]) => options?.level)).toEqual(['local', 'local']);
+  expect(reads.mock.calls.map(([, options]) => options?.level)).toEqual(['local', 'local', 'local']);
   network.isolate(follower.id);
   await vi.waitUntil(() => follower.status().leaderId === undefined, poll);
   const request = kvV1.Request.encode({ timeoutMs: 50, forward: true, waitForLock: { lease: holder } }).finish();

@@ -134,6 +134,7 @@ it('starts a bounded number of renewals ahead of a full queue, and exempts them 
 describe('a unary method', () => {
   it('takes the session from the request, and responds with the bare result', async () => {
     const node = new FakeNode();
+    node.onRead = async () => ({ type: 'lockDelay', delayMs: 0, markerTtlMs: 0 }) as never;
     node.onPropose = async () => ({ type: 'grantLease', id: 12, holdsLock: true });
     const session = { id: 4, sequence: 2 };
     const request = kvV1.GrantLeaseRequest.encode({ ttlMs: 500, session }).finish();

@@ -2,7 +2,7 @@ import { RaftError } from '@raft/core';
 
 /**
  * A log index in the request, such as a revision or membership index, belongs to another history: the cluster was
- * restored from a backup, or restarted with empty storage. The request was not applied.
+ * restored from a backup, healed, or restarted with empty storage. The request was not applied.
  */
 export class HistoryChangedError extends RaftError {
   /** Identifies the cluster's current history. */
@@ -11,7 +11,7 @@ export class HistoryChangedError extends RaftError {
   constructor(historyId: number) {
     super(
       'RAFT_HISTORY_CHANGED',
-      "the request does not match the cluster's history; after a restore or a restart with empty storage, earlier writes may be lost, so read the current state again",
+      "the request does not match the cluster's history; after a restore, a lost majority or a restart with empty storage, earlier writes may be lost, so read the current state again",
     );
     this.historyId = historyId;
   }

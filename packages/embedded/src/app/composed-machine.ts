@@ -1,5 +1,14 @@
 import { CommandRejectedError, InvalidArgumentError } from '@raft/core';
-import type { Applied, AttachContext, Codec, CommandVersions, LogIndex, RaftError, RecoveryContext, StateMachine } from '@raft/core';
+import type {
+  Applied,
+  AttachContext,
+  Codec,
+  CommandVersions,
+  LogIndex,
+  RaftError,
+  RecoveryContext,
+  StateMachine,
+} from '@raft/core';
 import {
   checkInteger,
   firstVersion,

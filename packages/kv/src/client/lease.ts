@@ -82,7 +82,9 @@ export class HeldLease implements Lease, Due {
   isHeld(): boolean {
     if (this.endReason !== undefined) return false;
     if (!this.history.isCurrent) {
-      this.end(new LeaseLostError(`lease ${this.id} was lost: the cluster was restored or restarted empty`));
+      this.end(
+        new LeaseLostError(`lease ${this.id} was lost: the cluster was restored or restarted empty, or has healed`),
+      );
     } else if (this.#owner.clock.now() >= this.deadline) {
       const message = `lease ${this.id} was lost: it could not be renewed within its TTL of ${this.ttlMs} ms`;
       this.end(new LeaseLostError(message, { cause: this.renewalError }));

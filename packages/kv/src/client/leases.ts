@@ -2,7 +2,9 @@ import { type CallOptions, RaftError } from '@raft/core';
 import { callOptionNames, checkInteger, checkOptions } from '@raft/core/internal';
 import { type Dispatcher, protoRequest } from '@raft/service/internal';
 import { LeaseLostError } from '../errors.js';
+import { defaultLeaseTtlMs } from '../limits.js';
 import type { KeyValueResponse } from '../wire/response.js';
+import { HistoryProbe } from './history-probe.js';
 import { attemptMsFor } from './lease-requests.js';
 import { HeldLease, type LeaseOwner } from './lease.js';
 import { leaseScope } from './protocol.js';
@@ -32,6 +34,8 @@ export interface GrantOptions extends CallOptions {
 interface Granted {
   readonly lease: HeldLease;
   readonly holdsLock: boolean;
+  /** How long the cluster delays the lock, because a holder from an earlier cluster may still be running. */
+  readonly delayMs: number;
 }
 
 /** How long disposing of the client waits for leases to be revoked, including the locks of jobs that it aborts. */
@@ -41,7 +45,7 @@ const disposeConcurrency = 256;
 /** Renewals of a slow grant before the client gives up. */
 const maxConfirmations = 3;
 
-export function leaseTtl(ttlMs: number = 10_000): number {
+export function leaseTtl(ttlMs: number = defaultLeaseTtlMs): number {
   return checkInteger('ttlMs', ttlMs, 100);
 }
 
@@ -53,6 +57,7 @@ export class Leases {
   readonly #dispatcher: Dispatcher<KeyValueResponse>;
   readonly #shutdown: Shutdown;
   readonly #renewer: Renewer;
+  readonly #probe: HistoryProbe;
   readonly #owner: LeaseOwner;
 
   constructor(dispatcher: Dispatcher<KeyValueResponse>, shutdown: Shutdown, label: string) {
@@ -60,11 +65,16 @@ export class Leases {
     this.#dispatcher = dispatcher;
     this.#shutdown = shutdown;
     this.#renewer = new Renewer(dispatcher, label);
+    this.#probe = new HistoryProbe(dispatcher);
+    dispatcher.history.onChange = () => this.#renewer.endOutdated();
     this.revoker = new Revoker(dispatcher, shutdown);
     this.#owner = {
       clock: dispatcher.options.clock,
       history: dispatcher.history,
-      stopRenewing: (lease) => this.#renewer.remove(lease),
+      stopRenewing: (lease) => {
+        this.#renewer.remove(lease);
+        this.#probe.remove(lease);
+      },
       revoke: (lease) => this.revoker.revoke(lease),
       release: (lease) => this.revoker.release(lease),
     };
@@ -116,7 +126,7 @@ export class Leases {
       ...(onRetry && { onRetry }),
     } as const;
     const sentAt = options.clock.now();
-    const { id, holdsLock } = await this.#dispatcher.call(request, { timeoutMs });
+    const { id, holdsLock, delayMs = 0 } = await this.#dispatcher.call(request, { timeoutMs });
     if (id === 0 && grant.ifFree === true) return undefined;
     const history = known.of(id, leaseScope) ?? known.current;
     const lease = new HeldLease(this.#owner, { id, ttlMs, history, isLock: lock !== undefined, sentAt });
@@ -129,7 +139,13 @@ export class Leases {
       throw error;
     }
     this.#renewer.add(lease);
-    return { lease, holdsLock };
+    return { lease, holdsLock, delayMs };
+  }
+
+  /** Call this when a lease that is still held has acquired its lock. */
+  locked(lease: HeldLease): void {
+    lease.lockedAt = this.#dispatcher.options.clock.now();
+    this.#probe.add(lease);
   }
 
   /** Renews a lease whose grant took most of its TTL, such as during an election, so that it does not start out lost. */

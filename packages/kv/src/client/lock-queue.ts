@@ -66,9 +66,13 @@ export class LockQueue {
     let isAdmitted = false;
     let lastError: RaftError | undefined;
     let timeout: TimeoutError | undefined;
+    let delayedUntil = Number.NEGATIVE_INFINITY;
+    const noteDelay = (delayMs: number): void => void (delayedUntil = clock.now() + delayMs);
     const expire = (): void => {
       if (waiting.signal.aborted) return;
-      const message = `timed out after ${timeoutMs} ms while waiting for the lock`;
+      const leftMs = Math.ceil(delayedUntil - clock.now());
+      const delay = `: the cluster has replaced or recovered from an earlier one, whose holder may be running for another ${leftMs} ms`;
+      const message = `timed out after ${timeoutMs} ms while waiting for the lock${leftMs > 0 ? delay : ''}`;
       waiting.abort((timeout = new TimeoutError(message, { cause: lastError })));
     };
     const noteFailure = (error: RaftError): void => {
@@ -85,7 +89,7 @@ export class LockQueue {
             if (await unless(options)) return undefined;
             isAdmitted = true;
           }
-          return await this.#queue(request, ifFree, this.#grantOptions(options, noteFailure));
+          return await this.#queue(request, ifFree, this.#grantOptions(options, noteFailure), noteDelay);
         } catch (error) {
           if (waiting.signal.aborted) throw timeout ?? abortedError(waiting.signal);
           if (!(error instanceof RaftError)) throw error;
@@ -125,19 +129,29 @@ export class LockQueue {
   }
 
   /** Joins the queue once, and leaves it again on any failure. */
-  async #queue(request: LockRequest, ifFree: boolean, options: WaitOptions): Promise<HeldLease | undefined> {
+  async #queue(
+    request: LockRequest,
+    ifFree: boolean,
+    options: WaitOptions,
+    noteDelay: (delayMs: number) => void,
+  ): Promise<HeldLease | undefined> {
     const { lock, permits, ttlMs, standby = false } = request;
     const { signal } = options;
     const grant = () => this.#leases.grant({ ttlMs, lock, ifFree, permits, ...(standby && { standby }) }, options);
     const granted = await (ifFree ? grant() : this.#batcher.send(request, signal, grant));
     if (granted === undefined) return undefined;
-    const { lease, holdsLock } = granted;
+    const { lease, holdsLock, delayMs } = granted;
+    noteDelay(delayMs);
+    if (ifFree && delayMs > 0) {
+      await this.#leases.revoker.waitBriefly(this.#leases.revoker.release(lease));
+      return undefined;
+    }
     const waiting = holdsLock ? undefined : this.#batcher.send(request, signal, () => this.#waitForLock(lease, signal));
     this.#batcher.joined(lock);
     try {
       await waiting;
       if (!lease.isHeld()) throw lease.endReason!;
-      lease.lockedAt = this.#dispatcher.options.clock.now();
+      this.#leases.locked(lease);
       return lease;
     } catch (error) {
       const failure = lease.endReason ?? error;

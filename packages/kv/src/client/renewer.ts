@@ -41,6 +41,11 @@ export class Renewer {
     if (this.#queue.first === undefined) this.#updateTimer();
   }
 
+  /** Call this when the history has changed. Checking a lease of an earlier history ends it and removes it from the queue. */
+  endOutdated(): void {
+    while (this.#queue.first?.isHeld() === false);
+  }
+
   /** Sends one renewal, and resolves with the ids that the cluster no longer has. `ttlMs` is the shortest TTL. */
   async send(leases: readonly HeldLease[], ttlMs: number): Promise<readonly LogIndex[]> {
     // The client's timeout may be shorter than a commit that is still fast enough to keep the lease.

@@ -61,6 +61,10 @@ export class Deadlines implements ExpirationListener {
     return Math.max(0, this.#reconciled(record) - this.#clock.now());
   }
 
+  elapsedMs(): number {
+    return this.#expirations.clock + this.#clock.now() - this.#tickedAt;
+  }
+
   #reconciled(record: Expiration): number {
     const { stamp, ttlMs } = record;
     const local = record.deadline?.dueAt ?? this.#restoredAt + ttlMs;

@@ -7,6 +7,7 @@ import type { StoreAnswer, KvSelection } from '../types.js';
 import { BodyTag } from '../wire/command.js';
 import { type Body, bodyBytes, changesBody, encodeBody } from '../wire/response.js';
 import type { KvExtension } from './extension.js';
+import { LockDelays } from './lock-delays.js';
 import { LockWaits } from './lock-waits.js';
 import type { StoreNode } from './node.js';
 import type { KvServiceOptions } from './options.js';
@@ -41,7 +42,8 @@ export function kvRoutes(
   const reads = new KvReads(node, context, limits);
   const watches = new Watches(node, maxWatches);
   const lockWaits = new LockWaits(node, maxWatches);
-  const writes = writeRoutes(node, context, limits, memory, extension);
+  const delays = new LockDelays(node, context);
+  const writes = writeRoutes(node, context, limits, memory, delays, extension);
 
   async function watch(body: Uint8Array, { timeoutMs, signal, call, caller }: RouteOptions): Promise<Body> {
     const request = decodeMessage(kvV1.WatchRequest, body, 'watch request');
@@ -67,7 +69,10 @@ export function kvRoutes(
     const { lease, waitMs } = decodeMessage(kvV1.WaitForLockRequest, body, 'wait for lock request');
     if (!forward) context.role.checkHasLeader('linearizable');
     context.role.checkMember();
-    const holdsLock = await lockWaits.wait(lease, waitMs, { timeoutMs, signal });
+    const until = context.clock.now() + Math.min(waitMs, timeoutMs ?? waitMs);
+    const holdsLock =
+      (await lockWaits.wait(lease, waitMs, { timeoutMs, signal })) &&
+      (await delays.hasEnded(lease, until - context.clock.now(), { signal }));
     // As for a watch, the token may have been revoked during the wait.
     context.access.check({ role: 'read' }, caller);
     return { waitForLock: { holdsLock } };

@@ -17,6 +17,7 @@ import {
   checkTransaction,
 } from './commands.js';
 import type { EncodedResult, KvExtension } from './extension.js';
+import type { LockDelays } from './lock-delays.js';
 import type { StoreNode } from './node.js';
 import type { KvServiceOptions } from './options.js';
 
@@ -29,6 +30,7 @@ export function writeRoutes(
   context: ServiceContext,
   limits: KvLimits,
   memory: KvServiceOptions['memory'],
+  delays: LockDelays,
   extension?: KvExtension,
 ): ReturnType<typeof commandRoutes> {
   // The body with its tag is a serialized Command, which goes into the log as it is.
@@ -64,6 +66,7 @@ export function writeRoutes(
     // The commands of an extension are not bytes.
     detach: (command) => (command instanceof Uint8Array ? detached(command) : command),
     repliesOf: (results) => results,
+    review: (replies) => delays.review(replies),
     encode: encodeAccepted,
     bytesOf: resultBytes,
     compactIndexOf: (result) => (result.type === 'set' ? result.revision : 0),

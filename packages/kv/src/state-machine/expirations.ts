@@ -56,6 +56,8 @@ export interface ExpirationListener {
   restored(): void;
   /** The time until the record may be expired. It differs between nodes, so only reads may use it. */
   remainingMs?(record: Expiration): number;
+  /** The replicated clock, plus the time since this node saw it advance. Only reads may use it. */
+  elapsedMs?(): number;
 }
 
 /** The records and the clock at one point in the log. Leases come first, by id, and then keys in byte order. */

@@ -140,6 +140,14 @@ export class LeaseTable implements RecoveryState {
     return this.#isBlocked ? { holders: [], firstWaiter: front[0] } : { holders: front, firstWaiter: next };
   }
 
+  /** Iterates over the leases from before a recovery that held the lock or waited for it. */
+  *restoredFor(lock: string): Generator<Lease, void, void> {
+    for (const [lease] of this.#queues.entries({ id: 0, lock, permits: 0, isAdmitted: false, keys: 0 }, [])) {
+      if (lease.lock !== lock || lease.id > this.recoveredIndex) return;
+      yield lease;
+    }
+  }
+
   /** Whether a new lease would get the lock immediately. */
   isFree(lock: string, permits: number): boolean {
     if (this.#isBlocked) return false;

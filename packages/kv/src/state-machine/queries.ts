@@ -17,6 +17,7 @@ import { queryEtcd } from './etcd/evaluation.js';
 import { changeOf, type History } from './history.js';
 import { leaseTime } from './lease-time.js';
 import type { Lease } from './leases.js';
+import { lockDelay } from './lock-delay.js';
 import { metadataOf, valueOf } from './map.js';
 import { ReadBudget } from './read-budget.js';
 import type { KvStore } from './store.js';
@@ -51,6 +52,8 @@ export function runQuery(store: KvStore, query: StoreQuery): StoreAnswer {
       return queryEtcd(store, query);
     case 'lockChanges':
       return store.lockChanges.since(query.from);
+    case 'lockDelay':
+      return lockDelay(store, query);
     case 'leaseTime':
       return leaseTime(store, query);
     case 'lease': {

@@ -5,6 +5,7 @@ import {
   type CommandVersions,
   InvalidArgumentError,
   type LogIndex,
+  type RecoveryContext,
   type StateMachine,
 } from '@raft/core';
 import { checkObject, checkType, fromDecimal, wrongNumber } from '@raft/core/internal';
@@ -140,8 +141,9 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
    * Drops the history up to `index`, because it lacks the changes that the old cluster made after its backup. Restored
    * leases can no longer be renewed, and no lock is granted until the old cluster's holders have had time to stop.
    */
-  recovered(index: LogIndex): void {
-    this.#store.recovered(index);
+  recovered(index: LogIndex, context?: RecoveryContext): void {
+    if (context?.hasPredecessor === true) this.#store.tookOver(index);
+    else this.#store.recovered(index);
   }
 
   async #digest(): Promise<string> {

@@ -1,11 +1,13 @@
 import type { LogIndex } from '@raft/core';
 import { toBinary } from '../bytes.js';
+import { defaultLeaseTtlMs } from '../limits.js';
 import { type Handle, type Metadata, noLease, ownTtl, type Pair, type Stored } from './arena/record.js';
 import { Expirations } from './expirations.js';
 import { History, type HistoryLimits } from './history.js';
 import { type Label, LeaseLabels, unlabeled } from './lease-labels.js';
 import { type Lease, LeaseTable } from './leases.js';
 import { LockChanges } from './lock-changes.js';
+import { markerLock, maxDelayMs } from './lock-delay.js';
 import { type KeySelection, KvMap } from './map.js';
 import type { Contents, ContentsView } from './snapshot.js';
 
@@ -212,14 +214,47 @@ export class KvStore {
    * revoke it.
    */
   recovered(index: LogIndex): void {
-    // The history lacks the changes made after the backup, so every replica must reject watches from before `index`.
-    this.history = new History(index, this.historyLimits);
-    if (this.#version >= 2) this.#beginDetails();
-    this.#latestDeletion = index;
+    this.#restartHistory(index);
     if (!this.isUpgraded) return;
     for (const lease of this.leases.from(0)) this.renew(lease, index);
     this.leases.recoveredIndex = index;
     if (this.leases.longestLockTtlMs > 0) this.grant(index, this.leases.longestLockTtlMs, '');
+  }
+
+  /**
+   * Like {@link recovered}, for a cluster that takes over without an operator and has lost at most the last writes of
+   * the state that it has. All locks are blocked for at most the default TTL. Longer TTLs delay only their own locks,
+   * through the marker (see `lock-delay.ts`). The blocking lease has the id `index - 1`, and the marker `index`.
+   */
+  tookOver(index: LogIndex): void {
+    const { leases } = this;
+    // The initial state of a founder says nothing about the TTLs that the predecessor has granted.
+    const blockMs = this.isUpgraded ? Math.min(leases.longestLockTtlMs, defaultLeaseTtlMs) : defaultLeaseTtlMs;
+    // Earlier snapshot formats cannot hold a lease.
+    this.upgrade();
+    this.#restartHistory(index);
+    let markerTtlMs = maxDelayMs;
+    for (const lease of [...leases.from(0)]) {
+      if (lease.lock === markerLock) {
+        this.revoke(lease, index);
+        continue;
+      }
+      // A lease from before an earlier recovery cannot have been renewed, so it keeps its deadline.
+      if (lease.id > leases.recoveredIndex) this.renew(lease, index);
+      if (lease.lock !== '') markerTtlMs = Math.max(markerTtlMs, this.expirations.get(lease.id)!.ttlMs);
+    }
+    leases.recoveredIndex = index - 1;
+    if (blockMs > 0 && leases.get(index - 1) === undefined) this.grant(index - 1, blockMs, '');
+    // Unlike `grant`, this does not count as a use of a lock.
+    leases.add(index, markerLock, 1);
+    this.expirations.renew(index, markerTtlMs, index);
+  }
+
+  /** The history lacks the lost changes, so every replica must reject watches from before `index`. */
+  #restartHistory(index: LogIndex): void {
+    this.history = new History(index, this.historyLimits);
+    if (this.#version >= 2) this.#beginDetails();
+    this.#latestDeletion = index;
   }
 
   /** Returns the current state, copying no record. Later commands do not change the view. Close its `keys` when done. */

@@ -71,7 +71,7 @@ export function resultBody(result: AppliedResult): Body {
       return { transaction: { succeeded, revision, results: results.map(operationBody) } };
     }
     case 'grantLease':
-      return { grantLease: { id: result.id, holdsLock: result.holdsLock } };
+      return { grantLease: { id: result.id, holdsLock: result.holdsLock, delayMs: result.delayMs ?? null } };
     case 'renewLeases':
       return { renewLeases: { missing: [...result.missing] } };
     case 'revokeLease':
@@ -303,7 +303,10 @@ function coordinationFrom(response: ResponseBody): KeyValueResponse | undefined 
     const { succeeded, revision, results } = new kvV1.TransactionResponse(transaction);
     return { type: 'transaction', succeeded, revision, results: results.map(operationFrom) };
   }
-  if (grantLease) return { type: 'grantLease', id: grantLease.id ?? 0, holdsLock: grantLease.holdsLock ?? false };
+  if (grantLease) {
+    const { id, holdsLock, delayMs } = grantLease;
+    return { type: 'grantLease', id: id ?? 0, holdsLock: holdsLock ?? false, ...(delayMs ? { delayMs } : {}) };
+  }
   if (renewLeases) return { type: 'renewLeases', missing: renewLeases.missing ?? [] };
   if (revokeLease) {
     return { type: 'revokeLease', existed: revokeLease.existed ?? false, revision: revokeLease.revision ?? 0 };

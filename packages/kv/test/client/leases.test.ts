@@ -92,7 +92,7 @@ describe('a lease', () => {
     await expect(cluster.run(guarded)).rejects.toMatchObject(changed);
     expect(old.isHeld()).toBe(false);
     await cluster.run(old.revoke());
-    expect(await cluster.leases()).toHaveLength(1);
+    expect((await cluster.leases()).filter(({ lock }) => lock === undefined)).toHaveLength(1);
     // Numbers that the new history has returned are valid, even if they are as low as the old ones.
     await cluster.run(client.leases().next());
     expect(await cluster.run(client.revokeLease(fresh.id))).toMatchObject({ existed: true });

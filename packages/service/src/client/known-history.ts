@@ -11,7 +11,7 @@ export type Scope = Uint8Array | string;
  * contain the index.
  */
 export interface History {
-  /** False once the client has learned that the cluster was restored or restarted empty. */
+  /** False once the client has learned that the cluster was restored, healed or restarted empty. */
   readonly isCurrent: boolean;
 }
 
@@ -30,6 +30,8 @@ export class KnownHistory {
   id = 0;
   /** Whether the history has ever changed. */
   hasChanged = false;
+  /** Called after each change. */
+  onChange: (() => void) | undefined;
   #current = { isCurrent: true };
   /** The highest log index seen in any response. */
   #highest: LogIndex = 0;

@@ -16,6 +16,8 @@ export interface CommandTarget<Command, Result, Reply> {
   detach?(command: Command): Command;
   /** Converts results as soon as they are known, before the state machine can modify them. */
   repliesOf(results: Result[]): Reply[];
+  /** May replace replies before they are sent. Failed commands have none. A returned promise must not reject. */
+  review?(replies: (Reply | undefined)[]): Promise<unknown> | undefined;
 }
 
 /**
@@ -87,15 +89,19 @@ export class CommandBatch<Command, Result, Reply> {
       (results) => {
         this.#release?.();
         if (results) this.replies = this.#target.repliesOf(results);
-        return this;
+        return this.#reviewed();
       },
       (error: unknown) => {
         this.#release?.();
         if (!(error instanceof PartialFailureError)) throw error;
         this.#failRun(0, this.size, error);
-        return this;
+        return this.#reviewed();
       },
     );
+  }
+
+  #reviewed(): this | Promise<this> {
+    return this.#target.review?.(this.replies)?.then(() => this) ?? this;
   }
 
   #admit(): void {

@@ -14,15 +14,25 @@ const idRange = 2 ** 52;
  */
 const maxIssued = 100_000;
 
+/** Of two different history ids, one cannot be the cluster's own. */
+const maxClaims = 2;
+
 /**
  * Prevents log indexes and session ids from another history from being matched against this cluster's log. A history is
- * the lifetime of one cluster UUID. Recovery starts a new history, and so does a restart with empty storage, which also
- * reuses log indexes. None of this state is replicated, so servers of different versions still apply the log
- * identically.
+ * the lifetime of one cluster UUID. Recovery and healing start a new history, the latter while the node is running. So
+ * does a restart with empty storage, which also reuses log indexes. None of this state is replicated, so servers of
+ * different versions still apply the log identically.
  */
 export class HistoryGuard {
+  /** Called once per history, when a request has shown that its client has used another one. */
+  onPredecessor: (() => void) | undefined;
   readonly #node: ClusterNode;
   #id: number | undefined;
+  #isListening = false;
+  /** The history ids of rejected requests, until this node has a leader and can compare them with its own. */
+  readonly #claims = new Set<number>();
+  /** The history for which {@link onPredecessor} was called. */
+  #reportedId = 0;
   /** An index that is known to be committed, so that most requests need no `status()`. */
   #reached: LogIndex = 0;
   readonly #issued = new Set<LogIndex>();
@@ -33,13 +43,19 @@ export class HistoryGuard {
 
   /**
    * Validates the history id of a request; a client sends 0 to ask for the id. Throws {@link HistoryChangedError} on a
-   * mismatch, and {@link NotLeaderError} if this node does not know its history id yet.
+   * mismatch, and {@link NotLeaderError} if this node cannot tell.
    */
   check(claimed: number): void {
     const id = this.#currentId();
-    if (id !== 0 && id !== claimed) throw new HistoryChangedError(id);
+    if (id === claimed) return;
+    if (claimed === 0) throw new HistoryChangedError(id);
+    const { storeId, leaderId } = this.#node.status();
     // A storage backend without an id never gets a cluster UUID, so waiting would not help.
-    if (id === 0 && claimed !== 0 && this.#node.status().storeId !== '') throw new NotLeaderError(undefined, undefined);
+    if (id === 0 && storeId === '') return;
+    if (this.#claims.size < maxClaims) this.#claims.add(claimed);
+    this.#compareClaims();
+    // A node without a leader may be the one that is outdated, and must not lead a client back to an earlier history.
+    throw id === 0 || leaderId === undefined ? new NotLeaderError(undefined, undefined) : new HistoryChangedError(id);
   }
 
   /**
@@ -88,9 +104,34 @@ export class HistoryGuard {
     if (!this.has(index)) throw new HistoryChangedError(this.#currentId());
   }
 
+  #compareClaims(): void {
+    if (this.#claims.size === 0 || this.#node.status().leaderId === undefined) return;
+    const id = this.#currentId();
+    if (id === 0) return;
+    this.#claims.delete(id);
+    const isNews = this.#claims.size > 0 && this.#reportedId !== id;
+    this.#claims.clear();
+    if (!isNews) return;
+    this.#reportedId = id;
+    this.onPredecessor?.();
+  }
+
+  /** Waits for the first request, because a server creates the service before its node. */
+  #listen(): void {
+    this.#isListening = true;
+    const refresh = (): void => {
+      this.#id = undefined;
+      this.#compareClaims();
+    };
+    for (const event of ['role', 'membership', 'snapshot'] as const) this.#node.on(event, refresh);
+    // The first UUID has no event of its own.
+    this.#node.on('applied', () => this.#compareClaims());
+  }
+
   /** Returns 0 until this node knows the cluster's UUID. */
   #currentId(): number {
     if (this.#id !== undefined) return this.#id;
+    if (!this.#isListening) this.#listen();
     const { clusterUuid, commitIndex, membership } = this.#node.status();
     if (!clusterUuid) return 0;
     const id = hashOf(clusterUuid);

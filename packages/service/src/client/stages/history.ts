@@ -72,6 +72,8 @@ export class HistoryStage implements Stage {
     if (this.#known.learn(sent, error.historyId)) {
       this.#links.forgetSession();
       this.#links.forgetMembers();
+      // The listener runs the application's code, which may call the client.
+      queueMicrotask(() => this.#known.onChange?.());
     }
     // A command that may have been applied keeps its session, since its retry must be recognized as a duplicate. Any
     // other returns to the session stage for a new one.

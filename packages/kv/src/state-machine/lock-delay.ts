@@ -1,0 +1,45 @@
+// A cluster that takes over from another does not know all of that cluster's lock holders, and they keep working until
+// their own deadlines. The callers of one lock normally use the same TTL, so each lock is delayed for the TTL of its
+// next holder, as if the previous one had crashed when the cluster began.
+//
+// The only replicated state is the marker, an ordinary lease on the lock `__recovery`, whose remaining time tells the
+// age of the cluster. Servers apply the delay to their responses (see `server/lock-delays.ts`). No command depends on
+// it, so members of earlier versions apply the log identically.
+import type { LogIndex } from '@raft/core';
+import { defaultLeaseTtlMs } from '../limits.js';
+import type { StoreAnswer, StoreQuery } from '../types.js';
+import type { KvStore } from './store.js';
+
+export const markerLock = '__recovery';
+
+/** Limits the delay for a holder that may not exist. A holder that the cluster knows of gets its whole TTL. */
+export const maxDelayMs = 60_000;
+
+export function lockDelay(store: KvStore, { id, hasPredecessor }: StoreQuery & { type: 'lockDelay' }): StoreAnswer {
+  const { leases, expirations } = store;
+  const ttlOf = (lease: LogIndex): number => expirations.get(lease)!.ttlMs;
+  const remainingOf = (lease: LogIndex): number => {
+    const record = expirations.get(lease);
+    return record === undefined ? 0 : (expirations.listener?.remainingMs?.(record) ?? record.ttlMs);
+  };
+  const isRecovered = leases.recoveredIndex > 0;
+  const marker = leases.queueOf(markerLock);
+  const markerId = (marker.holders[0] ?? marker.firstWaiter)?.id;
+  let ageMs: number | undefined;
+  if (markerId !== undefined) ageMs = Math.max(ttlOf(markerId), maxDelayMs) - remainingOf(markerId);
+  // A recovery has already arranged its own delay, which an operator may have ended.
+  else if (hasPredecessor && !isRecovered) ageMs = expirations.listener?.elapsedMs?.() ?? 0;
+  const markerTtlMs = markerId === undefined ? Math.max(0, Math.ceil(maxDelayMs - (ageMs ?? Infinity))) : 0;
+
+  const lock = leases.usable(id)?.lock ?? '';
+  if (lock === '') return { type: 'lockDelay', delayMs: 0, markerTtlMs };
+  let delayMs = remainingOf(leases.recoveredIndex);
+  if (ageMs !== undefined) {
+    // After a recovery, the lease that blocks all locks covers a holder whose TTL is longer than this one.
+    const ttlMs = isRecovered ? ttlOf(id) : Math.max(ttlOf(id), defaultLeaseTtlMs);
+    delayMs = Math.max(delayMs, Math.min(ttlMs, maxDelayMs) - ageMs);
+    // This includes waiters, which may have got the lock in the lost writes.
+    for (const restored of leases.restoredFor(lock)) delayMs = Math.max(delayMs, remainingOf(restored.id));
+  }
+  return { type: 'lockDelay', delayMs: Math.ceil(delayMs), markerTtlMs };
+}

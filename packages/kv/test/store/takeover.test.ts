@@ -1,0 +1,50 @@
+import { describe, expect, it } from 'vitest';
+import { expirationsOf } from '../../src/state-machine/state-machine.js';
+import { Store } from './store.js';
+
+const hourMs = 3_600_000;
+
+async function takeOver(store: Store): Promise<void> {
+  store.index += 1000;
+  store.machine.recovered(store.index, { hasPredecessor: true });
+  await store.restart();
+}
+
+const delayOf = (store: Store, lock: string, ttlMs: number): number =>
+  store.query({ type: 'lockDelay', id: store.grant(lock, ttlMs), hasPredecessor: false }).delayMs;
+
+describe('a store that takes over from a predecessor', () => {
+  it('lets a long TTL delay only its own lock', async () => {
+    const store = new Store();
+    store.apply({ revokeLease: { id: store.grant('released', hourMs) } });
+    store.grant('held', hourMs);
+    await takeOver(store);
+    const delays = ['held', 'released', 'other'].map((lock) => delayOf(store, lock, 1000));
+    expect([...delays, delayOf(store, 'unknown', 30_000)]).toEqual([hourMs, 10_000, 10_000, 30_000]);
+  });
+
+  it('waits less than the default TTL if all locks have had shorter ones', async () => {
+    const store = new Store();
+    store.grant('l', 2000);
+    await takeOver(store);
+    await takeOver(store);
+    expect([delayOf(store, 'l', 2000), delayOf(store, 'other', 500)]).toEqual([2000, 2000]);
+  });
+
+  it('does not restart the TTL of a lease at a second takeover', async () => {
+    const store = new Store();
+    const id = store.grant('l', hourMs);
+    await takeOver(store);
+    const { index } = store;
+    await takeOver(store);
+    expect(expirationsOf(store.machine).get(id)!.renewedIndex).toBe(index);
+    expect(store.holders()).toEqual([]);
+  });
+
+  it('waits as a founder, whose command version is still 0', async () => {
+    const store = new Store({ isUpgraded: false });
+    await takeOver(store);
+    store.machine.upgraded(1);
+    expect([delayOf(store, 'short', 500), delayOf(store, 'long', 30_000)]).toEqual([10_000, 30_000]);
+  });
+});
