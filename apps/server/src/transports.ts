@@ -8,14 +8,12 @@ export interface TransportChoice {
   /** The transport listens on an address, for other processes and for clients. */
   readonly listens: boolean;
   make(options: TransportOptions): Promise<Transport>;
-  /** Creates a connector to other nodes. Absent for in-process transports. */
+  /** Creates a client's connector. Absent for in-process transports. */
   connector?(options: ConnectorOptions): Promise<Connector>;
 }
 
 export interface ConnectorOptions {
   readonly clusterId: string;
-  /** The calling node. Absent for a client. */
-  readonly member?: { readonly nodeId: string; readonly clusterToken: ClusterToken | undefined };
   readonly tls?: TlsConfig;
   readonly logger: Logger;
 }
@@ -26,7 +24,7 @@ export interface TransportOptions {
   /** `host:port` to listen on. */
   readonly listen: string;
   /** `host:port` at which the other nodes reach this one. */
-  readonly advertise: string;
+  readonly advertise: () => string;
   readonly tls?: TlsConfig;
   readonly clusterToken: ClusterToken | undefined;
   readonly limits: ConnectionLimits;
@@ -35,7 +33,7 @@ export interface TransportOptions {
   /** Serves the pipelined requests of clients. */
   readonly onCall: CallHandler;
   /** Unary services, which only gRPC offers. */
-  readonly services: readonly UnaryService[];
+  readonly services: () => readonly UnaryService[];
   /** The result of `/readyz`, for gRPC health checks. */
   readonly isReady: () => Promise<boolean>;
   readonly logger: Logger;

@@ -52,12 +52,8 @@ describe('the log', () => {
     onTestFinished(() => void vi.unstubAllEnvs());
     const output = fakeOutput();
     const log = createLog('info', output, {});
-    log.logger('warn', 'no leader: "raft-server storage recover" starts a new cluster');
     log.line('raft-server: corrupt. `raft-server storage repair` repairs it');
-    expect([JSON.parse(output.lines[0]!).msg, output.lines[1]]).toEqual([
-      'no leader: "npx raft-server storage recover" starts a new cluster',
-      'raft-server: corrupt. `npx raft-server storage repair` repairs it\n',
-    ]);
+    expect(output.lines).toEqual(['raft-server: corrupt. `npx raft-server storage repair` repairs it\n']);
     expect(describeError(new Error('see `raft-server storage repair`'), 1, 'raft-server storage', false)).toBe(
       'raft-server storage: see `npx raft-server storage repair`',
     );

@@ -9,6 +9,8 @@ export { Heap } from './heap.js';
 export { requireCoreVersion } from './package-version.js';
 export { realTime } from './real-time.js';
 export { shellWord } from './shell-word.js';
+export { describeSuggestion } from './suggestion.js';
+export type { Suggestion } from './suggestion.js';
 export {
   checkFlag,
   checkInteger,

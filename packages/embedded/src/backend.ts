@@ -1,6 +1,6 @@
 import type { Connector, NodeId, RaftError } from '@raft/core';
 import { localConnector } from './local-connector.js';
-import type { EmbeddedNode, Member } from './member.js';
+import type { EmbeddedNode, LocalMember } from './member.js';
 
 /** How the cluster object reaches its member, which runs in another process if `shared` is set. */
 export interface Backend {
@@ -13,12 +13,14 @@ export interface Backend {
   onFatal(listener: (error: RaftError) => void): void;
   /** Called when `close` begins, while the clients still need the node. Never rejects. */
   beginClose?(): Promise<void>;
+  /** Called once the `whileLeader` jobs have stopped. The node keeps serving the clients. */
+  beginHandOver(leave: boolean): void;
   ready(timeoutMs: number, signal: AbortSignal | undefined): Promise<void>;
   /** Call it once, after closing the clients. */
   stop(leave: boolean): Promise<void>;
 }
 
-export function ownBackend(member: Member): Backend {
+export function ownBackend(member: LocalMember): Backend {
   const { node } = member;
   return {
     id: node.id,
@@ -28,6 +30,7 @@ export function ownBackend(member: Member): Backend {
     whileLeader: (...args) => node.whileLeader(...args),
     onFatal: (listener) => void node.on('fatal', ({ error }) => listener(error)),
     ready: (timeoutMs, signal) => member.ready({ timeoutMs, signal }),
+    beginHandOver: (leave) => member.handover.begin(leave),
     stop: (leave) => member.stop({ leave }),
   };
 }

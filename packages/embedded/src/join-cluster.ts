@@ -15,10 +15,9 @@ import type { KvClient } from '@raft/kv';
 import { resolveOwner } from '@raft/kv/internal';
 import type { App, AppStateMachine } from './app/types.js';
 import { ownBackend } from './backend.js';
-import { completingCommands } from './client-commands.js';
 import { type Cron, cronOf } from './cron.js';
 import { localKv } from './local-clients.js';
-import { startMember } from './member.js';
+import { startLocalMember } from './member.js';
 import type { EmbeddedNode } from './member.js';
 import { resolveOptions } from './options.js';
 import type { JoinOptions } from './options.js';
@@ -44,9 +43,10 @@ export interface Cluster {
    */
   readonly ready: (options?: CallOptions) => Promise<void>;
   /**
-   * Aborts the `whileLeader` jobs and gives all jobs `closeGraceMs` to finish. Then releases this instance's locks and
-   * leases, hands over leadership and, with `discover`, its vote, and stops the node. Afterward, nothing keeps the
-   * process alive. An instance with a directory remains a member and can restart. Later calls wait for the first.
+   * Aborts the `whileLeader` jobs and gives all jobs `closeGraceMs` to finish. As soon as the `whileLeader` jobs have
+   * stopped, it hands over leadership and, with `discover`, its vote. After the other jobs, it releases this instance's
+   * locks and leases, and stops the node. Afterward, nothing keeps the process alive. An instance with a directory
+   * remains a member and can restart. Later calls wait for the first.
    */
   readonly close: { (): Promise<void>; (options: CloseOptions): Promise<void> };
   [Symbol.asyncDispose](): Promise<void>;
@@ -71,8 +71,7 @@ export function joinCluster<Machine extends AppStateMachine>(
 ): Promise<Cluster & { readonly app: App<Machine> }>;
 export function joinCluster(options: JoinOptions): Promise<Cluster>;
 export async function joinCluster(options: JoinOptions): Promise<SharedCluster> {
-  const given = resolveOptions(options);
-  const resolved = { ...given, logger: completingCommands(given) };
+  const resolved = resolveOptions(options);
   const { logger } = resolved;
   const owner = resolveOwner(options.owner);
   const { closeGraceMs = 5000, onFatal = rethrow } = options;
@@ -81,7 +80,7 @@ export async function joinCluster(options: JoinOptions): Promise<SharedCluster> 
   const backend =
     options.shared === true
       ? await (await import('./shared/shared-backend.js')).joinShared(options, resolved, resolved.directory!)
-      : ownBackend(await startMember(options, resolved));
+      : ownBackend(await startLocalMember(options, resolved));
   const { id, node, connector, token } = backend;
   const kv = localKv(id, connector, token, logger, owner);
   const own = appClient?.(id, connector, token, logger);
@@ -122,8 +121,11 @@ export async function joinCluster(options: JoinOptions): Promise<SharedCluster> 
   const shutDown = async (leave: boolean): Promise<void> => {
     const announced = backend.beginClose?.();
     try {
+      // Only leader-only jobs need the node to lead. The others may outlast the platform's grace period, and a voter that
+      // is killed can cost the cluster its majority.
+      const handingOver = stopJobs([...jobs], closeGraceMs, logger).then(() => backend.beginHandOver(leave));
       // Jobs may use the client while they clean up, and the client needs the node to release its locks.
-      await Promise.all([stopJobs([...jobs], closeGraceMs, logger), kv.drain({ graceMs: closeGraceMs })]);
+      await Promise.all([handingOver, kv.drain({ graceMs: closeGraceMs })]);
       await Promise.all([kv[Symbol.asyncDispose](), own?.client[Symbol.asyncDispose]()]);
     } finally {
       await announced;

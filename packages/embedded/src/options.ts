@@ -14,8 +14,9 @@ import {
 } from '@raft/core/internal';
 import { parseAddress } from '@raft/net';
 import type { Discover } from '@raft/net';
-import { defaultListen, isReachable, parseDiscover, tlsForDiscovery, tryParseAddress } from '@raft/net/internal';
-import { generateNodeId, resolveAutopilotSettings } from '@raft/member/internal';
+import { defaultListen, isReachable, parseDiscover, tryParseAddress } from '@raft/net/internal';
+import { resolveAutopilotSettings } from '@raft/member/internal';
+import type { MemberOptions } from '@raft/member/internal';
 import type { TcpTransportOptions } from '@raft/transport-tcp';
 import type { AppStateMachine } from './app/types.js';
 import { parseTokens } from './client-tokens.js';
@@ -89,6 +90,11 @@ export interface JoinOptions {
    * `cluster.app`. Once every member has started with it, none can start without it.
    */
   readonly stateMachine?: AppStateMachine | undefined;
+  /**
+   * Uses this command version of the key-value store and no higher one, so that the cluster can be rolled back to an
+   * earlier release. Default: 1, and 2 once a semaphore is used.
+   */
+  readonly commandVersion?: number | undefined;
   /** Default: warnings and errors go to stderr. */
   readonly logger?: Logger | undefined;
   /**
@@ -120,6 +126,7 @@ const optionNames: Readonly<Record<keyof JoinOptions, true>> = {
   owner: true,
   maxMemoryBytes: true,
   stateMachine: true,
+  commandVersion: true,
   logger: true,
   onFatal: true,
 };
@@ -131,26 +138,15 @@ const optionNames: Readonly<Record<keyof JoinOptions, true>> = {
  */
 export const singleNodeClusterId = 'single-node';
 
-export interface DiscoveryOptions {
-  readonly source: Discover;
-  readonly listen: Address;
-  readonly advertise: Address | undefined;
-  /** The `id` option, which must match the directory. */
-  readonly expectedId: NodeId | undefined;
-  readonly settings: ReturnType<typeof resolveAutopilotSettings>;
-}
-
 export interface ResolvedOptions {
-  /** With `discovery`, a directory that already has an id overrides this one. */
-  readonly id: NodeId;
+  /** The `id` option. */
+  readonly id: NodeId | undefined;
   readonly clusterId: string;
   /** Undefined with `ephemeral`. */
   readonly directory: string | undefined;
-  readonly discovery: DiscoveryOptions | undefined;
-  readonly listen: Address | undefined;
   readonly tls: TcpTransportOptions['tls'] | undefined;
-  /** Undefined for a single node. With `discovery`, it is set when the member starts. */
-  readonly network: { readonly peers: Readonly<Record<NodeId, Address>>; readonly address: Address } | undefined;
+  /** Undefined for a single node. */
+  readonly members: MemberOptions['members'] | undefined;
   readonly clusterTokens: readonly string[] | undefined;
   readonly logger: Logger;
 }
@@ -164,11 +160,11 @@ export function resolveOptions(options: JoinOptions): ResolvedOptions {
   const tls = options.tls === false ? undefined : options.tls;
   const clusterTokens = clusterToken === undefined ? undefined : parseTokens('clusterToken', clusterToken);
   const directory = options.directory === undefined ? undefined : expandDirectory(options.directory, logger);
-  const common = { directory, listen, tls, clusterTokens, logger, discovery: undefined, network: undefined };
+  const common = { id, clusterId, directory, tls, clusterTokens, logger };
   const { discover } = options;
   if (options.peers === undefined && discover === undefined) {
     if (options.join === true) throw new InvalidArgumentError('cannot join a cluster without peers');
-    return { ...common, id: id ?? '1', clusterId: singleNodeClusterId };
+    return { ...common, clusterId: singleNodeClusterId, members: undefined };
   }
   if (clusterId === singleNodeClusterId) {
     throw new InvalidArgumentError(`invalid clusterId "${clusterId}": reserved for nodes without peers`);
@@ -184,25 +180,25 @@ export function resolveOptions(options: JoinOptions): ResolvedOptions {
   if (options.clientTokens !== undefined && clusterTokens === undefined && tls === undefined) {
     throw new InvalidArgumentError('clientTokens requires clusterToken or tls: otherwise anyone can connect as a peer');
   }
-  if (discover !== undefined) {
-    const discovery = resolveDiscovery(options, discover, id);
-    return { ...common, id: generateNodeId(), clusterId, discovery, tls: tls && tlsForDiscovery(tls, discover) };
-  }
+  if (discover !== undefined) return { ...common, members: resolveDiscovery(options, discover, id) };
   const peers = parsePeers(options.peers!);
   const address = id !== undefined && Object.hasOwn(peers, id) ? peers[id] : undefined;
   if (typeof id !== 'string' || address === undefined) {
     const ids = Object.keys(peers).map((known) => JSON.stringify(known));
     throw new InvalidArgumentError(`invalid id ${JSON.stringify(id)}: must be one of peers (${ids.join(', ')})`);
   }
-  return { ...common, id, clusterId, network: { peers, address } };
+  return {
+    ...common,
+    members: { id, listen: listen ?? address, advertise: address, peers, join: options.join === true },
+  };
 }
 
-function resolveDiscovery(options: JoinOptions, source: Discover, expectedId: NodeId | undefined): DiscoveryOptions {
+function resolveDiscovery(options: JoinOptions, source: Discover, id: NodeId | undefined): MemberOptions['members'] {
   const conflict = (option: string, reason: string): Error =>
     new InvalidArgumentError(`cannot use ${option} with discover: ${reason}`);
   if (options.peers !== undefined) throw conflict('peers', 'remove peers and id; a directory keeps its id and data');
   if (options.join === true) throw conflict('join', 'use bootstrapExpect: 0 to never form a new cluster');
-  if (expectedId !== undefined && options.ephemeral === true) throw conflict('id', 'ids are generated');
+  if (id !== undefined && options.ephemeral === true) throw conflict('id', 'ids are generated');
   if (options.tls && options.tls.verifyNodeIds === true) {
     throw conflict('tls.verifyNodeIds', 'ids are generated, so no certificate contains them');
   }
@@ -212,7 +208,7 @@ function resolveDiscovery(options: JoinOptions, source: Discover, expectedId: No
   if (advertise !== undefined && !(isAddress(advertise) && isReachable(parseAddress(advertise)))) {
     throw new InvalidArgumentError('invalid advertise: must be a host:port that the other instances can connect to');
   }
-  return { source, listen, advertise, expectedId, settings: resolveAutopilotSettings(options) };
+  return { discover: source, id, listen, advertise, settings: resolveAutopilotSettings(options) };
 }
 
 /** A lower limit is probably given in the wrong unit. */
@@ -254,6 +250,10 @@ function checkShape(options: JoinOptions): void {
   checkInteger('closeGraceMs', closeGraceMs, 0, MAX_TIMER_MS);
   if (!Number.isSafeInteger(maxMemoryBytes) || maxMemoryBytes < minMemoryBytes) {
     throw wrongNumber('maxMemoryBytes', `an integer of at least ${minMemoryBytes} (8 MiB)`, maxMemoryBytes);
+  }
+  if (options.commandVersion !== undefined) {
+    // Earlier releases assume that a node with a state machine of its own supports version 1.
+    checkInteger('commandVersion', options.commandVersion, options.stateMachine === undefined ? 0 : 1);
   }
   if (options.tls) checkObject('tls', options.tls);
   checkOptional('shared', options.shared, 'boolean');

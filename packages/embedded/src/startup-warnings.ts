@@ -1,6 +1,6 @@
 import type { Logger } from '@raft/core';
-import { shellWord } from '@raft/core/internal';
-import { clientFlags } from './client-commands.js';
+import { describeSuggestion } from '@raft/core/internal';
+import type { Suggestion } from '@raft/core/internal';
 import type { ResolvedOptions } from './options.js';
 
 /** The first deployment looks the same as a redeploy that has lost every directory, so only the operator can tell. */
@@ -14,15 +14,18 @@ export function warningOfNewCluster(logger: Logger): Logger {
       : logger(level, message, fields);
 }
 
-/** The command ends the message, so that it can be copied. Credentials come from the operator's environment. */
-export function warnOfWaitingToJoin(resolved: ResolvedOptions): void {
-  const { id, network, tls, clusterTokens, logger } = resolved;
-  if (network === undefined) return;
-  const command = `raft-client members add ${shellWord(`${id}=${network.address}`)} ${clientFlags(resolved)}`;
+/** Credentials come from the operator's environment. */
+export function warnOfWaitingToJoin({ members, tls, clusterTokens }: ResolvedOptions, logger: Logger): void {
+  if (members === undefined || !('join' in members) || !members.join) return;
   const needs: string[] = [];
   if (clusterTokens !== undefined) needs.push('an admin token from clientTokens in RAFT_TOKEN');
   if (tls?.clientAuth === 'token' && tls.ca !== undefined) needs.push('a PEM file in RAFT_TLS_CA');
   if (tls && tls.clientAuth !== 'token') needs.push('PEM files in RAFT_TLS_CA, RAFT_TLS_CERT and RAFT_TLS_KEY');
   const condition = needs.length === 0 ? '' : `with ${needs.join(' and ')}, `;
-  logger('warn', `waiting to be added to the cluster; ${condition}run: ${command}`, { event: 'waiting_to_join' });
+  const suggestion: Suggestion = {
+    advice: `waiting to be added to the cluster; ${condition}run`,
+    program: 'raft-client',
+    args: ['members', 'add', `${members.id}=${members.advertise}`],
+  };
+  logger('warn', describeSuggestion(suggestion), { event: 'waiting_to_join', suggestion });
 }

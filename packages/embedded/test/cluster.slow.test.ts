@@ -118,7 +118,7 @@ it('joins a running cluster through the command that it logs, and appears in the
   const logger = vi.fn();
   const joined = await start({ id: '4', peers: { ...peers, 4: address }, join: true, logger, ...secrets });
   const [, message] = logger.mock.calls.find((call) => call[2]?.event === 'waiting_to_join')!;
-  const command = /RAFT_TOKEN, run: raft-client (.*)$/.exec(message)![1]!;
+  const command = /RAFT_TOKEN, run "raft-client (.*)"$/.exec(message)![1]!;
   const added = await run('client', command.split(' '), { env: { RAFT_TOKEN: admin } });
   expect(added).toMatchObject({ code: 0 });
   expect(await joined.kv.get('ready')).toBeDefined();

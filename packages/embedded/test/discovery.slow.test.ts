@@ -3,11 +3,11 @@ import { once } from 'node:events';
 import { readdir } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { defineStateMachine } from '@raft/core';
-import * as service from '@raft/service/internal';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { startDnsServer } from '../../../tests/support/dns-server.js';
 import { certify } from '../../../tests/support/pki.js';
+import * as autopilot from '../../member/src/autopilot/autopilot.js';
 import { connectCluster, joinCluster } from '../src/index.js';
 import type { Cluster, ConnectOptions, JoinOptions } from '../src/index.js';
 import { aborted, clusterToken, freePeers, listeners, start, temporaryDirectory } from './support.js';
@@ -64,7 +64,7 @@ it.each(['peers', 'discover'])('ready with %s ends at its timeout, its signal or
 it('releases the directory and the port if the autopilot cannot start', async () => {
   const [[listen], directory] = await Promise.all([freeAddresses(1), temporaryDirectory()]);
   const options = { discover: listen, listen, directory };
-  const load = vi.spyOn(service, 'loadAutopilot').mockResolvedValueOnce(() => {
+  const load = vi.spyOn(autopilot, 'startAutopilot').mockImplementationOnce(() => {
     throw new Error('cannot start');
   });
   onTestFinished(() => load.mockRestore());

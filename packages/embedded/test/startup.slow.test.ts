@@ -54,7 +54,7 @@ it('tells an instance that is not a member how to add it', async () => {
   await start({ id: '2', peers, logger, electionTimeoutMs: { min: 200, max: 250 } });
   await expect
     .poll(() => logger.mock.calls.map((call) => call[1]).join('\n'))
-    .toContain(`run "raft-client members add 2=${peers['2']} --transport tcp --peers ${peers['1']}"`);
+    .toContain(`run "raft-client members add 2=${peers['2']} --transport tcp --peers ${peers['1']},${peers['2']}"`);
 });
 
 it('reports a node that fails while it replays its log', async () => {

@@ -11,6 +11,14 @@ it.each([
   const logger = vi.fn();
   const options = { id: '1', peers: '1=127.0.0.1:7001', directory: 'unused', logger, ...given };
   // The transport is never started, so it opens no port.
-  await createTransport(options, resolveOptions(options), undefined).close();
+  const context = {
+    id: '1',
+    listen: '127.0.0.1:7001',
+    advertise: () => '127.0.0.1:7001',
+    logger,
+    onCall() {},
+    ...given,
+  };
+  await createTransport(resolveOptions(options), undefined, { ...context, adaptTls: (tls) => tls }).close();
   expect(logger.mock.calls.filter((call) => call[2]?.event === 'unprotected_port')).toHaveLength(warnings);
 });

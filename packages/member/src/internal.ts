@@ -2,3 +2,7 @@
 export { generateNodeId, resolveAutopilotSettings } from './autopilot/api.js';
 export type { Autopilot, AutopilotOptions, AutopilotSettings, StartAutopilot } from './autopilot/api.js';
 export { loadAutopilot } from './autopilot/load.js';
+export type { HandoverOptions } from './handover.js';
+export { startMember } from './member.js';
+export type { Member } from './member.js';
+export type { Hosted, MemberOptions, TransportContext } from './options.js';

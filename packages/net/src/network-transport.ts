@@ -20,9 +20,10 @@ export interface NetworkTransportOptions {
   readonly listen: Address;
   /**
    * The address at which other nodes can reach this node. They send responses there if it is not in any membership.
-   * Default: the listen address. An address that cannot be connected to, such as 0.0.0.0 or port 0, is ignored.
+   * Default: the listen address. An address that cannot be connected to, such as 0.0.0.0 or port 0, is ignored. A
+   * function is called for every new connection, so that the address can change.
    */
-  readonly advertise?: Address;
+  readonly advertise?: Address | (() => Address);
   /**
    * A shared secret that this node and its peers use to authenticate each other. Default: any process may connect as a
    * peer.
@@ -52,7 +53,9 @@ export abstract class NetworkTransport implements Omit<Transport, 'probe'> {
     if (nodeId === '') throw new InvalidArgumentError('nodeId must not be empty');
     if (clusterId === '') throw new InvalidArgumentError('clusterId must not be empty');
     this.#address = formatAddress(parseAddress(options.listen));
-    if (advertise !== undefined) parseAddress(advertise);
+    const current = typeof advertise === 'function' ? advertise : (): Address | undefined => advertise;
+    // Reject an invalid address now instead of at the first connection.
+    advertised(current(), this.#address);
     this.receivers = new Receivers(nodeId);
     this.self = this.receivers.self(clusterId, clusterToken && new ClusterSecret(clusterToken));
     this.logger = logger;
@@ -66,7 +69,7 @@ export abstract class NetworkTransport implements Omit<Transport, 'probe'> {
       random,
       dial,
       copiesEnvelopes: true,
-      advertised: () => advertised(advertise, this.#address),
+      advertised: () => advertised(current(), this.#address),
       down: (peer) => this.receivers.peerDown(peer),
       up: (peer) => this.receivers.peerUp(peer),
     });

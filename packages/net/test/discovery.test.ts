@@ -100,22 +100,22 @@ describe('the own address', () => {
   const logger = (): void => expect.unreachable();
 
   test('is the listen address unless that is a wildcard', async () => {
-    expect(await findOwnAddress('four.test:1', '127.0.0.9:2', logger)).toBe('127.0.0.9:2');
+    expect((await findOwnAddress('four.test:1', '127.0.0.9:2', logger)).address).toBe('127.0.0.9:2');
   });
 
   test('is on the route to a discovered instance', async () => {
-    expect(await findOwnAddress('127.0.0.1:1', '0.0.0.0:2', logger)).toBe('127.0.0.1:2');
+    expect((await findOwnAddress('127.0.0.1:1', '0.0.0.0:2', logger)).address).toBe('127.0.0.1:2');
   });
 
   test('is the only address of the machine if nothing is discovered', async () => {
     useInterfaces('127.0.0.1', '169.254.0.1', '192.0.2.7', '2001:db8::7');
-    expect(await findOwnAddress('absent.test:1', '0.0.0.0:2', logger)).toBe('192.0.2.7:2');
+    expect((await findOwnAddress('absent.test:1', '0.0.0.0:2', logger)).address).toBe('192.0.2.7:2');
   });
 
   test('waits for discovery if the machine has several', async () => {
     useInterfaces('192.0.2.7', '192.0.2.8');
     const results = [[], ['127.0.0.1:1']];
-    expect(await findOwnAddress(() => results.shift()!, '0.0.0.0:2', logger)).toBe('127.0.0.1:2');
+    expect((await findOwnAddress(() => results.shift()!, '0.0.0.0:2', logger)).address).toBe('127.0.0.1:2');
   });
 
   test('listens on IPv6 only if the machine has it', () => {

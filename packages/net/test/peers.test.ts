@@ -290,7 +290,7 @@ describe('a peer with fallback addresses', () => {
     for (let i = 0; i < 3; i += 1) fail(links.at(-1)!);
     expect(tried()).toEqual(['log:2', 'flag:2', 'own:2']);
     expect(lines).toEqual([
-      'cannot reach peer 2 at log:2 (nobody) or at flag:2 (nobody) or at own:2 (nobody); retrying; if it has moved, update its address (raft-client members move 2=HOST:PORT)',
+      'cannot reach peer 2 at log:2 (nobody) or at flag:2 (nobody) or at own:2 (nobody); retrying; if it has moved, update its address with "raft-client members move 2=HOST:PORT"',
     ]);
     advance(20);
     for (let i = 0; i < 3; i += 1) fail(links.at(-1)!);

@@ -18,7 +18,6 @@ export type { Route, RouteOptions, Routes } from './server/route.js';
 export { proposeType, readRoute } from './server/state-machine-routes.js';
 export { ResponseThrottle, TaskThrottle, whenRoom } from './server/throttle.js';
 export { findToken, hashToken } from './server/token-hash.js';
-export { transferBeforeStop } from './transfer-before-stop.js';
 export { nextIteration } from './event-loop.js';
 export { LocalChannel } from './local-channel.js';
 export { batchElementBytes, decodeBatchResponse, encodeBatch, maxBatchBytes, maxBatchCommands } from './wire/batch.js';

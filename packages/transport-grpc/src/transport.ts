@@ -29,8 +29,8 @@ export interface GrpcTransportOptions extends NetworkTransportOptions, TokenOpti
   readonly onCall?: CallHandler;
   /** The method of the pipelined stream, whose messages are CallBatch and ReplyBatch. Default `/kv.v1.KV/Pipeline`. */
   readonly callPath?: string;
-  /** Unary services for clients. */
-  readonly services?: readonly UnaryService[];
+  /** Unary services for clients. A function is called by `start`, so it can use a node that has this transport. */
+  readonly services?: readonly UnaryService[] | (() => readonly UnaryService[]);
   /** Enables reflection for the built-in .proto files and the ones listed here. Default: no reflection. */
   readonly reflection?: readonly FileDescriptor[];
   /**
@@ -69,6 +69,7 @@ class Grpc extends FramedTransport implements GrpcTransport {
   readonly #listener: Listener;
   readonly #unary: UnaryCalls;
   readonly #health: Health;
+  readonly #registerAtStart: (() => void) | undefined;
 
   constructor(options: GrpcTransportOptions) {
     const { clock = systemClock(), callPath = defaultCallPath, logger = silent, onCall } = options;
@@ -87,7 +88,9 @@ class Grpc extends FramedTransport implements GrpcTransport {
     };
     serve(peerPath, 'peer');
     serve(callPath, 'client');
-    this.#register(options);
+    const { services = [] } = options;
+    if (typeof services === 'function') this.#registerAtStart = () => this.#register(options, services());
+    else this.#register(options, services);
   }
 
   setServing(serving: boolean, service = ''): void {
@@ -100,6 +103,7 @@ class Grpc extends FramedTransport implements GrpcTransport {
   }
 
   protected bind(address: Address): Promise<PipeListener> {
+    this.#registerAtStart?.();
     return this.#listener.listen(address, this.dialer.tls);
   }
 
@@ -111,7 +115,10 @@ class Grpc extends FramedTransport implements GrpcTransport {
     return ended;
   }
 
-  #register({ onCall, callPath = defaultCallPath, services = [], reflection }: GrpcTransportOptions): void {
+  #register(
+    { onCall, callPath = defaultCallPath, reflection }: GrpcTransportOptions,
+    services: readonly UnaryService[],
+  ): void {
     const { server } = this.#listener;
     const clientService = onCall === undefined ? [] : [serviceOf(callPath)];
     const served = new Set([serviceOf(peerPath), ...clientService, ...services.map(({ name }) => name)]);

@@ -1,22 +1,22 @@
-import { CommandVersionError, createNode, RaftError, StorageError, TransportError } from '@raft/core';
-import type { Logger, NodeStatus, Storage } from '@raft/core';
+import { CommandVersionError, RaftError, StorageError, TransportError } from '@raft/core';
+import type { Logger, NodeStatus } from '@raft/core';
 import type { EtcdServer } from '@raft/etcd';
-import { KvMemory, KvStateMachine, kvService, kvUnaryService, learnMemory } from '@raft/kv';
-import type { KvNode } from '@raft/kv';
+import { kvUnaryService } from '@raft/kv';
 import { totalMemoryBytes } from '@raft/kv/internal';
+import { startMember } from '@raft/member/internal';
+import type { Member, MemberOptions } from '@raft/member/internal';
 import { hostOf, Readiness } from '@raft/monitor/internal';
-import { transferBeforeStop } from '@raft/service/internal';
-import type { Autopilot } from '@raft/member/internal';
+import type { TlsConfig } from '@raft/net';
 import { openTokenFile } from '../auth/token-file.js';
+import { commandStyle } from './client-command.js';
 import { prepareDirectory } from './data-directory.js';
-import type { ServerDiscovery } from './discovery.js';
+import { hasData } from './earlier-data.js';
 import { openEtcd } from './etcd.js';
 import { maxViewers } from './http-connections.js';
 import type { HttpServer } from './http-server.js';
 import { logClientLimit } from './limit-options.js';
 import { listenError } from './listen-error.js';
 import type { ServerOptions } from './options.js';
-import { checkSameCluster } from './other-cluster.js';
 import { logStartup } from './startup-log.js';
 import { openCertificates } from '../flags/tls-options.js';
 import { UsageError } from '../usage-error.js';
@@ -39,7 +39,7 @@ export interface ComposeOptions extends ServerOptions {
   readonly version: string;
   readonly logger: Logger;
   /** Called with `--discover`, before the node starts. */
-  onIdentity?(identity: ServerDiscovery['identity']): void;
+  onIdentity?(identity: Pick<ServerOptions, 'id' | 'listen' | 'advertise'>): void;
   /** Called when the node stops because of an error. */
   onFatal(error: RaftError): void;
 }
@@ -47,19 +47,24 @@ export interface ComposeOptions extends ServerOptions {
 /** A shorter token is too short to be a strong random secret. */
 const minTokenLength = 16;
 
-/**
- * Creates and starts the storage backend, the transport and the node. Throws {@link UsageError} or {@link RaftError}.
- */
-export async function startServer(given: ComposeOptions): Promise<RunningServer> {
-  const { directory, logger } = given;
-  const certificates = await openCertificates(given, logger);
-  if (given.storage.needsData) await prepareDirectory(directory, given.storageName);
-  const storage = await given.storage.make({ directory, logger });
-  const discovery = await openDiscovery(given, storage);
-  const options = { ...given, ...discovery?.identity };
-  const tls = certificates && { tls: discovery?.adaptTls(certificates.config) ?? certificates.config };
-  const { id, clusterId, peers, listen, advertise } = options;
-  const { maxKeyBytes, maxValueBytes, leaseReads, version } = options;
+const names = {
+  id: '--id',
+  directory: '--data',
+  peers: '--peers',
+  join: '--join',
+  maxMemory: '--max-memory MEBIBYTES',
+};
+
+/** Starts the member and the HTTP and etcd servers. Throws {@link UsageError} or {@link RaftError}. */
+export async function startServer(options: ComposeOptions): Promise<RunningServer> {
+  const { clusterId, directory, discovery, limits, logger, version } = options;
+  const certificates = await openCertificates(options, logger);
+  if (options.storage.needsData) await prepareDirectory(directory, options.storageName);
+  // `--id` may stay on the command line of a node that switches from `--peers`, but it cannot name a new node.
+  if (discovery !== undefined && options.id !== '' && !(await hasData(directory))) {
+    throw new UsageError(`--discover generates the ID of a new node, and ${directory} has no data; remove --id`);
+  }
+  const storage = await options.storage.make({ directory, logger });
   const clusterToken = options.clusterToken?.((message) => logger('warn', message, { event: 'flag_warning' }));
   if (clusterToken?.tokens.some((token) => token.length < minTokenLength) === true) {
     logger(
@@ -68,83 +73,51 @@ export async function startServer(given: ComposeOptions): Promise<RunningServer>
       { event: 'weak_token' },
     );
   }
-  const connector = await options.transport.connector?.({
-    clusterId,
-    member: { nodeId: id, clusterToken },
-    logger,
-    ...tls,
-  });
   const tokenFile = options.authTokens === undefined ? undefined : await openTokenFile(options.authTokens, logger);
   const tokens = tokenFile?.tokens;
-  const memory = new KvMemory({ limitBytes: memoryLimitOf(options), logger, remedy: '--max-memory MEBIBYTES' });
-  let etcd: EtcdServer | undefined;
-  const etcdUrl = (): string | undefined => etcd?.url;
-  const kv = { maxKeyBytes, maxValueBytes, leaseReads, version, logger, connector, memory, tokens, etcdUrl };
-  const served = lateBoundNode();
-  const transport = await options.transport.make({
-    nodeId: id,
-    clusterId,
-    clusterToken,
-    listen,
-    advertise,
-    logger,
-    ...tls,
-    limits: options.limits,
-    isValidToken: tokens && ((token) => tokens(token) !== undefined),
-    onCall: kvService(served, kv),
-    services: [kvUnaryService(served, kv)],
-    isReady: async (): Promise<boolean> => (await readiness.check()) === undefined,
-  });
-  const stateMachine = new KvStateMachine({ memory });
-  const { commandVersions } = stateMachine;
-  const latest = Math.min(options.commandVersion ?? Infinity, commandVersions.latest);
-  const { snapshotThresholdEntries, snapshotThresholdBytes } = options;
-  const node = createNode({
-    id,
-    clusterId,
-    transport,
-    storage,
-    stateMachine,
-    commandVersions: { ...commandVersions, latest, ...(options.commandVersion !== undefined && { automatic: latest }) },
-    ...(peers === undefined ? {} : { bootstrap: Object.fromEntries(peers) }),
-    heartbeatIntervalMs: options.heartbeatIntervalMs,
-    electionTimeoutMs: options.electionTimeoutMs,
-    ...(snapshotThresholdEntries === undefined ? {} : { snapshotThresholdEntries }),
-    ...(snapshotThresholdBytes === undefined ? {} : { snapshotThresholdBytes }),
-    retainedEntries: options.retainedEntries,
-    priority: options.priority,
-    quiesce: options.quiesce,
-    maxClockDrift: options.maxClockDrift,
-    sessionTimeoutMs: options.sessionTimeoutMs,
-    logger,
-  });
-  served.bind(node);
-  const readiness = new Readiness(node, certificates);
-  node.on('fatal', ({ error }) => options.onFatal(error));
-  // The node logs its other important events itself.
-  node.on('snapshot', ({ index, source }) => logger('info', `snapshot ${source}`, { event: 'snapshot', index }));
-  let http: HttpServer | undefined;
-  let autopilot: Autopilot | undefined;
-  let stopLearningMemory = (): void => {};
-  let stopStartupLog = (): void => {};
+  const { maxKeyBytes, maxValueBytes, leaseReads } = options;
   const stopReloading = certificates?.watch(logger);
+  let { listen } = options;
+  let tls: { readonly tls: TlsConfig } | undefined;
+  let member: Member | undefined;
+  let http: HttpServer | undefined;
+  let etcd: EtcdServer | undefined;
+  let stopStartupLog = (): void => {};
+  const etcdUrl = (): string | undefined => etcd?.url;
   const close = async (): Promise<void> => {
     stopReloading?.();
-    stopLearningMemory();
     tokenFile?.close();
     stopStartupLog();
     await etcd?.close();
     await http?.close();
-    await node.stop();
-    discovery?.close();
-    await transport.close();
+    await member?.node.stop();
   };
-  try {
-    // Bind the ports first, so that a port conflict does not leave newly created storage behind.
-    await transport.start();
-    if (options.transport.listens) logClientLimit(options.limits, logger);
+
+  const createTransport: MemberOptions['createTransport'] = ({ id, adaptTls, served, ...context }) => {
+    ({ listen } = context);
+    if (discovery !== undefined) options.onIdentity?.({ id, listen, advertise: context.advertise() });
+    tls = certificates && { tls: adaptTls(certificates.config) };
+    let readiness: Readiness | undefined;
+    return options.transport.make({
+      ...context,
+      ...tls,
+      nodeId: id,
+      clusterId,
+      clusterToken,
+      limits,
+      isValidToken: tokens && ((token) => tokens(token) !== undefined),
+      services: () => [kvUnaryService(served().node, served().service)],
+      isReady: async () => (await (readiness ??= new Readiness(served().node, certificates)).check()) === undefined,
+    });
+  };
+  const beforeStart: MemberOptions['beforeStart'] = async ({ node, service }) => {
+    node.on('fatal', ({ error }) => options.onFatal(error));
+    // The node logs its other important events itself.
+    node.on('snapshot', ({ index, source }) => logger('info', `snapshot ${source}`, { event: 'snapshot', index }));
+    if (options.transport.listens) logClientLimit(limits, logger);
     if (options.http !== undefined) {
-      const hosts = [...[options.http, listen, advertise, peers?.get(id) ?? ''].map(hostOf), ...options.httpHosts];
+      const own = [options.http, listen, options.advertise, options.peers?.get(node.id) ?? ''];
+      const hosts = [...own.map(hostOf), ...options.httpHosts];
       const showNames = options.httpShowNames;
       // Loaded on demand to keep startup short.
       const [{ monitor }, { openHttpServer }] = await Promise.all([
@@ -155,17 +128,33 @@ export async function startServer(given: ComposeOptions): Promise<RunningServer>
       http = await openHttpServer(options.http, handler);
     }
     if (options.etcdListen !== undefined) {
-      etcd = await openEtcd(node, { ...kv, ...tls, listen: options.etcdListen, limits: options.limits });
+      etcd = await openEtcd(node, { ...service, ...tls, listen: options.etcdListen, limits });
     }
-    await node.start();
-    if (connector !== undefined) autopilot = discovery?.start(node, connector);
-    const { electionTimeoutMs } = options;
-    await checkSameCluster(transport, node.status(), { id, directory, peers, timeoutMs: electionTimeoutMs.min });
-    if (connector !== undefined) stopLearningMemory = learnMemory(node, connector, memory);
+  };
+
+  try {
+    member = await startMember({
+      clusterId,
+      members: membersOf(options),
+      storage,
+      directory: options.storage.needsData ? directory : undefined,
+      createTransport,
+      logger,
+      tuning: tuningOf(options),
+      commandVersion: options.commandVersion,
+      maxMemoryBytes: memoryLimitOf(options),
+      serviceOptions: (connector) => ({ maxKeyBytes, maxValueBytes, leaseReads, version, connector, tokens, etcdUrl }),
+      beforeStart,
+      names,
+      commands: commandStyle(options),
+    });
+    const mismatch = await member.otherCluster;
+    if (mismatch !== undefined) throw new UsageError(mismatch);
   } catch (error) {
     await close();
-    throw asUsageError(error, options);
+    throw asUsageError(error, { ...options, listen });
   }
+  const { node, handover } = member;
   return {
     http: http?.address,
     etcd: etcd?.url,
@@ -173,73 +162,49 @@ export async function startServer(given: ComposeOptions): Promise<RunningServer>
     announce(up) {
       stopStartupLog = logStartup(node, logger, options.electionTimeoutMs.max, up);
     },
-    handOver: async () =>
-      autopilot?.handOver({ timeoutMs: maxHandoverMs }) ??
-      transferBeforeStop(node, Math.min(2 * options.electionTimeoutMs.max, maxTransferMs)).catch((error: unknown) => {
-        // The server stops anyway, and the others elect a leader.
-        logger('warn', 'leadership transfer failed', { event: 'transfer_failed', error });
-      }),
+    handOver: () => handover.finish({ leave: discovery?.leaveOnStop, timeoutMs: maxHandoverMs }),
     close,
   };
 }
 
-/** Loads discovery on demand, because a server with fixed members does not need it. */
-async function openDiscovery(options: ComposeOptions, storage: Storage): Promise<ServerDiscovery | undefined> {
-  if (options.discovery === undefined) return undefined;
-  const { prepareDiscovery } = await import('./discovery.js');
-  try {
-    const discovery = await prepareDiscovery(options, options.discovery, storage, options.logger);
-    options.onIdentity?.(discovery.identity);
-    return discovery;
-  } catch (error) {
-    throw asUsageError(error, options);
+function membersOf({ id, listen, advertise, peers, discovery }: ServerOptions): MemberOptions['members'] {
+  if (discovery === undefined) {
+    return { id, listen, advertise, peers: Object.fromEntries(peers ?? []), join: peers === undefined };
   }
+  const { addresses, leaveOnStop: _leaveOnStop, ...settings } = discovery;
+  return {
+    discover: addresses,
+    id: id || undefined,
+    listen: listen || undefined,
+    advertise: advertise || undefined,
+    settings,
+  };
 }
 
-/** Returns undefined for the default of {@link KvMemory}. */
+function tuningOf(options: ServerOptions): MemberOptions['tuning'] {
+  const { snapshotThresholdEntries, snapshotThresholdBytes } = options;
+  return {
+    heartbeatIntervalMs: options.heartbeatIntervalMs,
+    electionTimeoutMs: options.electionTimeoutMs,
+    ...(snapshotThresholdEntries === undefined ? {} : { snapshotThresholdEntries }),
+    ...(snapshotThresholdBytes === undefined ? {} : { snapshotThresholdBytes }),
+    retainedEntries: options.retainedEntries,
+    priority: options.priority,
+    quiesce: options.quiesce,
+    maxClockDrift: options.maxClockDrift,
+    sessionTimeoutMs: options.sessionTimeoutMs,
+  };
+}
+
+/** Returns undefined for the store's default. */
 function memoryLimitOf({ maxMemoryMiB, storage }: ServerOptions): number | undefined {
   if (maxMemoryMiB !== undefined) return maxMemoryMiB * 1024 * 1024;
   // Without a disk, the log and up to two snapshots are in memory too, and each can be as large as the store.
   return storage.needsData ? undefined : Math.floor(totalMemoryBytes() / 6);
 }
 
-/** Maximum time to wait for leadership transfer during shutdown. */
-const maxTransferMs = 3000;
 /** Leaves two seconds of the shutdown's time limit for stopping the node. */
 const maxHandoverMs = 6000;
-
-/**
- * The transport needs the service and the node needs the transport, so the service gets a node that is bound later,
- * before the transport starts.
- */
-function lateBoundNode(): Required<KvNode> & { bind(node: Required<KvNode>): void } {
-  let bound: Required<KvNode> | undefined;
-  const node = (): Required<KvNode> => {
-    if (bound === undefined) throw new Error('received a request before the transport was started');
-    return bound;
-  };
-  return {
-    propose: (command, options) => node().propose(command, options),
-    proposeMany: (commands, options) => node().proposeMany(commands, options),
-    read: (query, options) => node().read(query, options),
-    status: () => node().status(),
-    on: (event, listener) => node().on(event, listener),
-    snapshot: (options) => node().snapshot(options),
-    check: (options) => node().check(options),
-    configure: (changes) => node().configure(changes),
-    registerSession: (options) => node().registerSession(options),
-    keepSession: (id, options) => node().keepSession(id, options),
-    closeSession: (id, options) => node().closeSession(id, options),
-    changeMembership: (change, options) => node().changeMembership(change, options),
-    previewMembership: (change, options) => node().previewMembership(change, options),
-    transferLeadership: (target, options) => node().transferLeadership(target, options),
-    bind(node) {
-      bound = node;
-      // The service finds the node's instruments, and through them automatic membership, on this object.
-      Object.setPrototypeOf(this, node);
-    },
-  };
-}
 
 /** Turns errors that the user can fix into usage errors. */
 export function asUsageError(

@@ -1,4 +1,4 @@
-import { duration, integer, parseAddress, splitList, text } from '@raft/cli/internal';
+import { duration, integer, parseAddress, splitList, text, toggle } from '@raft/cli/internal';
 import type { CommandLine, Flag } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
 
@@ -27,6 +27,7 @@ const settings = {
     max: 31_536_000_000,
     defaultDescription: '1m',
   }),
+  leaveOnStop: toggle('leave-on-stop', 'With --discover: give up the membership when stopping, even with --data'),
 };
 
 export const discoveryFlags: Readonly<Record<string, Flag>> & { readonly discover: Flag<string | undefined> } = {
@@ -41,6 +42,7 @@ export interface DiscoveryOptions {
   readonly voters: number | undefined;
   readonly bootstrapExpect: number | undefined;
   readonly removeAfterMs: number | undefined;
+  readonly leaveOnStop: boolean;
 }
 
 /** Returns undefined without `--discover`. Throws {@link UsageError}. */

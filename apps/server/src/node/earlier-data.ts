@@ -1,6 +1,5 @@
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { NodeStatus } from '@raft/core';
 import { shellQuote } from '@raft/cli/internal';
 import { detectStorage } from '../storages.js';
 import type { ServerOptions } from './options.js';
@@ -46,34 +45,6 @@ export async function checkEarlierData({
 
 /** Call this after the storage backend has created its files, because the backend requires an empty directory. */
 export async function writeFoundedMark({ peers, directory }: Options): Promise<void> {
-  if (directory !== '' && peers !== undefined) await writeFile(join(directory, markName), `${listMembers(peers)}\n`);
-}
-
-/** Returns a log message and its fields if the flags disagree with the stored membership, or undefined. */
-export function describeFlagMismatch(
-  { peers }: Pick<Options, 'peers'>,
-  { membership, removed }: Pick<NodeStatus, 'membership' | 'removed'>,
-): readonly [message: string, fields: Readonly<Record<string, unknown>>] | undefined {
-  const ids = [...new Set([...membership.voters, ...membership.outgoing, ...membership.learners])].toSorted();
-  if (ids.length === 0) return undefined;
-  const members = listMembers(ids.map((id) => [id, membership.addresses[id] ?? '']));
-  if (peers === undefined) {
-    return removed
-      ? ['--join: this node was removed from the cluster and is waiting to be added again', { membership: members }]
-      : [
-          '--join: resuming in the cluster that the stored data belongs to; joining another cluster requires an empty directory',
-          { membership: members },
-        ];
-  }
-  const given = listMembers([...peers].toSorted(([a], [b]) => (a < b ? -1 : 1)));
-  if (given === members) return undefined;
-  const why = [...peers.keys()].toSorted().join() === ids.join() ? 'has different addresses than' : 'differs from';
-  return [
-    `--peers ${why} the stored membership; the stored membership determines the members, and its addresses are tried first`,
-    { membership: members, peers: given },
-  ];
-}
-
-function listMembers(members: Iterable<readonly [id: string, address: string]>): string {
-  return [...members].map(([id, address]) => `${id}=${address}`).join(',');
+  if (directory === '' || peers === undefined) return;
+  await writeFile(join(directory, markName), `${[...peers].map(([id, address]) => `${id}=${address}`).join(',')}\n`);
 }

@@ -52,7 +52,7 @@ export function createLog(
     { write: (line) => sink.write(render(line)) },
   );
   return {
-    logger: (at, message, fields) => log[at]({ ...fields }, withStartCommand(message)),
+    logger: (at, message, fields) => log[at]({ ...fields }, message),
     bind: (fields) => log.setBindings(fields),
     line: (text) => sink.write(`${escapeControls(oneLine(withStartCommand(text)))}\n`),
     flush: async (timeoutMs) => sink.flush(timeoutMs),

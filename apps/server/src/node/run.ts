@@ -1,8 +1,6 @@
-import type { Logger } from '@raft/core';
 import { forceExit } from '@raft/cli/internal';
 import { totalMemoryBytes } from '@raft/kv/internal';
 import { describeEtcdExposure, describeExposure, describeHttpExposure } from '../auth/options.js';
-import { withClientFlags } from './client-command.js';
 import { startServer } from './compose.js';
 import type { RunningServer } from './compose.js';
 import { canGrowHeap, growHeapFaster } from './heap-growth.js';
@@ -10,7 +8,7 @@ import { createLog } from './log.js';
 import type { Log } from './log.js';
 import type { ServerOptions } from './options.js';
 import { openStderr } from './stderr.js';
-import { describeFlagMismatch, writeFoundedMark, checkEarlierData } from './earlier-data.js';
+import { writeFoundedMark, checkEarlierData } from './earlier-data.js';
 import { exitCodes, UsageError } from '../usage-error.js';
 import { version } from '../version.js';
 
@@ -45,11 +43,10 @@ export async function runServer(options: ServerOptions, notes: readonly string[]
 async function start(given: ServerOptions, log: Log, onFatal: (error: unknown) => void): Promise<RunningServer> {
   let options = given;
   const earlierData = await checkEarlierData(options);
-  const logger: Logger = (level, message, fields) => log.logger(level, withClientFlags(message, options), fields);
   const server = await startServer({
     ...options,
     version,
-    logger,
+    logger: log.logger,
     onFatal,
     onIdentity(identity) {
       options = { ...options, ...identity };
@@ -64,9 +61,6 @@ async function start(given: ServerOptions, log: Log, onFatal: (error: unknown) =
     await writeFoundedMark(options).catch((error: unknown) =>
       log.logger('warn', 'cannot write the FOUNDED marker file', { event: 'storage_degraded', error }),
     );
-  } else if (options.discovery === undefined) {
-    const [message, fields] = describeFlagMismatch(options, server.status()) ?? [];
-    if (message !== undefined) log.logger('info', message, fields);
   }
   return server;
 }

@@ -1,5 +1,6 @@
 import type { InstallSnapshot, InstallSnapshotResponse, Message, ProposeResponse } from '../messages.js';
 import type { LogBatch } from '../storage.js';
+import type { Suggestion } from '../suggestion.js';
 import type { LogIndex, NodeId, Term } from '../types.js';
 
 /** The work the host must do after a flush, in any order. It may pass in new events before this work completes. */
@@ -34,7 +35,7 @@ export interface Effects {
   /** Voters whose votes are missing after many failed elections. Reported once until a leader is elected. */
   readonly missingVotes: MissingVotes | undefined;
   /** A one-line explanation for the operator of why this node has not bootstrapped a cluster yet. */
-  readonly founding: string | undefined;
+  readonly founding: string | Suggestion | undefined;
   /** This node has written the first entry of a new cluster. */
   readonly founded?: boolean | undefined;
   /** Members of another cluster whose messages were dropped. */

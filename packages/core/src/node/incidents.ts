@@ -2,6 +2,8 @@ import { membersOf } from '../consensus/configuration.js';
 import type { Effects, Laggard, MissingVotes, Stranger } from '../consensus/effects.js';
 import type { Raft } from '../consensus/raft.js';
 import type { Logger } from '../logger.js';
+import { describeSuggestion } from '../suggestion.js';
+import type { Suggestion } from '../suggestion.js';
 import type { Configuration, LogIndex, NodeId } from '../types.js';
 import type { EventEmitter } from './event-emitter.js';
 
@@ -52,7 +54,7 @@ export class Incidents {
   ): void {
     if (raft.leaderId !== undefined) this.#noLeaderReason = undefined;
     this.#reportDiskSpeed(raft);
-    if (founding !== undefined) this.#logger('warn', (this.#noLeaderReason = founding), { event: 'bootstrap_waiting' });
+    if (founding !== undefined) this.#noLeaderReason = this.#warn('bootstrap_waiting', founding);
     if (founded === true) this.#logger('info', 'formed a new cluster with no data', { event: 'new_cluster' });
     if (missingVotes !== undefined) this.#reportMissingVotes(missingVotes);
     for (const node of strangers) this.#reportForeignNode(node, raft.clusterUuid);
@@ -147,10 +149,19 @@ export class Incidents {
         (id) => `the vote of ${id} does not count because its storage was replaced and it may have voted before`,
       ),
     ];
-    const advice =
-      '; if the old storage is permanently lost, run "raft-server storage recover" to start a new cluster from the data on this node';
-    this.#noLeaderReason = `cannot elect a leader: ${missing.join(', ')}`;
-    this.#logger('warn', `${this.#noLeaderReason}${wiped.length > 0 ? advice : ''}`, { event: 'no_leader' });
+    const reason = (this.#noLeaderReason = `cannot elect a leader: ${missing.join(', ')}`);
+    const advice = `${reason}; if the old storage is permanently lost, start a new cluster from the data on this node with`;
+    this.#warn(
+      'no_leader',
+      wiped.length > 0 ? { advice, program: 'raft-server', args: ['storage', 'recover'] } : reason,
+    );
+  }
+
+  /** Returns the message. */
+  #warn(event: string, warning: string | Suggestion): string {
+    const message = typeof warning === 'string' ? warning : describeSuggestion(warning);
+    this.#logger('warn', message, typeof warning === 'string' ? { event } : { event, suggestion: warning });
+    return message;
   }
 
   #reportForeignNode({ id, clusterUuid }: Stranger, ownUuid: string): void {

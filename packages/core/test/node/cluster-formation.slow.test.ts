@@ -50,7 +50,7 @@ test.each(orders)(
     for (const id of ['2', '3']) {
       expect(cluster.member(id).node.status()).toMatchObject({ role: 'follower', lastIndex: 0, leaderId: undefined });
       expect(textOf(cluster.member(id))).toContain(
-        `not bootstrapping a new cluster: node 1 (127.0.0.1:7001) already belongs to one; waiting for its leader; if this node is not a member of that cluster, run "members add ${id}=127.0.0.1:700${id}"`,
+        `not bootstrapping a new cluster: node 1 (127.0.0.1:7001) already belongs to one; waiting for its leader; if this node is not a member of that cluster, run "raft-client members add ${id}=127.0.0.1:700${id}"`,
       );
     }
     const addresses = { 2: bootstrap[2], 3: bootstrap[3] };

@@ -1,16 +1,10 @@
-import type { CallHandler, StateMachine } from '@raft/core';
-import type { KvAnswer, KvNode, KvQuery, KvResult, KvServiceOptions, KvStateMachine } from '@raft/kv';
+import type { KvStateMachine } from '@raft/kv';
 import { extendedKvService } from '@raft/kv/internal';
+import type { Hosted } from '@raft/member/internal';
 import { proposeType, readRoute } from '@raft/service/internal';
 import { AppCall, ComposedMachine } from './composed-machine.js';
 import { instanceOf } from './instance.js';
 import type { AppStateMachine } from './types.js';
-
-/** What a node runs. It has the store's types, because `cluster.node` takes only the store's commands and queries. */
-export interface Hosted {
-  readonly stateMachine: StateMachine<Uint8Array, KvResult, KvQuery, KvAnswer>;
-  readonly serve: (node: KvNode, options: KvServiceOptions) => CallHandler;
-}
 
 /** Adds the application's state machine to the store and its service. Throws {@link InvalidArgumentError}. */
 export function hostApp(store: KvStateMachine, option: AppStateMachine): Hosted {

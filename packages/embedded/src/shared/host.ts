@@ -2,10 +2,11 @@ import { timingSafeEqual } from 'node:crypto';
 import { RaftError } from '@raft/core';
 import type { Call, Caller, Channel, JobContext, Logger, NodeId, Timer } from '@raft/core';
 import { realTime } from '@raft/core/internal';
+import type { HandoverOptions } from '@raft/member/internal';
 import { hashToken, LocalChannel } from '@raft/service/internal';
 import { serveSocket } from '@raft/transport-tcp/internal';
 import type { SocketServer } from '@raft/transport-tcp/internal';
-import type { Member, StopOptions } from '../member.js';
+import type { LocalMember } from '../member.js';
 import { GuestList } from './guest-list.js';
 import type { MeetingPoint } from './meeting-point.js';
 import { controlToken, decode, encode } from './protocol.js';
@@ -21,7 +22,7 @@ const guestCleanupMs = 3000;
 
 export interface HostOptions {
   readonly meetingPoint: MeetingPoint;
-  readonly member: Member;
+  readonly member: LocalMember;
   readonly unlock: () => Promise<void>;
   readonly clusterId: string;
   readonly appVersion: number;
@@ -35,7 +36,7 @@ export interface HostOptions {
 /** Runs the node, and serves the other processes. */
 export class Host implements Role {
   readonly nodeId: NodeId;
-  readonly #member: Member;
+  readonly #member: LocalMember;
   readonly ended: Promise<RoleEnd>;
   readonly #options: HostOptions;
   readonly #guests: GuestList;
@@ -48,6 +49,10 @@ export class Host implements Role {
   #hasFailed = false;
   #isYielding = false;
   #yieldTimer: Timer | undefined;
+  /** Set while this process is closing, and waits for the others to close too. */
+  #pendingHandover: { readonly leave: boolean } | undefined;
+  #handoverTimer: Timer | undefined;
+  #isHandingOver = false;
   /** Wakes {@link close}. */
   #wake: (() => void) | undefined;
 
@@ -107,6 +112,16 @@ export class Host implements Role {
     return this.#member.ready({ timeoutMs, signal });
   }
 
+  /** The handover begins only when no process is left to take over the node. */
+  beginHandOver(leave: boolean): void {
+    if (this.#isStopping) return;
+    const waitMs = Math.max(0, this.#guestsExpectedUntil - realTime.now());
+    this.#handoverTimer = realTime.setTimeout(() => {
+      this.#pendingHandover = { leave };
+      this.#onChange();
+    }, waitMs);
+  }
+
   release(): Promise<void> {
     return this.#stop({ restarting: true });
   }
@@ -124,10 +139,12 @@ export class Host implements Role {
     return this.release();
   }
 
-  async #stop(options: StopOptions): Promise<void> {
+  async #stop(options: HandoverOptions): Promise<void> {
     const { meetingPoint, unlock, logger } = this.#options;
     this.#isStopping = true;
     this.#yieldTimer?.cancel();
+    this.#handoverTimer?.cancel();
+    this.#pendingHandover = undefined;
     try {
       await this.#member.stop(options);
     } finally {
@@ -147,7 +164,13 @@ export class Host implements Role {
     this.#wake?.();
     const next = this.#isStopping ? undefined : this.#guests.successor?.state;
     const { appVersion } = this.#options;
-    if (next !== undefined && next.appVersion > appVersion) void this.#yield();
+    if (next === undefined && this.#pendingHandover !== undefined) {
+      this.#member.handover.begin(this.#pendingHandover.leave);
+      this.#pendingHandover = undefined;
+      this.#isHandingOver = true;
+    }
+    // A handover cannot be canceled, so a process that starts during one must restart the node to become ready.
+    if (next !== undefined && (next.appVersion > appVersion || this.#isHandingOver)) void this.#yield();
     else if (this.#hasJobs || next?.hasJobs !== true || next.appVersion < appVersion) {
       this.#yieldTimer?.cancel();
       this.#yieldTimer = undefined;

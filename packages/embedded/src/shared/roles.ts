@@ -1,8 +1,8 @@
 import { RaftError, StorageError, TimeoutError } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import { instanceOf } from '../app/instance.js';
-import { startMember } from '../member.js';
-import type { Member } from '../member.js';
+import { startLocalMember } from '../member.js';
+import type { LocalMember } from '../member.js';
 import type { JoinOptions, ResolvedOptions } from '../options.js';
 import { Guest } from './guest.js';
 import { Host } from './host.js';
@@ -146,7 +146,7 @@ export class Roles {
     const meetingPoint = this.#meetingPoint;
     const { clusterId, logger } = this.#resolved;
     const { closeGraceMs = 5000 } = this.#options;
-    let member: Member;
+    let member: LocalMember;
     try {
       await meetingPoint.clear().catch(this.#throwAsStorageError);
       member = await this.#startMember();
@@ -170,12 +170,12 @@ export class Roles {
     return host;
   }
 
-  async #startMember(): Promise<Member> {
+  async #startMember(): Promise<LocalMember> {
     const options = { ...this.#options, ...(this.#machine && { stateMachine: await this.#machine.prepare() }) };
     const deadline = realTime.now() + maxReleaseMs;
     for (;;) {
       try {
-        return await startMember(options, this.#resolved);
+        return await startLocalMember(options, this.#resolved);
       } catch (error) {
         const code = error instanceof RaftError ? error.code : undefined;
         if ((code !== 'RAFT_STORAGE_IN_USE' && code !== 'RAFT_ADDRESS_IN_USE') || realTime.now() >= deadline)

@@ -79,6 +79,8 @@ class SharedBackend implements Backend {
   #requestStop!: (options: { readonly leave: boolean }) => void;
   readonly #stopRequested = new Promise<{ readonly leave: boolean }>((resolve) => (this.#requestStop = resolve));
   #deadline = Infinity;
+  /** Kept for a takeover while this process is closing. */
+  #handover: { readonly leave: boolean } | undefined;
 
   constructor(roles: Roles, role: Role, state: WorkerState, logger: Logger) {
     this.id = role.nodeId;
@@ -130,6 +132,11 @@ class SharedBackend implements Backend {
     return this.#update({ isClosing: true });
   }
 
+  beginHandOver(leave: boolean): void {
+    this.#handover = { leave };
+    if (this.#role instanceof Host) this.#role.beginHandOver(leave);
+  }
+
   stop(leave: boolean): Promise<void> {
     this.#deadline = realTime.now() + maxCloseMs;
     this.#requestStop({ leave });
@@ -173,6 +180,7 @@ class SharedBackend implements Backend {
     this.#role = role;
     for (const job of this.#jobs) this.#register(job);
     void role.update(this.#state);
+    if (this.#handover !== undefined) this.beginHandOver(this.#handover.leave);
   }
 
   #register(job: Job): void {

@@ -13,6 +13,8 @@ import type { Discover } from './source.js';
 /** How long a machine with several addresses waits for discovery to show which one the others use. */
 const maxWaitMs = 3000;
 const retryMs = 250;
+/** Each route takes a socket to look up. */
+const maxRoutes = 16;
 
 /** The listen address when none is given: the port in `discover`, on all interfaces. Throws {@link InvalidArgumentError}. */
 export function defaultListen(source: Discover): Address {
@@ -24,41 +26,97 @@ export function defaultListen(source: Discover): Address {
   return formatAddress({ host: interfaceHosts().some((host) => isIP(host) === 6) ? '::' : '0.0.0.0', port });
 }
 
+/** The address at which the other instances can reach this one. */
+export interface OwnAddress {
+  readonly address: Address;
+  /** Takes the result of a lookup, and changes `address` if the result shows a better one. */
+  correct(found: readonly Address[]): Promise<void>;
+}
+
 /**
- * Returns the address at which the other instances can reach this one. For a wildcard, that is the local address that
- * discovery lists or, failing that, the one on the route to a discovered instance. Never rejects for a failed lookup.
+ * Returns `listen` unless it is a wildcard. For a wildcard, the address is the local one that discovery lists or,
+ * failing that, the one on the route to a discovered instance. Never rejects for a failed lookup.
  */
-export async function findOwnAddress(source: Discover, listen: Address, logger: Logger): Promise<Address> {
+export async function findOwnAddress(source: Discover, listen: Address, logger: Logger): Promise<OwnAddress> {
   const listening = parseAddress(listen);
-  if (isReachable(listening)) return listen;
-  const { port } = listening;
-  const isUsable = (host: string): boolean => isIP(host) === 4 || (isIP(host) === 6 && isIP(listening.host) === 6);
-  const own = interfaceHosts().filter((host) => isUsable(host) && !isLoopback(host) && !isLinkLocal(host));
+  if (isReachable(listening)) return { address: listen, correct: async () => {} };
+  const format = ({ host }: Choice): Address => formatAddress({ host, port: listening.port });
+  const own = ownHosts(listening);
 
   const deadline = realTime.now() + maxWaitMs;
   let reason = 'discovery found no instance';
+  let first: Choice | undefined;
   do {
     const timeoutMs = Math.max(retryMs, Math.round(deadline - realTime.now()));
     const found = await createDiscovery(source, { listen, timeoutMs })().catch((error: Error) => {
       reason = error.message;
       return [];
     });
-    // Loopback comes last, because a hosts file often maps only the machine's own name to it.
-    const rank = ({ host }: HostPort): number => (own.includes(host) ? 0 : isLoopback(host) ? 2 : 1);
-    const targets = found.map((address) => parseAddress(address)).filter(({ host }) => isUsable(host));
-    for (const target of targets.toSorted((a, b) => rank(a) - rank(b))) {
-      const host = await sourceHost(target);
-      if (host !== undefined) return formatAddress({ host, port });
-    }
-    if (own.length > 1) await new Promise<void>((resolve) => void realTime.setTimeout(resolve, retryMs));
-  } while (own.length > 1 && realTime.now() < deadline);
+    first = await choose(found, listening);
+    if (first !== undefined || own.length <= 1) break;
+    await new Promise<void>((resolve) => void realTime.setTimeout(resolve, retryMs));
+  } while (realTime.now() < deadline);
 
-  const address = formatAddress({ host: own.find((host) => isIP(host) === 4) ?? own[0] ?? '127.0.0.1', port });
-  if (own.length > 1) {
-    const message = `cannot tell which local address the other instances can reach (${reason}); using ${address}; set advertise to choose another`;
+  const guess = own.find((host) => isIP(host) === 4) ?? own[0] ?? '127.0.0.1';
+  let current = first ?? { host: guess, evidence: Evidence.none };
+  if (first === undefined && own.length > 1) {
+    const message = `cannot tell which local address the other instances can reach (${reason}); using ${format(current)} until discovery shows it; set advertise to choose one`;
     logger('warn', message, { event: 'address_guessed' });
   }
-  return address;
+  return {
+    get address() {
+      return format(current);
+    },
+    async correct(found) {
+      const next = await choose(found, listening, current.host);
+      // A response that lists only some instances must not undo what a more complete one has shown.
+      if (next === undefined || (next.evidence < current.evidence && interfaceHosts().includes(current.host))) return;
+      const [previous, address] = [format(current), format(next)];
+      current = next;
+      if (address === previous) return;
+      const why =
+        next.evidence === Evidence.listed ? 'discovery lists it' : 'it is on the route to a discovered instance';
+      logger('info', `advertising ${address} instead of ${previous}, because ${why}`, {
+        event: 'address_corrected',
+        address,
+      });
+    },
+  };
+}
+
+/** From weakest to strongest. Loopback is weak, because a hosts file often maps only the machine's own name to it. */
+const Evidence = { none: 0, loopback: 1, route: 2, listed: 3 } as const;
+
+interface Choice {
+  readonly host: string;
+  readonly evidence: number;
+}
+
+/** Returns the local host that most of the strongest evidence in `found` points to. A tie goes to `preferred`. */
+async function choose(found: readonly Address[], listening: HostPort, preferred?: string): Promise<Choice | undefined> {
+  const own = ownHosts(listening);
+  const evidenceOf = ({ host }: HostPort): number =>
+    own.includes(host) ? Evidence.listed : isLoopback(host) ? Evidence.loopback : Evidence.route;
+  const usable = found.map((address) => parseAddress(address)).filter(({ host }) => isUsable(host, listening));
+  for (const evidence of [Evidence.listed, Evidence.route, Evidence.loopback]) {
+    const targets = usable.filter((target) => evidenceOf(target) === evidence).slice(0, maxRoutes);
+    const sources =
+      evidence === Evidence.listed ? targets.map(({ host }) => host) : await Promise.all(targets.map(sourceHost));
+    const hosts = sources.filter((host) => host !== undefined);
+    const score = (host: string): number =>
+      hosts.filter((each) => each === host).length + (host === preferred ? 0.5 : 0);
+    const [host] = hosts.toSorted((a, b) => score(b) - score(a));
+    if (host !== undefined) return { host, evidence };
+  }
+  return undefined;
+}
+
+function ownHosts(listening: HostPort): string[] {
+  return interfaceHosts().filter((host) => isUsable(host, listening) && !isLoopback(host) && !isLinkLocal(host));
+}
+
+function isUsable(host: string, listening: HostPort): boolean {
+  return isIP(host) === 4 || (isIP(host) === 6 && isIP(listening.host) === 6);
 }
 
 /** Returns the local address on the route to `target`, if there is a route. Connecting a UDP socket sends nothing. */

@@ -1,5 +1,6 @@
 import type { Address, ChannelFailure, Clock, GroupId, Message, NodeId, Random, Timer } from '@raft/core';
-import { shellWord } from '@raft/core/internal';
+import { describeSuggestion } from '@raft/core/internal';
+import type { Suggestion } from '@raft/core/internal';
 import type { Hello } from '@raft/proto';
 import { Backoff, stableMs } from '../link/backoff.js';
 import { EnvelopeQueue } from './envelope-queue.js';
@@ -278,18 +279,23 @@ export class Peer {
   #warn(end: LinkEnd): void {
     const what = end.opened ? 'lost the connection to' : end.refused ? 'refused by' : 'cannot reach';
     const failures = [...this.#failed].map(([address, reason]) => `${address} (${reason})`).join(' or at ');
-    const warning =
+    const advice = `cannot reach peer ${this.id} at ${failures}; retrying; if it has moved, update its address with`;
+    const suggestion: Suggestion | undefined =
       this.#failed.size > 1
-        ? `cannot reach peer ${this.id} at ${failures}; retrying; if it has moved, update its address (raft-client members move ${shellWord(`${this.id}=HOST:PORT`)})`
-        : `${what} peer ${this.id} at ${this.#address}: ${end.reason}; retrying`;
+        ? { advice, program: 'raft-client', args: ['members', 'move', `${this.id}=HOST:PORT`] }
+        : undefined;
+    const warning = suggestion
+      ? describeSuggestion(suggestion)
+      : `${what} peer ${this.id} at ${this.#address}: ${end.reason}; retrying`;
     if (warning === this.#lastWarning) return;
     this.#lastWarning = warning;
-    this.#log('warn', 'peer_unreachable', warning);
+    this.#log('warn', 'peer_unreachable', warning, suggestion);
   }
 
-  #log(level: 'info' | 'warn', event: string, message: string): void {
+  #log(level: 'info' | 'warn', event: string, message: string, suggestion?: Suggestion): void {
+    const fields = { event, ...(suggestion && { suggestion }) };
     if (this.#shortLived > maxShortLived)
-      this.#context.log(`${this.id} is flapping: ${message}`, 'seldom', level, message, { event });
-    else this.#context.log(`peer ${this.id}`, 10, level, message, { event });
+      this.#context.log(`${this.id} is flapping: ${message}`, 'seldom', level, message, fields);
+    else this.#context.log(`peer ${this.id}`, 10, level, message, fields);
   }
 }

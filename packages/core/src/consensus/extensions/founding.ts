@@ -1,5 +1,5 @@
 import type { Message, RequestVote, RequestVoteResponse } from '../../messages.js';
-import { shellWord } from '../../shell-word.js';
+import type { Suggestion } from '../../suggestion.js';
 import { EntryType } from '../../types.js';
 import type { Configuration, NodeId } from '../../types.js';
 import { encodeConfiguration } from '../configuration.js';
@@ -90,15 +90,16 @@ function found(state: RaftState): void {
   state.drawElectionTimeout();
 }
 
-function describe(state: RaftState, { configuration, established, newcomers, majorityFoundsAt }: Founding): string {
+function describe(state: RaftState, founding: Founding): string | Suggestion {
+  const { configuration, established, newcomers, majorityFoundsAt } = founding;
   const { addresses, voters } = configuration;
   const label = (id: NodeId): string => (addresses[id] ? `${id} (${addresses[id]})` : id);
   if (established !== undefined) {
-    const member = shellWord(`${state.id}=${addresses[state.id] ?? 'HOST:PORT'}`);
-    return (
+    const advice =
       `not bootstrapping a new cluster: node ${label(established)} already belongs to one; waiting for its leader; ` +
-      `if this node is not a member of that cluster, run "members add ${member}"`
-    );
+      'if this node is not a member of that cluster, run';
+    const member = `${state.id}=${addresses[state.id] ?? 'HOST:PORT'}`;
+    return { advice, program: 'raft-client', args: ['members', 'add', member] };
   }
   const silent = voters.filter((id) => !newcomers.has(id)).map(label);
   const seconds = Math.max(0, Math.round((majorityFoundsAt - state.now) / 1000));

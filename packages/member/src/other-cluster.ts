@@ -1,11 +1,13 @@
 import { ChannelError } from '@raft/core';
-import type { Address, NodeId, NodeStatus, Transport } from '@raft/core';
-import { UsageError } from '../usage-error.js';
+import type { Address, NodeId, NodeStatus, Timer, Transport } from '@raft/core';
+import { realTime } from '@raft/core/internal';
+import type { OptionNames } from './options.js';
 
 export interface SameClusterOptions {
   readonly id: NodeId;
-  readonly directory: string;
-  readonly peers: ReadonlyMap<NodeId, Address> | undefined;
+  readonly directory: string | undefined;
+  readonly peers: Readonly<Record<NodeId, Address>>;
+  readonly names: Pick<OptionNames, 'directory' | 'peers'>;
   /**
    * Time to wait for responses, in milliseconds. Should be less than the election timeout, because a lone node serves
    * no requests until then.
@@ -17,27 +19,27 @@ type Own = Pick<NodeStatus, 'clusterUuid' | 'groupId' | 'stores'>;
 type ProbeResult = 'same cluster' | 'none' | { readonly mismatch: string };
 
 /**
- * Throws {@link UsageError} if the data belongs to a different cluster than the `--peers` nodes, because clients would
- * find two clusters at the same addresses. Nodes that do not respond in time are ignored. The check passes if any node
- * belongs to the same cluster as the data.
+ * Returns an error message if the data belongs to a different cluster than `peers`, because clients would find two
+ * clusters at the same addresses. Nodes that do not respond in time are ignored. The check passes if any node belongs
+ * to the same cluster as the data.
  */
-export async function checkSameCluster(
+export async function findOtherCluster(
   transport: Pick<Transport, 'probe'>,
   own: Own,
-  { id, directory, peers, timeoutMs }: SameClusterOptions,
-): Promise<void> {
+  { id, directory, peers, names, timeoutMs }: SameClusterOptions,
+): Promise<string | undefined> {
   // Without a cluster UUID or store IDs, the data does not belong to any cluster yet.
   const hasCluster = own.clusterUuid !== '' || Object.keys(own.stores ?? {}).length > 0;
-  if (transport.probe === undefined || peers === undefined || !hasCluster || directory === '') return;
-  const others = [...peers].filter(([other]) => other !== id);
+  if (transport.probe === undefined || !hasCluster || directory === undefined) return undefined;
+  const others = Object.entries(peers).filter(([other]) => other !== id);
   const results = await Promise.all(
     others.map(async ([other, address]) => within(timeoutMs, probeMember(transport, own, other, address))),
   );
   const mismatch = results.find((probed) => typeof probed === 'object')?.mismatch;
-  if (mismatch === undefined || results.includes('same cluster')) return;
-  throw new UsageError(
-    `--data ${directory} and --peers belong to different clusters: ${mismatch}. ` +
-      'Change --data or --peers so that both refer to the same cluster',
+  if (mismatch === undefined || results.includes('same cluster')) return undefined;
+  return (
+    `${names.directory} ${directory} and ${names.peers} belong to different clusters: ${mismatch}. ` +
+    `Change ${names.directory} or ${names.peers} so that both refer to the same cluster`
   );
 }
 
@@ -64,7 +66,9 @@ async function probeMember(
 }
 
 async function within(timeoutMs: number, probed: Promise<ProbeResult>): Promise<ProbeResult> {
-  let timer: NodeJS.Timeout | undefined;
-  const timedOut = new Promise<ProbeResult>((resolve) => (timer = setTimeout(() => resolve('none'), timeoutMs)));
-  return Promise.race([probed, timedOut]).finally(() => clearTimeout(timer));
+  let timer: Timer | undefined;
+  const timedOut = new Promise<ProbeResult>(
+    (resolve) => (timer = realTime.setTimeout(() => resolve('none'), timeoutMs)),
+  );
+  return Promise.race([probed, timedOut]).finally(() => timer?.cancel());
 }

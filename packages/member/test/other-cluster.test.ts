@@ -1,7 +1,7 @@
 import { ChannelError } from '@raft/core';
 import type { Address, MemberIdentity } from '@raft/core';
 import { expect, test } from 'vitest';
-import { checkSameCluster } from '../src/node/other-cluster.js';
+import { findOtherCluster } from '../src/other-cluster.js';
 
 const directory = 'data';
 const other = new ChannelError(
@@ -14,7 +14,7 @@ const other = new ChannelError(
 /** Runs the check for node 2 in a cluster of nodes 1 to 3. `responses` maps each address to its probe result. */
 async function check(
   responses: Readonly<Record<Address, MemberIdentity | ChannelError>>,
-  own: Parameters<typeof checkSameCluster>[1],
+  own: Parameters<typeof findOtherCluster>[1],
 ): Promise<void> {
   const probe = async (address: Address): Promise<ReadonlyMap<string, MemberIdentity>> => {
     const response =
@@ -22,8 +22,10 @@ async function check(
     if (response instanceof ChannelError) throw response;
     return new Map([['default', response]]);
   };
-  const peers = new Map(Object.entries({ 1: 'peer:1', 2: 'peer:2', 3: 'peer:3' }));
-  await checkSameCluster({ probe }, own, { id: '2', directory, peers, timeoutMs: 60_000 });
+  const peers = { 1: 'peer:1', 2: 'peer:2', 3: 'peer:3' };
+  const names = { directory: '--data', peers: '--peers' };
+  const message = await findOtherCluster({ probe }, own, { id: '2', directory, peers, names, timeoutMs: 60_000 });
+  if (message !== undefined) throw new Error(message);
 }
 
 const named = { clusterUuid: 'a', groupId: 'default', stores: { 1: 'a1', 2: 'a2', 3: 'a3' } };

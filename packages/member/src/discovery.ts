@@ -1,0 +1,52 @@
+import { InvalidArgumentError } from '@raft/core';
+import type { Address, Connector, NodeId } from '@raft/core';
+import { createDiscovery, defaultListen, findOwnAddress, tlsForDiscovery } from '@raft/net/internal';
+import { storedNodeId } from '@raft/storage-common/internal';
+import { generateNodeId } from './autopilot/api.js';
+import type { Autopilot } from './autopilot/api.js';
+import { startAutopilot } from './autopilot/autopilot.js';
+import type { DiscoveredMembers, Identity, MemberNode, MemberOptions } from './options.js';
+
+export interface Discovery {
+  readonly identity: Identity;
+  /** Call this once the node has started. `signal` cancels the lookups in progress. */
+  start(node: MemberNode, connector: Connector, signal: AbortSignal): Autopilot;
+}
+
+/** Determines the node's id and address. Creates the storage if it is new, and leaves it closed. */
+export async function prepareDiscovery(options: MemberOptions, members: DiscoveredMembers): Promise<Discovery> {
+  const { discover: source, listen = defaultListen(source), settings } = members;
+  const id = await readId(options, members.id);
+  const own = await findOwnAddress(source, members.advertise ?? listen, options.logger);
+  return {
+    identity: { id, listen, advertise: () => own.address, adaptTls: (tls) => tlsForDiscovery(tls, source) },
+    start(node, connector, signal) {
+      const lookUp = createDiscovery(source, { listen, signal });
+      return startAutopilot({
+        ...settings,
+        node,
+        connector,
+        ephemeral: options.directory === undefined,
+        get address(): Address {
+          return own.address;
+        },
+        async discover() {
+          const found = await lookUp();
+          await own.correct(found);
+          return found;
+        },
+      });
+    },
+  };
+}
+
+/** An id that is left over from fixed members is harmless for as long as the directory exists. */
+async function readId({ storage, clusterId, directory, names }: MemberOptions, given?: NodeId): Promise<NodeId> {
+  if (directory === undefined) return generateNodeId();
+  const stored = await storedNodeId(storage, clusterId, generateNodeId());
+  if (given === undefined || given === stored) return stored;
+  throw new InvalidArgumentError(
+    `${names.directory} ${directory} belongs to node ${stored}, not to node ${given}; ` +
+      `with discovery, ids are generated and stored with the data, so remove ${names.id}`,
+  );
+}

@@ -1,0 +1,132 @@
+import { createNode } from '@raft/core';
+import type { CallHandler, CommandVersions, Logger, RaftError } from '@raft/core';
+import { firstVersion, secondVersion, versionPair } from '@raft/core/internal';
+import { KvMemory, kvService, KvStateMachine, learnMemory } from '@raft/kv';
+import type { Autopilot } from './autopilot/api.js';
+import { caughtUp } from './caught-up.js';
+import type { ReadyLimits } from './caught-up.js';
+import type { Discovery } from './discovery.js';
+import { Handover } from './handover.js';
+import type { Identity, MemberNode, MemberOptions, Served } from './options.js';
+import { findOtherCluster } from './other-cluster.js';
+import { logMembershipMismatch } from './stored-membership.js';
+import { renderingSuggestions } from './suggestions.js';
+
+/** A running node with its transport and its service. */
+export interface Member {
+  /** Stopping it also closes the transport and ends all background work, as a fatal error does. */
+  readonly node: MemberNode;
+  /** Serves the requests of clients. */
+  readonly handler: CallHandler;
+  /** Completes the commands that messages suggest. */
+  readonly logger: Logger;
+  /** Resolves with an error message if the data and the peers belong to different clusters. Never rejects. */
+  readonly otherCluster: Promise<string | undefined>;
+  /** Use it before stopping the node. */
+  readonly handover: Handover;
+  /** Resolves once the node is a member and has caught up with a leader. */
+  ready(limits: ReadyLimits): Promise<void>;
+}
+
+/** Starts a member. If that fails, nothing is left running. */
+export async function startMember(options: MemberOptions): Promise<Member> {
+  const { clusterId, members, storage, tuning, commandVersion, names } = options;
+  const memory = new KvMemory({ limitBytes: options.maxMemoryBytes, logger: options.logger, remedy: names.maxMemory });
+  const store = new KvStateMachine({ memory });
+  const { stateMachine, serve } = options.extend?.(store) ?? { stateMachine: store, serve: kvService };
+
+  const { identity, start: startAutopilot } = await identify(options);
+  const { id } = identity;
+  const fixed = 'peers' in members ? members : undefined;
+  const others = Object.entries(fixed?.peers ?? {}).flatMap(([other, address]) => (other === id ? [] : address));
+  const logger = renderingSuggestions(options.logger, options.commands, others, identity.advertise);
+
+  // No call arrives before the transport starts, and both are set by then.
+  let handler: CallHandler;
+  let served: Served;
+  const transport = await options.createTransport({
+    ...identity,
+    logger,
+    onCall: (call) => handler(call),
+    served: () => served,
+  });
+  const node: MemberNode = createNode({
+    ...tuning,
+    id,
+    clusterId,
+    transport,
+    storage,
+    stateMachine,
+    logger,
+    ...(fixed?.join === false && { bootstrap: fixed.peers }),
+    ...(commandVersion !== undefined && { commandVersions: pin(stateMachine.commandVersions!, commandVersion) }),
+  });
+  const { min, max } = node.configure().electionTimeoutMs;
+
+  const stopped = new AbortController();
+  const stopNode = node.stop.bind(node);
+  node.stop = async () => {
+    // Stop the node first, so that the autopilot does not report the canceled lookup.
+    const stopping = stopNode();
+    stopped.abort();
+    await stopping.finally(() => transport.close());
+  };
+  let failure: RaftError | undefined;
+  node.on('fatal', ({ error: fatal }) => {
+    failure = fatal;
+    stopped.abort();
+    // An open port would keep the process alive.
+    transport.close().catch((error: unknown) => {
+      logger('error', 'closing the transport failed', { event: 'close_failed', error });
+    });
+  });
+
+  let autopilot: Autopilot | undefined;
+  try {
+    const connector = transport.connector?.();
+    served = { node, service: { ...options.serviceOptions(connector), logger, memory } };
+    handler = serve(node, served.service);
+    await transport.start();
+    await options.beforeStart?.(served);
+    await node.start();
+    if (failure !== undefined) throw failure;
+    if (connector !== undefined) {
+      autopilot = startAutopilot?.(node, connector, stopped.signal);
+      stopped.signal.addEventListener('abort', learnMemory(node, connector, memory));
+    }
+  } catch (error) {
+    // Wait until the directory and the port are released. The node has logged any error in doing so.
+    await node.stop().catch(() => 'the first error is the cause');
+    throw error;
+  }
+
+  const status = node.status();
+  if (fixed !== undefined) logMembershipMismatch(fixed, status, names, logger);
+  return {
+    node,
+    handler,
+    logger,
+    otherCluster: findOtherCluster(transport, status, { ...options, id, peers: fixed?.peers ?? {}, timeoutMs: min }),
+    handover: new Handover(node, autopilot, max, logger),
+    ready: (limits) => autopilot?.ready(limits) ?? caughtUp(node, limits),
+  };
+}
+
+async function identify(options: MemberOptions): Promise<Partial<Discovery> & { readonly identity: Identity }> {
+  const { members } = options;
+  // Loaded on demand, because fixed members need neither DNS lookups nor the autopilot.
+  if ('discover' in members) return (await import('./discovery.js')).prepareDiscovery(options, members);
+  const { id, listen, advertise } = members;
+  return { identity: { id, listen, advertise: () => advertise, adaptTls: (tls) => tls } };
+}
+
+/** Sets the store's version. That of an application's state machine, which is the second of a pair, is unchanged. */
+function pin(versions: CommandVersions<Uint8Array>, version: number): CommandVersions<Uint8Array> {
+  const { latest, automatic = latest } = versions;
+  const pinned = Math.min(version, firstVersion(latest));
+  return {
+    ...versions,
+    latest: versionPair(pinned, secondVersion(latest)),
+    automatic: versionPair(pinned, secondVersion(automatic)),
+  };
+}
