@@ -91,8 +91,11 @@ it('switches from --peers over tcp with its id and data, and then admits a new n
   expect((await status(0)).members?.map((member) => member.id).toSorted()).toEqual([id, 'old']);
 
   await stop(added);
-  serve(1, ...discover, ...level);
+  const restarted = serve(1, ...discover, ...level, '--leave-on-stop');
   await ready(1);
   expect(await status(1)).toMatchObject({ id });
   expect(await client(1, 'get', 'key')).toContain('kept');
+
+  await stop(restarted);
+  await expect.poll(async () => (await status(0)).members?.map((member) => member.id)).toEqual(['old']);
 });

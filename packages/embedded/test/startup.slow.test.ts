@@ -1,8 +1,10 @@
 import { rm } from 'node:fs/promises';
+import { defineStateMachine } from '@raft/core';
 import type { Logger } from '@raft/core';
 import { KvStateMachine } from '@raft/kv';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
+import type { Cluster } from '../src/index.js';
 import { freePeers, start, temporaryDirectory } from './support.js';
 
 skipStalls();
@@ -83,4 +85,35 @@ it('calls a fatal listener that is added after the failure, unless it is removed
   node.on('fatal', late);
   await expect.poll(() => late.mock.calls).toEqual([[{ error: onFatal.mock.calls[0]![0] }]]);
   expect(removed).not.toHaveBeenCalled();
+});
+
+it('logs an error, and keeps running, if its data and its peers belong to different clusters', async () => {
+  const [peers, directory] = await Promise.all([freePeers(2), temporaryDirectory()]);
+  const ours = await start({ id: '1', peers: { 1: peers['1']! }, directory });
+  const theirs = await start({ id: '2', peers: { 2: peers['2']! } });
+  for (const key of ['a', 'b']) await Promise.all([ours, theirs].map(({ kv }) => kv.set(key, 'value')));
+  await ours.close();
+  const logger = vi.fn();
+  // The check waits one election timeout for the peers to respond.
+  const { kv } = await start({ id: '1', peers, directory, logger, electionTimeoutMs: { min: 60_000, max: 70_000 } });
+  await expect
+    .poll(() => logger.mock.calls.find((call) => call[2]?.event === 'other_cluster'))
+    .toEqual(['error', expect.stringContaining('and peers belong to different clusters'), expect.anything()]);
+  expect(await kv.get('a', { consistency: 'local' })).toBeDefined();
+});
+
+it.each([false, true])('keeps the cluster at commandVersion (with a state machine: %s)', async (hasMachine) => {
+  const stateMachine = defineStateMachine({ initial: { total: 0 }, commands: {}, queries: {} });
+  const options = { directory: await temporaryDirectory(), ...(hasMachine && { stateMachine }) };
+  const pinned = await start({ ...options, commandVersion: 1 });
+  await pinned.kv.withLock('lock', () => 'needs version 1');
+  const useSemaphore = ({ kv }: Cluster): Promise<unknown> =>
+    kv.withLock('pool', () => 'needs version 2', { permits: 2 });
+  await expect(useSemaphore(pinned)).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
+  await pinned.close();
+  const unpinned = await start(options);
+  await useSemaphore(unpinned);
+  await unpinned.close();
+  await expect(start({ ...options, commandVersion: 1 })).rejects.toThrow('commandVersion 1 may be too low');
+  await expect(start({ ...options, commandVersion: hasMachine ? 0 : -1 })).rejects.toThrow('commandVersion');
 });

@@ -118,6 +118,23 @@ describe('the own address', () => {
     expect((await findOwnAddress(() => results.shift()!, '0.0.0.0:2', logger)).address).toBe('127.0.0.1:2');
   });
 
+  test('is corrected by later lookups, but not by weaker evidence', async () => {
+    useInterfaces('192.0.2.7');
+    const log = vi.fn();
+    const own = await findOwnAddress(() => [], '0.0.0.0:2', log);
+    const after = async (...found: string[]): Promise<string> => own.correct(found).then(() => own.address);
+    useInterfaces('192.0.2.7', '192.0.2.8');
+    expect(await after()).toBe('192.0.2.7:2');
+    expect(await after('127.0.0.1:1')).toBe('127.0.0.1:2');
+    expect(await after('127.0.0.1:1', '192.0.2.8:1')).toBe('192.0.2.8:2');
+    expect(await after('192.0.2.7:1', '192.0.2.8:1')).toBe('192.0.2.8:2');
+    expect(await after('127.0.0.1:1')).toBe('192.0.2.8:2');
+    // The interface is gone.
+    useInterfaces('192.0.2.7');
+    expect(await after('127.0.0.1:1')).toBe('127.0.0.1:2');
+    expect(log.mock.calls.map((call) => call[2].event)).toEqual(Array(3).fill('address_corrected'));
+  });
+
   test('listens on IPv6 only if the machine has it', () => {
     useInterfaces('127.0.0.1');
     expect(defaultListen('a:7,b:7')).toBe('0.0.0.0:7');

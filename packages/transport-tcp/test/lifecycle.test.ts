@@ -51,6 +51,17 @@ describe('start', () => {
     expect(transport.address).toMatch(/^127\.0\.0\.1:[1-9]\d*$/);
   });
 
+  test('advertises the current result of an advertise function in each handshake', async () => {
+    let advertised = '127.0.0.1:1';
+    const { transport } = await world.start({ nodeId: '1', advertise: () => advertised });
+    const server = await rawServer({ nodeId: '2' });
+    advertised = '127.0.0.1:2';
+    transport.setPeers('g', new Map([['2', server.address]]));
+    await until(() => server.hellos.length > 0, 'it dials');
+    await server.close();
+    expect(server.hellos[0]?.address).toBe('127.0.0.1:2');
+  });
+
   test.each([
     [{ nodeId: '' }, /nodeId/],
     [{ clusterId: '' }, /clusterId/],

@@ -35,7 +35,9 @@ export interface Effects {
   /** Voters whose votes are missing after many failed elections. Reported once until a leader is elected. */
   readonly missingVotes: MissingVotes | undefined;
   /** A one-line explanation for the operator of why this node has not bootstrapped a cluster yet. */
-  readonly founding: string | Suggestion | undefined;
+  readonly founding: string | undefined;
+  /** The command that `founding` suggests, if any. */
+  readonly suggestion?: Suggestion | undefined;
   /** This node has written the first entry of a new cluster. */
   readonly founded?: boolean | undefined;
   /** Members of another cluster whose messages were dropped. */

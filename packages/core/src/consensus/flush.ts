@@ -67,6 +67,7 @@ export function flush(state: RaftState): Effects {
     removed: rare.removed,
     missingVotes: rare.missingVotes,
     founding: rare.founding,
+    suggestion: rare.suggestion,
     founded: rare.founded,
     strangers: rare.strangers ?? none,
     diskFull: rare.diskFull,

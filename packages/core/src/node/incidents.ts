@@ -49,12 +49,12 @@ export class Incidents {
 
   /** Reports the incidents of one step of the Raft core. */
   report(
-    { wiped, removed, missingVotes, diskFull, founding, founded, strangers, laggards }: Effects,
+    { wiped, removed, missingVotes, diskFull, founding, suggestion, founded, strangers, laggards }: Effects,
     raft: Pick<Raft, 'clusterUuid' | 'configuration' | 'leaderId' | 'stretchedTimeoutMs' | 'writeMs'>,
   ): void {
     if (raft.leaderId !== undefined) this.#noLeaderReason = undefined;
     this.#reportDiskSpeed(raft);
-    if (founding !== undefined) this.#noLeaderReason = this.#warn('bootstrap_waiting', founding);
+    if (founding !== undefined) this.#noLeaderReason = this.#warn('bootstrap_waiting', suggestion ?? founding);
     if (founded === true) this.#logger('info', 'formed a new cluster with no data', { event: 'new_cluster' });
     if (missingVotes !== undefined) this.#reportMissingVotes(missingVotes);
     for (const node of strangers) this.#reportForeignNode(node, raft.clusterUuid);

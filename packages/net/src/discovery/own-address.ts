@@ -1,4 +1,3 @@
-import { createSocket } from 'node:dgram';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { InvalidArgumentError } from '@raft/core';
@@ -6,6 +5,7 @@ import type { Address, Logger } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import { formatAddress, isReachable, parseAddress } from '../link/address.js';
 import type { HostPort } from '../link/address.js';
+import { isLoopback, sourceHost } from '../link/route.js';
 import { createDiscovery } from './discovery.js';
 import { parseDiscover } from './source.js';
 import type { Discover } from './source.js';
@@ -119,23 +119,8 @@ function isUsable(host: string, listening: HostPort): boolean {
   return isIP(host) === 4 || (isIP(host) === 6 && isIP(listening.host) === 6);
 }
 
-/** Returns the local address on the route to `target`, if there is a route. Connecting a UDP socket sends nothing. */
-function sourceHost({ host, port }: HostPort): Promise<string | undefined> {
-  const socket = createSocket(isIP(host) === 6 ? 'udp6' : 'udp4');
-  return new Promise<string | undefined>((resolve) => {
-    socket.once('error', () => resolve(undefined));
-    // Without `exclusive`, a worker of node:cluster would get a socket that it shares with the others.
-    socket.bind({ port: 0, exclusive: true }, () => socket.connect(port, host));
-    socket.once('connect', () => resolve(socket.address().address));
-  }).finally(() => socket.close());
-}
-
 function interfaceHosts(): string[] {
   return Object.values(networkInterfaces()).flatMap((addresses = []) => addresses.map(({ address }) => address));
-}
-
-function isLoopback(host: string): boolean {
-  return host.startsWith('127.') || host === '::1';
 }
 
 function isLinkLocal(host: string): boolean {

@@ -1,4 +1,5 @@
 import type { Message, RequestVote, RequestVoteResponse } from '../../messages.js';
+import { describeSuggestion } from '../../suggestion.js';
 import type { Suggestion } from '../../suggestion.js';
 import { EntryType } from '../../types.js';
 import type { Configuration, NodeId } from '../../types.js';
@@ -34,7 +35,7 @@ export function continueFounding(state: RaftState, founding: Founding): void {
   requestVotes(state, true);
   if (++founding.rounds < ROUNDS_UNTIL_NOTICE) return;
   const notice = established === undefined ? 'silence' : 'cluster';
-  if (notice !== founding.notice) state.rareEffects.founding = describe(state, founding);
+  if (notice !== founding.notice) explainWait(state, founding);
   founding.notice = notice;
 }
 
@@ -90,8 +91,7 @@ function found(state: RaftState): void {
   state.drawElectionTimeout();
 }
 
-function describe(state: RaftState, founding: Founding): string | Suggestion {
-  const { configuration, established, newcomers, majorityFoundsAt } = founding;
+function explainWait(state: RaftState, { configuration, established, newcomers, majorityFoundsAt }: Founding): void {
   const { addresses, voters } = configuration;
   const label = (id: NodeId): string => (addresses[id] ? `${id} (${addresses[id]})` : id);
   if (established !== undefined) {
@@ -99,12 +99,14 @@ function describe(state: RaftState, founding: Founding): string | Suggestion {
       `not bootstrapping a new cluster: node ${label(established)} already belongs to one; waiting for its leader; ` +
       'if this node is not a member of that cluster, run';
     const member = `${state.id}=${addresses[state.id] ?? 'HOST:PORT'}`;
-    return { advice, program: 'raft-client', args: ['members', 'add', member] };
+    const suggestion: Suggestion = { advice, program: 'raft-client', args: ['members', 'add', member] };
+    state.rareEffects.suggestion = suggestion;
+    state.rareEffects.founding = describeSuggestion(suggestion);
+    return;
   }
   const silent = voters.filter((id) => !newcomers.has(id)).map(label);
   const seconds = Math.max(0, Math.round((majorityFoundsAt - state.now) / 1000));
-  return (
+  state.rareEffects.founding =
     `cannot bootstrap the cluster yet: no response from ${silent.join(', ')}, which may already belong to a cluster; ` +
-    `start the missing nodes, or omit them on every node and add them later; a majority will bootstrap without them in ${seconds} s`
-  );
+    `start the missing nodes, or omit them on every node and add them later; a majority will bootstrap without them in ${seconds} s`;
 }
