@@ -2,10 +2,10 @@ import { getEventListeners } from 'node:events';
 import { KvClient } from '@raft/kv';
 import type { KvClientOptions } from '@raft/kv';
 import { kvV1 } from '@raft/proto';
-import { Requests } from '@raft/net/internal';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { virtualClock } from '../../packages/service/test/fakes/clock.js';
 import { watch } from '../../packages/service/test/fakes/outcome.js';
+import { Requests } from '../../packages/net/src/client/requests.js';
 
 const megabyte = new Uint8Array(1_000_000);
 const moving = 'timed out while still transferring data to or from a: raise the timeout';

@@ -4,7 +4,7 @@
  *
  * @internal
  */
-export { checkName, findDuplicate, parseAddress, splitList } from './flags/addresses.js';
+export { checkName, parseAddress, splitList } from './flags/addresses.js';
 export { CommandLine, wantsJson } from './flags/command-line.js';
 export type { Environment } from './flags/command-line.js';
 export {

@@ -1,5 +1,5 @@
 /** @internal Shared with the other packages of this project, and outside the compatibility promise. */
-export { guard, guardLogger, isThenable, logFailure, onRejection, requireSync } from './callbacks.js';
+export { guard, guardLogger, isThenable, logFailure, requireSync } from './callbacks.js';
 export { instrumentsOf } from './observe/instruments.js';
 export type { HistogramCounts, Instruments, MachineMetric } from './observe/instruments.js';
 export { describeMembers } from './observe/members.js';

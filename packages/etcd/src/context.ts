@@ -1,16 +1,10 @@
 import { createHash } from 'node:crypto';
 import { type Caller, type CallOptions, type LogIndex, RaftError, type ReadLevel } from '@raft/core';
 import type { KvLimits, KvServiceOptions } from '@raft/kv';
-import {
-  etcdNoop,
-  resolveLimits,
-  type StoreAnswer,
-  type StoreNode,
-  type StoreQuery,
-  type StoreResult,
-} from '@raft/kv/internal';
+import { resolveLimits, type StoreAnswer, type StoreNode, type StoreQuery, type StoreResult } from '@raft/kv/internal';
 import type { ClientRole } from '@raft/service';
 import { ServiceContext } from '@raft/service/internal';
+import { etcdNoop } from './kv/commands.js';
 import { etcdError } from './errors.js';
 import type { Method } from './method.js';
 import type { ResponseHeader } from './wire/schema.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { defaultLimits, encodeSet, KvStateMachine, type KvStateMachineOptions } from '@raft/kv';
-import { encodeEtcd, etcdNoop, type StoreQuery, type StoreResult } from '@raft/kv/internal';
+import type { StoreQuery, StoreResult } from '@raft/kv/internal';
 import { kvV1 } from '@raft/proto';
 import { describe, expect, it } from 'vitest';
 import type { EtcdContext } from '../src/context.js';
@@ -8,6 +8,7 @@ import { kvMethods } from '../src/kv/methods.js';
 import type { EtcdCall } from '../src/method.js';
 import { decode, encode } from '../src/wire/protobuf.js';
 import { type KeyValue, RangeRequest, type RangeResponse, type TxnResponse } from '../src/wire/schema.js';
+import { encodeEtcd, etcdNoop } from '../src/kv/commands.js';
 
 function withBytes(value: unknown): unknown {
   if (typeof value === 'string') return Buffer.from(value, 'latin1');

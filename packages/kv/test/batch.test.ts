@@ -7,7 +7,6 @@ import {
   startNode,
 } from '@raft/core';
 import { kvV1 } from '@raft/proto';
-import { encodeBatch } from '@raft/service/internal';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -21,6 +20,7 @@ import {
   KvStateMachine,
 } from '../src/index.js';
 import type { KvAnswer, KvQuery, KvResult } from '../src/types.js';
+import { encodeBatch } from '../../service/src/wire/batch.js';
 import { ask, type Asked, FakeNode, settled } from './support/node.js';
 
 skipStalls();

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { encodeDelete, encodeSet, KvMemory, KvStateMachine, type KvStateMachineOptions } from '../src/index.js';
-import { encodeEtcd, type EtcdOperation } from '../src/internal.js';
+import { encodeEtcd } from '../../etcd/src/kv/commands.js';
+import type { EtcdOperation } from '../src/internal.js';
 import type { KvQuery, StoredChange } from '../src/types.js';
 import { chunksOf, collect } from './support/machine.js';
 import { startCluster } from './support/restartable-cluster.js';

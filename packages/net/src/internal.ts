@@ -1,6 +1,5 @@
 /** @internal Shared with the other packages of this project. Not covered by the compatibility guarantee. */
 export { memberOptions, networkConnector } from './client/connector.js';
-export { Requests } from './client/requests.js';
 export { createDiscovery } from './discovery/discovery.js';
 export { defaultListen, findOwnAddress } from './discovery/own-address.js';
 export { parseDiscover } from './discovery/source.js';
@@ -25,7 +24,6 @@ export { validateReply } from './security/handshake.js';
 export type { VersionedHello } from './security/handshake.js';
 export { readUsages } from './security/certificate-usages.js';
 export { validateCertificate } from './security/tls.js';
-export type { CertificateNames } from './security/tls.js';
 export { TlsIdentity } from './security/tls-identity.js';
 export { Admission, remoteName } from './server/admission.js';
 export { authorization, bearerToken, ConnectedCaller } from './server/connected-caller.js';

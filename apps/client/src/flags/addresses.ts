@@ -1,5 +1,5 @@
 import { UsageError } from '@raft/cli';
-import { findDuplicate, parseAddress } from '@raft/cli/internal';
+import { parseAddress } from '@raft/cli/internal';
 
 /** Parses `host:port,host:port` or `1=host:port,2=host:port`. Throws a {@link UsageError} that names `source`. */
 export function parseServers(text: string, source = '--peers'): readonly string[] {
@@ -48,4 +48,9 @@ export function hasAddress(text: string): boolean {
 /** In an ID, `\,` and `\=` stand for the characters that would otherwise separate nodes or settings. */
 export function unescapeId(text: string): string {
   return text.replaceAll(/\\([,=])/g, '$1');
+}
+
+export function findDuplicate(names: readonly string[]): string | undefined {
+  const seen = new Set<string>();
+  return names.find((name) => seen.has(name) || !seen.add(name));
 }

@@ -2,14 +2,13 @@ import type { NodeSettings } from '@raft/core';
 import { nearest, UsageError } from '@raft/cli';
 import {
   describeMissingUnit,
-  findDuplicate,
   parseDuration,
   parseDurationRange,
   parseSize,
   plausibleSeconds,
   startCommand,
 } from '@raft/cli/internal';
-import { unescapeId } from './addresses.js';
+import { findDuplicate, unescapeId } from './addresses.js';
 
 /** The request of `configure …`. */
 export interface ConfigureRequest {

@@ -1,7 +1,7 @@
 import type { MembershipChange } from '@raft/core';
 import { UsageError } from '@raft/cli';
-import { findDuplicate, shellQuote } from '@raft/cli/internal';
-import { hasAddress, parseId, parseMember, splitMembers } from './addresses.js';
+import { shellQuote } from '@raft/cli/internal';
+import { findDuplicate, hasAddress, parseId, parseMember, splitMembers } from './addresses.js';
 
 /** The request of `members …`. */
 export type MembersRequest =

@@ -29,8 +29,3 @@ export function splitList(text: string): string[] {
   const items = text.replace(/,\s*$/, '').split(',');
   return items.map((item) => item.trim());
 }
-
-export function findDuplicate(names: readonly string[]): string | undefined {
-  const seen = new Set<string>();
-  return names.find((name) => seen.has(name) || !seen.add(name));
-}

@@ -1,13 +1,5 @@
 import { encodeSet } from '@raft/kv';
-import {
-  encodeEtcd,
-  encodeEtcdCompaction,
-  type EtcdFailure,
-  type EtcdOperation,
-  type EtcdResponse,
-  type StoreAnswer,
-  type StoreResult,
-} from '@raft/kv/internal';
+import type { EtcdFailure, EtcdOperation, EtcdResponse, StoreAnswer, StoreResult } from '@raft/kv/internal';
 import type { EtcdContext } from '../context.js';
 import { Code, EtcdError, etcdError } from '../errors.js';
 import { type EtcdCall, type Method, method } from '../method.js';
@@ -24,6 +16,7 @@ import {
   TxnRequest,
   TxnResponse,
 } from '../wire/schema.js';
+import { encodeEtcd, encodeEtcdCompaction } from './commands.js';
 import { Validator } from './validate.js';
 
 /** Approximate memory that a new key needs beyond its bytes in the command. */

@@ -1,7 +1,7 @@
 import type { LogIndex } from '@raft/core';
-import { TaskThrottle } from '@raft/service/internal';
 import { toBinary } from '../bytes.js';
 import type { KvPage, KvSelection } from '../types.js';
+import { TaskThrottle } from './task-throttle.js';
 import type { StoreNode } from './node.js';
 
 /** A larger selection is not checked, and counts as changed. */

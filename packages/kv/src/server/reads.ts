@@ -1,12 +1,13 @@
 import type { Call, CallOptions, ReadLevel } from '@raft/core';
 import { decodeMessage, kvV1 } from '@raft/proto';
-import { readLevelFrom, type RouteOptions, type ServiceContext, TaskThrottle, whenRoom } from '@raft/service/internal';
+import { readLevelFrom, type RouteOptions, type ServiceContext, whenRoom } from '@raft/service/internal';
 import { toBinary } from '../bytes.js';
 import { checkKeyBytes, checkStartKey, type KvLimits } from '../limits.js';
 import { maxPageBytes } from '../state-machine/queries.js';
 import type { StoreAnswer, StoreQuery } from '../types.js';
 import { checkRepeated, parseGet } from '../wire/request.js';
 import { answerBody, type Body, encodedValueBody, type KeyMetadata } from '../wire/response.js';
+import { TaskThrottle } from './task-throttle.js';
 import type { StoreNode } from './node.js';
 
 /** Maximum list pages read per event-loop iteration. Each takes a few milliseconds. */

@@ -1,6 +1,7 @@
 import { InvalidArgumentError, type ReadLevel } from '@raft/core';
+import { decodeMessage, kvV1 } from '@raft/proto';
 import { WireReader } from '@raft/proto/wire';
-import { parseReadLevel } from '@raft/service/internal';
+import { readLevelFrom } from '@raft/service/internal';
 
 const noKey = new Uint8Array(0);
 
@@ -12,7 +13,7 @@ export function parseGet(body: Uint8Array): { readonly key: Uint8Array; readonly
   while (!reader.done) {
     const tag = reader.varint();
     if (tag === 0x0a) key = reader.bytes();
-    else if (tag === 0x12) level = parseReadLevel(reader.bytes());
+    else if (tag === 0x12) level = readLevelFrom(decodeMessage(kvV1.ReadLevel, reader.bytes(), 'read level'));
     else reader.skip(tag % 8);
   }
   return { key, level };

@@ -1,5 +1,5 @@
 import { InvalidArgumentError, type ReadLevel } from '@raft/core';
-import { decodeMessage, kvV1 } from '@raft/proto';
+import type { kvV1 } from '@raft/proto';
 
 /** Returns undefined for linearizable, the default, which takes no bytes. Throws {@link InvalidArgumentError}. */
 export function readLevelToProto(level: ReadLevel | undefined): kvV1.ReadLevel.$Properties | undefined {
@@ -30,9 +30,4 @@ export function readLevelFrom(level: kvV1.ReadLevel.$Properties | null | undefin
   if (typeof level?.atLeast === 'number') return { atLeast: level.atLeast };
   if (typeof level?.boundedStalenessMs === 'number') return { boundedStalenessMs: level.boundedStalenessMs };
   return 'linearizable';
-}
-
-/** Throws {@link DecodeError}. */
-export function parseReadLevel(bytes: Uint8Array): ReadLevel {
-  return readLevelFrom(decodeMessage(kvV1.ReadLevel, bytes, 'read level'));
 }

@@ -1,6 +1,6 @@
 import type { LogIndex } from '@raft/core';
+import type { EtcdOperation } from '@raft/kv/internal';
 import { kvV1 } from '@raft/proto';
-import type { EtcdOperation } from './types.js';
 
 export function encodeEtcd(operation: EtcdOperation): Uint8Array {
   return kvV1.Command.encode({ etcd: operation } as kvV1.Command.$Properties).finish();
