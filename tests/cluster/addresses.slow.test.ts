@@ -197,7 +197,7 @@ test('an unreachable member is logged once, with every address that was tried an
   await cluster.stop('1', '2', '3');
   await cluster.start('1', at(0, 6, 2));
   const line = new RegExp(
-    `^1: cannot reach peer 2 at 127.0.0.1:${port + 1} .*ECONNREFUSED.* or at 127.0.0.1:${port + 6} .*raft-client members move 2=HOST:PORT --transport .*"$`,
+    `^1: cannot reach peer 2 at 127.0.0.1:${port + 1} .*ECONNREFUSED.* or at 127.0.0.1:${port + 6} .*raft-client members move 2=HOST:PORT"$`,
   );
   const warnings = (): number => cluster.log.filter((each) => line.test(each)).length;
   await eventually(() => warnings() > 0, 'the warning is logged');

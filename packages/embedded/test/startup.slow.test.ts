@@ -95,11 +95,12 @@ it('logs an error, and keeps running, if its data and its peers belong to differ
   await ours.close();
   const logger = vi.fn();
   // The check waits one election timeout for the peers to respond.
-  const { kv } = await start({ id: '1', peers, directory, logger, electionTimeoutMs: { min: 60_000, max: 70_000 } });
+  const { node } = await start({ id: '1', peers, directory, logger, electionTimeoutMs: { min: 60_000, max: 70_000 } });
   await expect
     .poll(() => logger.mock.calls.find((call) => call[2]?.event === 'other_cluster'))
     .toEqual(['error', expect.stringContaining('and peers belong to different clusters'), expect.anything()]);
-  expect(await kv.get('a', { consistency: 'local' })).toBeDefined();
+  // This throws if the node has stopped.
+  expect(node.configure()).toBeDefined();
 });
 
 it.each([false, true])('keeps the cluster at commandVersion (with a state machine: %s)', async (hasMachine) => {

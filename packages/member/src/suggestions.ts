@@ -28,11 +28,11 @@ export function renderingSuggestions(
     const servers = others.length === 0 && args[1] === 'add' ? ['MEMBER_ADDRESS'] : [...others, own()];
     return ['--transport', transport, '--peers', servers.join(','), ...tlsFlags];
   };
-  return (level, message, fields) => {
-    if (fields?.['suggestion'] === undefined) return logger(level, message, fields);
-    const { suggestion, ...rest } = fields as { readonly suggestion: Suggestion };
+  return (level, message, all) => {
+    const { suggestion, ...fields } = (all ?? {}) as { readonly suggestion?: Suggestion };
+    if (suggestion === undefined) return logger(level, message, all && fields);
     const args = [...suggestion.args, ...(suggestion.program === 'raft-client' ? clientFlags(suggestion) : [])];
     const command = [start(suggestion.program), ...args.map((arg) => quote(arg))].join(' ');
-    return logger(level, describeSuggestion(suggestion, command), rest);
+    return logger(level, describeSuggestion(suggestion, command), fields);
   };
 }

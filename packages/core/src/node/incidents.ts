@@ -54,7 +54,10 @@ export class Incidents {
   ): void {
     if (raft.leaderId !== undefined) this.#noLeaderReason = undefined;
     this.#reportDiskSpeed(raft);
-    if (founding !== undefined) this.#noLeaderReason = this.#warn('bootstrap_waiting', suggestion ?? founding);
+    if (founding !== undefined) {
+      this.#noLeaderReason = founding;
+      this.#logger('warn', founding, { event: 'bootstrap_waiting', ...(suggestion && { suggestion }) });
+    }
     if (founded === true) this.#logger('info', 'formed a new cluster with no data', { event: 'new_cluster' });
     if (missingVotes !== undefined) this.#reportMissingVotes(missingVotes);
     for (const node of strangers) this.#reportForeignNode(node, raft.clusterUuid);
@@ -149,19 +152,11 @@ export class Incidents {
         (id) => `the vote of ${id} does not count because its storage was replaced and it may have voted before`,
       ),
     ];
-    const reason = (this.#noLeaderReason = `cannot elect a leader: ${missing.join(', ')}`);
-    const advice = `${reason}; if the old storage is permanently lost, start a new cluster from the data on this node with`;
-    this.#warn(
-      'no_leader',
-      wiped.length > 0 ? { advice, program: 'raft-server', args: ['storage', 'recover'] } : reason,
-    );
-  }
-
-  /** Returns the message. */
-  #warn(event: string, warning: string | Suggestion): string {
-    const message = typeof warning === 'string' ? warning : describeSuggestion(warning);
-    this.#logger('warn', message, typeof warning === 'string' ? { event } : { event, suggestion: warning });
-    return message;
+    this.#noLeaderReason = `cannot elect a leader: ${missing.join(', ')}`;
+    if (wiped.length === 0) return this.#logger('warn', this.#noLeaderReason, { event: 'no_leader' });
+    const advice = `${this.#noLeaderReason}; if the old storage is permanently lost, start a new cluster from the data on this node with`;
+    const suggestion: Suggestion = { advice, program: 'raft-server', args: ['storage', 'recover'] };
+    this.#logger('warn', describeSuggestion(suggestion), { event: 'no_leader', suggestion });
   }
 
   #reportForeignNode({ id, clusterUuid }: Stranger, ownUuid: string): void {
