@@ -115,6 +115,15 @@ export class Metrics {
       if (leaderId !== leader) leaders.inc();
       leader = leaderId;
     });
+    const losses = new Counter({
+      name: 'raft_data_losses_total',
+      help: 'Number of times that this node saw its cluster healed or replaced, and so lose data',
+      registers,
+      collect: () => {
+        losses.reset();
+        losses.inc(this.#node.status().autopilot?.dataLosses ?? 0);
+      },
+    });
     const taken = counter('snapshots_taken_total', 'Number of snapshots taken');
     const installed = counter('snapshots_installed_total', 'Number of snapshots installed from the leader');
     this.#node.on('snapshot', ({ source }) => (source === 'taken' ? taken : installed).inc());

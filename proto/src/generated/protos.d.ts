@@ -8384,6 +8384,9 @@ export namespace kv {
             /** AutopilotStatus members. */
             members: kv.v1.MemberStatus.$Properties[];
 
+            /** AutopilotStatus dataLosses. */
+            dataLosses: number;
+
             /**
              * Encodes the specified AutopilotStatus message. Does not implicitly {@link kv.v1.AutopilotStatus.verify|verify} messages.
              * @param message AutopilotStatus message or plain object to encode
@@ -8422,6 +8425,9 @@ export namespace kv {
 
                 /** AutopilotStatus members */
                 members?: (kv.v1.MemberStatus.$Properties[]|null);
+
+                /** AutopilotStatus dataLosses */
+                dataLosses?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -10708,6 +10714,30 @@ export namespace kv {
             /** InstanceReport roster. */
             roster?: (kv.v1.Roster.$Properties|null);
 
+            /** InstanceReport isDraining. */
+            isDraining: boolean;
+
+            /** InstanceReport willLeave. */
+            willLeave: boolean;
+
+            /** InstanceReport hasDirectory. */
+            hasDirectory: boolean;
+
+            /** InstanceReport discovered. */
+            discovered: string[];
+
+            /** InstanceReport firstIndex. */
+            firstIndex: number;
+
+            /** InstanceReport lastIndex. */
+            lastIndex: number;
+
+            /** InstanceReport lastTerm. */
+            lastTerm: number;
+
+            /** InstanceReport predecessor. */
+            predecessor: string;
+
             /**
              * Encodes the specified InstanceReport message. Does not implicitly {@link kv.v1.InstanceReport.verify|verify} messages.
              * @param message InstanceReport message or plain object to encode
@@ -10786,6 +10816,30 @@ export namespace kv {
                 /** InstanceReport roster */
                 roster?: (kv.v1.Roster.$Properties|null);
 
+                /** InstanceReport isDraining */
+                isDraining?: (boolean|null);
+
+                /** InstanceReport willLeave */
+                willLeave?: (boolean|null);
+
+                /** InstanceReport hasDirectory */
+                hasDirectory?: (boolean|null);
+
+                /** InstanceReport discovered */
+                discovered?: (string[]|null);
+
+                /** InstanceReport firstIndex */
+                firstIndex?: (number|null);
+
+                /** InstanceReport lastIndex */
+                lastIndex?: (number|null);
+
+                /** InstanceReport lastTerm */
+                lastTerm?: (number|null);
+
+                /** InstanceReport predecessor */
+                predecessor?: (string|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -10825,6 +10879,12 @@ export namespace kv {
             /** Formation founders. */
             founders: kv.v1.Founder.$Properties[];
 
+            /** Formation predecessor. */
+            predecessor: string;
+
+            /** Formation heals. */
+            heals: boolean;
+
             /**
              * Encodes the specified Formation message. Does not implicitly {@link kv.v1.Formation.verify|verify} messages.
              * @param message Formation message or plain object to encode
@@ -10860,6 +10920,12 @@ export namespace kv {
 
                 /** Formation founders */
                 founders?: (kv.v1.Founder.$Properties[]|null);
+
+                /** Formation predecessor */
+                predecessor?: (string|null);
+
+                /** Formation heals */
+                heals?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -11068,6 +11134,9 @@ export namespace kv {
             /** RosterEntry lastContactMs. */
             lastContactMs?: (number|null);
 
+            /** RosterEntry hasDirectory. */
+            hasDirectory: boolean;
+
             /**
              * Encodes the specified RosterEntry message. Does not implicitly {@link kv.v1.RosterEntry.verify|verify} messages.
              * @param message RosterEntry message or plain object to encode
@@ -11109,6 +11178,9 @@ export namespace kv {
 
                 /** RosterEntry lastContactMs */
                 lastContactMs?: (number|null);
+
+                /** RosterEntry hasDirectory */
+                hasDirectory?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

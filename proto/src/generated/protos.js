@@ -12743,6 +12743,7 @@ export const kv = $root.kv = (() => {
             AutopilotStatus.prototype.targetVoters = 0;
             AutopilotStatus.prototype.otherClusters = 0;
             AutopilotStatus.prototype.members = $util.emptyArray;
+            AutopilotStatus.prototype.dataLosses = 0;
 
             AutopilotStatus.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -12762,6 +12763,8 @@ export const kv = $root.kv = (() => {
                 if (message.members != null && message.members.length)
                     for (let i = 0; i < message.members.length; ++i)
                         $root.kv.v1.MemberStatus.encode(message.members[i], writer.uint32(42).fork(), _depth + 1).ldelim();
+                if (message.dataLosses != null && $Object.hasOwnProperty.call(message, "dataLosses") && message.dataLosses !== 0)
+                    writer.uint32(48).uint32(message.dataLosses);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -12837,6 +12840,15 @@ export const kv = $root.kv = (() => {
                             if (!(message.members && message.members.length))
                                 message.members = [];
                             message.members.push($root.kv.v1.MemberStatus.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.dataLosses = value;
+                            else
+                                delete message.dataLosses;
                             continue;
                         }
                     }
@@ -16233,6 +16245,7 @@ export const kv = $root.kv = (() => {
             const InstanceReport = function (properties) {
                 this.view = [];
                 this.confirmed = [];
+                this.discovered = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -16257,6 +16270,14 @@ export const kv = $root.kv = (() => {
             InstanceReport.prototype.formation = null;
             InstanceReport.prototype.confirmed = $util.emptyArray;
             InstanceReport.prototype.roster = null;
+            InstanceReport.prototype.isDraining = false;
+            InstanceReport.prototype.willLeave = false;
+            InstanceReport.prototype.hasDirectory = false;
+            InstanceReport.prototype.discovered = $util.emptyArray;
+            InstanceReport.prototype.firstIndex = 0;
+            InstanceReport.prototype.lastIndex = 0;
+            InstanceReport.prototype.lastTerm = 0;
+            InstanceReport.prototype.predecessor = "";
 
             InstanceReport.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -16303,6 +16324,23 @@ export const kv = $root.kv = (() => {
                         writer.uint32(138).string(message.confirmed[i]);
                 if (message.roster != null && $Object.hasOwnProperty.call(message, "roster"))
                     $root.kv.v1.Roster.encode(message.roster, writer.uint32(146).fork(), _depth + 1).ldelim();
+                if (message.isDraining != null && $Object.hasOwnProperty.call(message, "isDraining") && message.isDraining !== false)
+                    writer.uint32(152).bool(message.isDraining);
+                if (message.willLeave != null && $Object.hasOwnProperty.call(message, "willLeave") && message.willLeave !== false)
+                    writer.uint32(160).bool(message.willLeave);
+                if (message.hasDirectory != null && $Object.hasOwnProperty.call(message, "hasDirectory") && message.hasDirectory !== false)
+                    writer.uint32(168).bool(message.hasDirectory);
+                if (message.discovered != null && message.discovered.length)
+                    for (let i = 0; i < message.discovered.length; ++i)
+                        writer.uint32(178).string(message.discovered[i]);
+                if (message.firstIndex != null && $Object.hasOwnProperty.call(message, "firstIndex") && (typeof message.firstIndex === "object" ? message.firstIndex.low || message.firstIndex.high : message.firstIndex !== 0))
+                    writer.uint32(184).uint64(message.firstIndex);
+                if (message.lastIndex != null && $Object.hasOwnProperty.call(message, "lastIndex") && (typeof message.lastIndex === "object" ? message.lastIndex.low || message.lastIndex.high : message.lastIndex !== 0))
+                    writer.uint32(192).uint64(message.lastIndex);
+                if (message.lastTerm != null && $Object.hasOwnProperty.call(message, "lastTerm") && (typeof message.lastTerm === "object" ? message.lastTerm.low || message.lastTerm.high : message.lastTerm !== 0))
+                    writer.uint32(200).uint64(message.lastTerm);
+                if (message.predecessor != null && $Object.hasOwnProperty.call(message, "predecessor") && message.predecessor !== "")
+                    writer.uint32(210).string(message.predecessor);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -16490,6 +16528,77 @@ export const kv = $root.kv = (() => {
                             message.roster = $root.kv.v1.Roster.decode(reader, reader.size(), $undefined, _depth + 1, message.roster);
                             continue;
                         }
+                    case 19: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isDraining = value;
+                            else
+                                delete message.isDraining;
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.willLeave = value;
+                            else
+                                delete message.willLeave;
+                            continue;
+                        }
+                    case 21: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasDirectory = value;
+                            else
+                                delete message.hasDirectory;
+                            continue;
+                        }
+                    case 22: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.discovered && message.discovered.length))
+                                message.discovered = [];
+                            message.discovered.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 23: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.firstIndex = value;
+                            else
+                                delete message.firstIndex;
+                            continue;
+                        }
+                    case 24: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.lastIndex = value;
+                            else
+                                delete message.lastIndex;
+                            continue;
+                        }
+                    case 25: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.lastTerm = value;
+                            else
+                                delete message.lastTerm;
+                            continue;
+                        }
+                    case 26: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.predecessor = value;
+                            else
+                                delete message.predecessor;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -16524,6 +16633,8 @@ export const kv = $root.kv = (() => {
             Formation.prototype.index = 0;
             Formation.prototype.commandVersion = 0;
             Formation.prototype.founders = $util.emptyArray;
+            Formation.prototype.predecessor = "";
+            Formation.prototype.heals = false;
 
             Formation.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -16541,6 +16652,10 @@ export const kv = $root.kv = (() => {
                 if (message.founders != null && message.founders.length)
                     for (let i = 0; i < message.founders.length; ++i)
                         $root.kv.v1.Founder.encode(message.founders[i], writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.predecessor != null && $Object.hasOwnProperty.call(message, "predecessor") && message.predecessor !== "")
+                    writer.uint32(42).string(message.predecessor);
+                if (message.heals != null && $Object.hasOwnProperty.call(message, "heals") && message.heals !== false)
+                    writer.uint32(48).bool(message.heals);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -16607,6 +16722,24 @@ export const kv = $root.kv = (() => {
                             if (!(message.founders && message.founders.length))
                                 message.founders = [];
                             message.founders.push($root.kv.v1.Founder.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.predecessor = value;
+                            else
+                                delete message.predecessor;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.heals = value;
+                            else
+                                delete message.heals;
                             continue;
                         }
                     }
@@ -16905,6 +17038,7 @@ export const kv = $root.kv = (() => {
             RosterEntry.prototype.state = "";
             RosterEntry.prototype.isAutomatic = false;
             RosterEntry.prototype.lastContactMs = null;
+            RosterEntry.prototype.hasDirectory = false;
 
             let $oneOfFields;
 
@@ -16933,6 +17067,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(40).bool(message.isAutomatic);
                 if (message.lastContactMs != null && $Object.hasOwnProperty.call(message, "lastContactMs"))
                     writer.uint32(48).uint64(message.lastContactMs);
+                if (message.hasDirectory != null && $Object.hasOwnProperty.call(message, "hasDirectory") && message.hasDirectory !== false)
+                    writer.uint32(56).bool(message.hasDirectory);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -17016,6 +17152,15 @@ export const kv = $root.kv = (() => {
                                 break;
                             message.lastContactMs = $readUint64(reader);
                             message._lastContactMs = "lastContactMs";
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasDirectory = value;
+                            else
+                                delete message.hasDirectory;
                             continue;
                         }
                     }

@@ -40,6 +40,8 @@ export interface Effects {
   readonly suggestion?: Suggestion | undefined;
   /** This node has written the first entry of a new cluster. */
   readonly founded?: boolean | undefined;
+  /** The other of two voters, which this leader has demoted because it stopped responding. */
+  readonly demoted?: NodeId | undefined;
   /** Members of another cluster whose messages were dropped. */
   readonly strangers: readonly Stranger[];
   /** True when the disk becomes full, false when it has free space again. */

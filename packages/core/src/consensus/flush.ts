@@ -69,6 +69,7 @@ export function flush(state: RaftState): Effects {
     founding: rare.founding,
     suggestion: rare.suggestion,
     founded: rare.founded,
+    demoted: rare.demoted,
     strangers: rare.strangers ?? none,
     diskFull: rare.diskFull,
   };

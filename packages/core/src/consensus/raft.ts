@@ -6,7 +6,7 @@ import { snapshotTaken } from './compaction.js';
 import type { ChangeRejection, Effects, LoadRequest, ProposalRejection } from './effects.js';
 import { followLaterTerm, ownVoteDurable, receiveRequestVote, receiveRequestVoteResponse } from './election.js';
 import { recordApplyWait } from './extensions/apply-health.js';
-import { expectCluster, isFromOtherCluster } from './extensions/cluster-uuid.js';
+import { commitLog, expectCluster, isFromOtherCluster } from './extensions/cluster-uuid.js';
 import { recordInitialVersions, requestCommandVersion } from './extensions/command-version.js';
 import { diskIsFull, writeCompleted } from './extensions/disk-health.js';
 import { forward, receivePropose } from './extensions/forwarding.js';
@@ -222,11 +222,25 @@ export class Raft extends RaftStatus {
   }
 
   /**
-   * Makes a node with an empty log ignore every cluster but this one, which it is about to join or found. An empty
-   * string lifts the restriction.
+   * Makes the node ignore every cluster but this one, which it is about to join or found. A node that has the log of
+   * another cluster neither votes nor campaigns there, and keeps that log until a snapshot replaces it. An empty string
+   * lifts the restriction.
    */
   expectCluster(clusterUuid: string, now: number): void {
     expectCluster(this.#at(now), clusterUuid);
+  }
+
+  /**
+   * Treats the whole log as committed, because the expected cluster starts from its state: the lost leader may have
+   * acknowledged any of its entries. The node must never return to the cluster that the log belongs to.
+   */
+  commitLog(now: number): void {
+    commitLog(this.#at(now));
+  }
+
+  /** Lets the leader of two voters demote the other one when it stops responding, instead of stepping down. */
+  allowContinuingAlone(isAllowed: boolean): void {
+    this.state.mayContinueAlone = isAllowed;
   }
 
   /** Shortens the election timeout once, because the cluster has just been founded and has no leader to wait for. */

@@ -28,8 +28,9 @@ export function receiveAppendEntries(state: RaftState, message: AppendEntries): 
   if (message.term < state.currentTerm) return replyWithTerm(state, from);
   recognizeLeader(state, message);
   adoptLeaderVersions(state, message);
-  // 2. Reply false if the log has no entry at prevLogIndex whose term matches prevLogTerm.
-  if (!hasPrevious(log, message)) {
+  // 2. Reply false if the log has no entry at prevLogIndex whose term matches prevLogTerm. The log of another
+  //    cluster matches nothing, whatever its terms are.
+  if (state.isSwitchingCluster ? prevLogIndex + entries.length > 0 : !hasPrevious(log, message)) {
     state.follower.rejectedAppend = message;
     state.follower.mustReply = true;
     return;
@@ -82,7 +83,7 @@ function deleteConflictingEntries(state: Follower, from: LogIndex): void {
 /** Sends one response for all messages in a step, with the durable match index and the latest heartbeat round. */
 export function replyToLeader(state: RaftState): void {
   if (!state.isFollower() || state.leaderId === undefined || !state.isHardStateDurable) return;
-  const matchIndex = Math.min(state.follower.agreedIndex, state.log.durableIndex);
+  const matchIndex = state.isSwitchingCluster ? 0 : Math.min(state.follower.agreedIndex, state.log.durableIndex);
   if (!state.follower.mustReply && matchIndex <= state.follower.repliedMatchIndex) return;
   reply(state, state.leaderId, state.follower.receivedRound, matchIndex, rejectionOf(state));
   state.follower.mustReply = false;
@@ -92,10 +93,10 @@ export function replyToLeader(state: RaftState): void {
 }
 
 /** Builds a hint that lets the leader skip a whole term at a time when it decrements nextIndex (section 5.3). */
-function rejectionOf({ log, follower: { rejectedAppend } }: Follower): Rejection | undefined {
+function rejectionOf({ log, isSwitchingCluster, follower: { rejectedAppend } }: Follower): Rejection | undefined {
   if (rejectedAppend === undefined) return undefined;
   const { prevLogIndex, prevLogTerm } = rejectedAppend;
-  const hintIndex = log.lastIndexWithTermAtMost(prevLogIndex, prevLogTerm);
+  const hintIndex = isSwitchingCluster ? 0 : log.lastIndexWithTermAtMost(prevLogIndex, prevLogTerm);
   return { prevLogIndex, hintIndex, hintTerm: log.termAt(hintIndex) ?? 0 };
 }
 

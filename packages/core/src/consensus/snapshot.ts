@@ -27,7 +27,10 @@ export function receiveInstallSnapshot(state: RaftState, message: InstallSnapsho
     return;
   }
   recognizeLeader(state, message);
-  if (index > state.log.commitIndex || state.needsSnapshot) (state.rareEffects.chunks ??= []).push(message);
+  // Indexes never decrease, so only a snapshot beyond its end can replace the log of another cluster.
+  if (state.isSwitchingCluster && index <= state.log.lastIndex)
+    reply(state, { to, term: state.currentTerm, streamId, index, offset, outcome: 'refused' });
+  else if (index > state.log.commitIndex || state.needsSnapshot) (state.rareEffects.chunks ??= []).push(message);
   else reply(state, { to, term: state.currentTerm, streamId, index, offset, outcome: 'installed' });
 }
 

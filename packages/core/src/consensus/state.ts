@@ -86,8 +86,10 @@ export class RaftState {
   readonly memberVersions: Map<NodeId, number> = new Map();
   /** Set until the log has its first entry. */
   founding: Founding | undefined;
-  /** While the log is empty, the only cluster whose messages are accepted. Empty for any. */
+  /** Until this node has that cluster's log, the only cluster whose messages are accepted. Empty for any. */
   expectedClusterUuid = '';
+  /** See `Raft.allowContinuingAlone`. */
+  mayContinueAlone = false;
 
   // Output of the next flush.
   /** Messages that can be sent immediately, because they do not depend on a pending write. */
@@ -217,6 +219,12 @@ export class RaftState {
   /** Empty until the cluster's UUID is committed. It changes only if the cluster is recovered from a lost quorum. */
   get clusterUuid(): string {
     return this.configurations.at(this.log.commitIndex).configuration.clusterUuid ?? '';
+  }
+
+  /** Whether the log belongs to another cluster than the expected one. It is kept until a snapshot replaces it. */
+  get isSwitchingCluster(): boolean {
+    const expected = this.expectedClusterUuid;
+    return expected !== '' && this.clusterUuid !== '' && this.clusterUuid !== expected;
   }
 
   /** All appends go through here, so configurations take effect immediately. Returns true for a configuration entry. */

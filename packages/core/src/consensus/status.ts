@@ -117,6 +117,11 @@ export class RaftStatus {
     return this.state.clusterUuid;
   }
 
+  /** Whether this node has the log of one cluster and expects another (`Raft.expectCluster`). */
+  get isSwitchingCluster(): boolean {
+    return this.state.isSwitchingCluster;
+  }
+
   /** `Configuration.commandVersion`, or 0 until it is committed. */
   get commandVersion(): number {
     return this.configurationAt(this.commitIndex).configuration.commandVersion ?? 0;

@@ -4,6 +4,7 @@ import { diskRetryAt } from './extensions/disk-health.js';
 import { continueFounding } from './extensions/founding.js';
 import { leavesCampaignToOthers } from './extensions/priority.js';
 import { announceIfIdle, isQuiescent, nextProbeAt } from './extensions/quiescence.js';
+import { continueAlone } from './extensions/two-voters.js';
 import { askForLeader, needsLeader, probeUnreachable } from './extensions/wake-up.js';
 import { startHeartbeatRound } from './leader.js';
 import { readRetryAt } from './read-index.js';
@@ -65,7 +66,8 @@ export function shouldCampaign(state: RaftState): boolean {
 
 function tickLeader(state: Leader): void {
   const { now } = state;
-  if (now >= quorumLostAt(state)) stepDown(state, 'no response from a quorum within the election timeout', 'noQuorum');
+  if (now >= quorumLostAt(state) && !continueAlone(state))
+    stepDown(state, 'no response from a quorum within the election timeout', 'noQuorum');
   else if (now >= diskTimeoutAt(state)) stepDownForDisk(state);
   else if (now >= state.leader.heartbeatAt) {
     releaseStuckFollowers(state);

@@ -407,7 +407,7 @@ export interface NodeStatus {
 export interface AutopilotStatus {
   /**
    * - `discovering`: it has found no cluster;
-   * - `forming`: it has agreed to form a new cluster;
+   * - `forming`: it has agreed to form a new cluster, or to heal one;
    * - `joining`: it is waiting to be added, to catch up or to be promoted;
    * - `member`: it has joined;
    * - `stopping`: it is handing over.
@@ -418,6 +418,10 @@ export interface AutopilotStatus {
   readonly targetVoters: number;
   /** The number of other clusters that discovery has recently found. Anything but 0 needs an operator. */
   readonly otherClusters: number;
+  /**
+   * How often this node has seen its cluster lose data: it was healed, or replaced by another one. Absent if never.
+   */
+  readonly dataLosses?: number | undefined;
   /** Every member, as last reported by the leader. */
   readonly members: readonly MemberStatus[];
 }

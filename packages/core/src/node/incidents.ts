@@ -49,7 +49,7 @@ export class Incidents {
 
   /** Reports the incidents of one step of the Raft core. */
   report(
-    { wiped, removed, missingVotes, diskFull, founding, suggestion, founded, strangers, laggards }: Effects,
+    { wiped, removed, missingVotes, diskFull, founding, suggestion, founded, demoted, strangers, laggards }: Effects,
     raft: Pick<Raft, 'clusterUuid' | 'configuration' | 'leaderId' | 'stretchedTimeoutMs' | 'writeMs'>,
   ): void {
     if (raft.leaderId !== undefined) this.#noLeaderReason = undefined;
@@ -60,7 +60,12 @@ export class Incidents {
     }
     if (founded === true) this.#logger('info', 'formed a new cluster with no data', { event: 'new_cluster' });
     if (missingVotes !== undefined) this.#reportMissingVotes(missingVotes);
-    for (const node of strangers) this.#reportForeignNode(node, raft.clusterUuid);
+    if (demoted !== undefined) {
+      const message = `demoted node ${demoted}: it is not responding, so this node continues as the only voter`;
+      this.#logger('warn', message, { event: 'only_voter' });
+    }
+    // The autopilot knows whether another cluster is a problem, or a survivor that is about to join this one.
+    if (!this.#isManaged()) for (const node of strangers) this.#reportForeignNode(node, raft.clusterUuid);
     for (const laggard of laggards) this.#reportLaggard(laggard);
     for (const id of wiped) {
       this.#logger('warn', `node ${id} has lost its data, so its votes and acknowledgments are not counted`, {

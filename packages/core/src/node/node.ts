@@ -42,6 +42,8 @@ import { Driver } from './steps/driver.js';
 import { EventEmitter } from './event-emitter.js';
 import { Incidents } from './incidents.js';
 import { LeaderJobs } from './jobs/leader-jobs.js';
+import { MEMBERSHIP_CONTROL } from './membership/control.js';
+import type { MembershipControl } from './membership/control.js';
 import { checkChange, checkMembershipOptions } from './membership/validate-change.js';
 import { checkEventName, checkProposeOptions } from './options/call-arguments.js';
 import { checkLevelFields } from './options/read-level.js';
@@ -98,6 +100,9 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   /** Ends the work that {@link StateMachine.attach} started. */
   #detach: (() => unknown) | undefined;
 
+  readonly [MEMBERSHIP_CONTROL] = (): MembershipControl | undefined =>
+    this.#state === 'running' ? this.#driver?.control : undefined;
+
   constructor(options: RaftNodeOptions<Command, Result, Query, Answer>) {
     // `validateParts` reports a missing state machine.
     const stateMachine = options.stateMachine as typeof options.stateMachine | undefined;
@@ -116,7 +121,6 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       logger,
       hasStopped: () => this.#state === 'stopped',
       connector: () => options.transport.connector?.(),
-      membership: () => (this.#state === 'running' ? this.#driver?.control : undefined),
     });
     this.#storage = this.#instruments.observer.storage(options.storage);
     this.#transport = options.transport;

@@ -1,7 +1,6 @@
 import type { Clock } from '../clock.js';
 import type { Logger } from '../logger.js';
 import type { RaftNode } from '../node/api.js';
-import type { MembershipControl } from '../node/membership/control.js';
 import { mixedVersions, packageVersion } from '../package-version.js';
 import type { Connector } from '../transport.js';
 import { Observer } from './observer.js';
@@ -20,8 +19,6 @@ export interface InstrumentsHost {
   hasStopped(): boolean;
   /** See `Transport.connector`. */
   connector(): Connector | undefined;
-  /** Undefined unless the node is running. */
-  membership(): MembershipControl | undefined;
 }
 
 /** A Prometheus metric that a state machine provides. */

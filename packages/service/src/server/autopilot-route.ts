@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from '@raft/core';
-import { instrumentsOf } from '@raft/core/internal';
+import { membershipControlOf } from '@raft/core/internal';
 import type { ServiceContext } from './context.js';
 import type { Route } from './route.js';
 
@@ -12,7 +12,7 @@ export function autopilotRoute({ node }: ServiceContext): Route {
     kind: 'read',
     isUrgent: true,
     perform(body, { caller }) {
-      const manager = instrumentsOf(node)?.host.membership()?.manager;
+      const manager = membershipControlOf(node)?.manager;
       if (manager === undefined) throw new InvalidArgumentError('it is not running with discovery');
       return manager.respond(body, caller?.nodeId ?? '');
     },

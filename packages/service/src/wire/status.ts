@@ -21,8 +21,9 @@ export function statusToProto(status: ServerStatus): kvV1.StatusResponse.$Proper
   };
 }
 
-function autopilotToProto({ waitingFor = '', members, ...rest }: AutopilotStatus): kvV1.AutopilotStatus.$Properties {
-  return { ...rest, waitingFor, members: members.map((one) => ({ ...one, lastContactMs: one.lastContactMs ?? null })) };
+function autopilotToProto(status: AutopilotStatus): kvV1.AutopilotStatus.$Properties {
+  const { waitingFor = '', dataLosses = 0, members, ...rest } = status;
+  return { ...rest, waitingFor, dataLosses, members: members.map((one) => ({ ...one, lastContactMs: one.lastContactMs ?? null })) };
 }
 
 export function statusFrom(properties: kvV1.StatusResponse.$Properties): ServerStatus {
@@ -70,6 +71,7 @@ function autopilotFrom({
   waitingFor,
   targetVoters,
   otherClusters,
+  dataLosses,
   members,
 }: kvV1.AutopilotStatus): AutopilotStatus {
   return {
@@ -77,6 +79,7 @@ function autopilotFrom({
     ...(waitingFor !== '' && { waitingFor }),
     targetVoters,
     otherClusters,
+    ...(dataLosses > 0 && { dataLosses }),
     members: members.map((member) => memberFrom(new kvV1.MemberStatus(member))),
   };
 }

@@ -1,4 +1,5 @@
 import type { Message } from '../../messages.js';
+import { assert } from '../assert.js';
 import { becomeFollower } from '../election.js';
 import type { RaftState } from '../state.js';
 
@@ -11,6 +12,7 @@ type Stamped = { clusterUuid?: string | undefined; recordedStoreId?: string | un
 /** Returns true, and reports the sender, if the message is from another cluster and must be dropped. */
 export function isFromOtherCluster(state: RaftState, message: Message): boolean {
   const { clusterUuid, from: id } = message;
+  if (state.isSwitchingCluster) return clusterUuid !== state.expectedClusterUuid;
   if (clusterUuid === undefined || clusterUuid === '' || clusterUuid === state.clusterUuid) return false;
   if (state.log.lastIndex === 0 && state.expectedClusterUuid !== '') return clusterUuid !== state.expectedClusterUuid;
   if (state.clusterUuid === '' && !isUnnamedMember(state, message)) return false;
@@ -20,12 +22,27 @@ export function isFromOtherCluster(state: RaftState, message: Message): boolean 
 
 /** See `Raft.expectCluster`. */
 export function expectCluster(state: RaftState, clusterUuid: string): void {
-  if (state.log.lastIndex > 0 || clusterUuid === state.expectedClusterUuid) return;
+  if (clusterUuid === state.expectedClusterUuid) return;
+  const wasSwitching = state.isSwitchingCluster;
   state.expectedClusterUuid = clusterUuid;
+  if (wasSwitching || state.isSwitchingCluster) {
+    // A new term ends everything that is in progress with the other cluster, such as a snapshot transfer.
+    becomeFollower(state, state.currentTerm + 1, undefined, 'switching to another cluster');
+    state.messagesNow = [];
+    state.messagesAfterHardState = [];
+    state.removedBy = undefined;
+  }
+  if (state.log.lastIndex > 0) return;
   // The first snapshot has term 1, and the stored term must never be lower than that of the log.
   if (state.currentTerm === 0) state.setTermAndVote(1, undefined);
   // Another cluster may have a different leader in the same term.
   if (state.leaderId !== undefined) becomeFollower(state, state.currentTerm, undefined, 'joining another cluster');
+}
+
+/** See `Raft.commitLog`. */
+export function commitLog(state: RaftState): void {
+  assert(state.isSwitchingCluster, 'cannot commit the log of the current cluster without a quorum');
+  state.log.commitTo(state.log.lastIndex);
 }
 
 /**
@@ -45,11 +62,12 @@ function isUnnamedMember({ configuration, id, options }: RaftState, message: Mes
  */
 export function stamp(state: RaftState, messages: readonly Message[]): readonly Message[] {
   const { configuration, leader } = state;
-  const inLog = configuration.clusterUuid ?? leader?.newClusterUuid ?? '';
+  const expected = state.isSwitchingCluster ? state.expectedClusterUuid : undefined;
+  const inLog = expected ?? configuration.clusterUuid ?? leader?.newClusterUuid ?? '';
   if (inLog === '') return messages;
   for (const message of messages) {
     const isResponse = message.type.endsWith('Response');
-    const clusterUuid = isResponse ? state.clusterUuid : inLog;
+    const clusterUuid = isResponse ? (expected ?? state.clusterUuid) : inLog;
     if (clusterUuid !== '') (message as Stamped).clusterUuid = clusterUuid;
     if (message.type === 'appendEntries' && leader?.progress.get(message.to)?.isSameCluster !== true)
       (message as Stamped).recordedStoreId = configuration.stores[message.to] ?? '';

@@ -85,7 +85,7 @@ export function awaitsReadmission(state: RaftState): boolean {
 }
 
 /** Whether the leader has committed an entry in its own term and no configuration change is in progress. */
-function isSettled(state: Leader): boolean {
+export function isSettled(state: Leader): boolean {
   const { commitIndex } = state.log;
   return (
     commitIndex >= state.leader.emptyEntryIndex &&

@@ -1,6 +1,9 @@
+import type { Clock } from '../../clock.js';
 import { membersOf } from '../../consensus/configuration.js';
 import type { Raft } from '../../consensus/raft.js';
 import type { RaftStatus } from '../../consensus/status.js';
+import type { Logger } from '../../logger.js';
+import type { RecoveryContext } from '../../state-machine.js';
 import type { Transport } from '../../transport.js';
 import type { Address, Configuration, LogIndex, NodeId } from '../../types.js';
 import type { AutopilotStatus, MembershipChange, MembershipOptions } from '../api.js';
@@ -11,7 +14,7 @@ import type { StepScheduler } from '../steps/step-scheduler.js';
 import { peerAddresses } from './addresses.js';
 import type { MembershipChanges } from './changes.js';
 
-/** What a node needs from the autopilot in `@raft/service`, which manages its membership. */
+/** What a node needs from the autopilot in `@raft/member`, which manages its membership. */
 export interface MembershipManager {
   status(): AutopilotStatus;
   /** Handles a serialized request from another instance, and returns the serialized response. */
@@ -24,6 +27,14 @@ export interface MembershipManager {
   isAbsent(id: NodeId): boolean;
   /** Called when the node stops. */
   stop(): void;
+}
+
+/** The key under which a node offers its {@link MembershipControl}. */
+export const MEMBERSHIP_CONTROL: unique symbol = Symbol('membership control');
+
+/** Returns undefined unless `node` is from `createNode` and is running. */
+export function membershipControlOf(node: object): MembershipControl | undefined {
+  return (node as { readonly [MEMBERSHIP_CONTROL]?: () => MembershipControl | undefined })[MEMBERSHIP_CONTROL]?.();
 }
 
 export interface ControlHost {
@@ -52,6 +63,14 @@ export class MembershipControl {
 
   get raft(): RaftStatus {
     return this.#host.raft;
+  }
+
+  get clock(): Clock {
+    return this.#host.options.clock;
+  }
+
+  get logger(): Logger {
+    return this.#host.options.logger;
   }
 
   get storeId(): string {
@@ -83,6 +102,11 @@ export class MembershipControl {
     steps.enqueue((now) => raft.expectCluster(clusterUuid, now));
   }
 
+  /** See `Raft.allowContinuingAlone`. */
+  allowContinuingAlone(isAllowed: boolean): void {
+    this.#host.raft.allowContinuingAlone(isAllowed);
+  }
+
   /** Ends quiescence, during which the leader learns nothing about its followers. */
   wake(): void {
     const { raft, steps } = this.#host;
@@ -91,13 +115,16 @@ export class MembershipControl {
 
   /**
    * Starts a cluster whose log begins after `index`. Every founding member does this with the same arguments, after
-   * {@link expectCluster}. Does nothing if the log is not empty or the term is not durable yet. A failure stops the node.
+   * {@link expectCluster}. A node that has the log of another cluster carries its state over, and must be the only voter.
+   * Does nothing if the node has the new cluster's log already, or the term is not durable yet. A failure stops the node.
    */
-  async found(index: LogIndex, configuration: Configuration): Promise<void> {
+  async found(index: LogIndex, configuration: Configuration, context: RecoveryContext): Promise<void> {
     const { raft, snapshots, steps } = this.#host;
     if (!raft.hasDurableTerm) return;
-    const isFounded = await snapshots.found({ index, term: 1, configuration, configurationIndex: index });
-    if (isFounded) steps.enqueue((now) => raft.campaignSoon(now));
+    const term = raft.isSwitchingCluster ? raft.term : 1;
+    if (!(await snapshots.found({ index, term, configuration, configurationIndex: index }, context))) return;
+    // The snapshot replaces the log in the next step. Until then, the caller would found the cluster again.
+    await new Promise<void>((resolve) => steps.enqueue((now) => resolve(raft.campaignSoon(now))));
   }
 
   /** Like `RaftNode.changeMembership` on the leader, for addresses that the caller has checked. */

@@ -5,7 +5,7 @@ import { AbortedError, StorageError, TimeoutError } from '../../errors.js';
 import type { RaftError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
 import type { Message } from '../../messages.js';
-import type { StateMachine } from '../../state-machine.js';
+import type { RecoveryContext, StateMachine } from '../../state-machine.js';
 import type { Storage } from '../../storage.js';
 import type { Configuration, Entry, LogIndex, NodeId, SnapshotMeta } from '../../types.js';
 import type { CallOptions, NodeEvents, SnapshotInfo } from '../api.js';
@@ -60,6 +60,7 @@ export class Snapshots {
   #latest: SnapshotMeta | undefined;
   #restoring: Promise<void> | undefined;
   #founding: Promise<boolean> | undefined;
+  #onApplied: (() => void) | undefined;
   #endRestoring: () => void = () => {};
   #isStopped = false;
   #stop: () => void = () => {};
@@ -112,11 +113,7 @@ export class Snapshots {
         logger,
         broken,
         neededIndex: () => this.#latest?.index ?? 0,
-        reserve: () => {
-          this.#taker.interrupt();
-          this.digests.interrupt();
-          return this.#writing.lock();
-        },
+        reserve: () => this.#reserve(),
         createSnapshot: (meta) => storage.createSnapshot(meta),
         respond: ({ from, term, streamId }, response) =>
           host.enqueue((now) => raft.chunkReceived({ to: from, term, streamId, ...response }, now)),
@@ -155,6 +152,7 @@ export class Snapshots {
     let bytes = 0;
     for (const { data } of entries) bytes += data.length;
     this.#taker.applied(entries.length, bytes);
+    this.#onApplied?.();
   }
 
   /** Bytes of a snapshot that the follower has acknowledged; undefined when none is being sent to it. */
@@ -165,6 +163,7 @@ export class Snapshots {
   /** Resolves once all storage operations have finished. */
   async stop(): Promise<void> {
     this.#isStopped = true;
+    this.#onApplied?.();
     this.digests.interrupt();
     // Abandon a restore in progress only if the state machine is not persistent. The files of a persistent one may be
     // closed after the node stops, so its restore must finish first.
@@ -240,21 +239,25 @@ export class Snapshots {
   // Founding a cluster
 
   /**
-   * Stores the initial state as a snapshot and installs it, so that the log starts at a high index, as it does after a
-   * recovery. Resolves with false if the node has received data in the meantime, or has failed.
+   * Stores the state as a snapshot and installs it, so that the log starts at a high index, as it does after a recovery.
+   * The state is the initial one, or the result of the whole log of the cluster that this node is switching from.
+   * Resolves with false if the node has received the new cluster's data in the meantime, or has failed.
    */
-  found(meta: SnapshotMeta): Promise<boolean> {
-    return (this.#founding = this.#found(meta));
+  found(meta: SnapshotMeta, context: RecoveryContext): Promise<boolean> {
+    return (this.#founding = this.#found(meta, context));
   }
 
-  async #found(meta: SnapshotMeta): Promise<boolean> {
+  async #found(meta: SnapshotMeta, context: RecoveryContext): Promise<boolean> {
     const { raft, storage, machine, sessions, failed } = this.#host;
-    const release = await this.#writing.lock();
+    const release = await this.#reserve();
     try {
-      if (this.#isStopped || this.#latest !== undefined || raft.lastIndex > 0) return false;
+      if (raft.isSwitchingCluster) await this.#applyWholeLog();
+      else if (this.#latest !== undefined || raft.lastIndex > 0) return false;
+      if (this.#isStopped) return false;
       // A JavaScript state machine may return a promise.
-      await Promise.resolve(machine.recovered?.(meta.index));
-      await writeSnapshot(storage, meta, frameSnapshot(encodeSessions(sessions), machine.snapshot()));
+      await Promise.resolve(machine.recovered?.(meta.index, context));
+      // Drop all sessions. Their clients may have seen results that were lost, so a retry is not a first attempt.
+      await writeSnapshot(storage, meta, frameSnapshot(encodeSessions(sessions.emptied()), machine.snapshot()));
       return await this.#install(meta);
     } catch (error) {
       if (!this.#isStopped) failed('storing the first snapshot of the cluster failed', error);
@@ -264,7 +267,31 @@ export class Snapshots {
     }
   }
 
+  /** Resolves early if the node stops. */
+  #applyWholeLog(): Promise<void> {
+    const { applier, enqueue, raft } = this.#host;
+    return new Promise((resolve) => {
+      this.#onApplied = () => {
+        if (!this.#isStopped && applier.appliedIndex < raft.lastIndex) return;
+        this.#onApplied = undefined;
+        resolve();
+      };
+      if (this.#isStopped) return resolve();
+      enqueue((now) => {
+        raft.commitLog(now);
+        this.#onApplied?.();
+      });
+    });
+  }
+
   // Installing snapshots from the leader
+
+  /** Takes the lock for a snapshot that replaces the state, which makes any work on the current state pointless. */
+  #reserve(): Promise<() => void> {
+    this.#taker.interrupt();
+    this.digests.interrupt();
+    return this.#writing.lock();
+  }
 
   async #install(meta: SnapshotMeta): Promise<boolean> {
     const { applier, raft, enqueue, emit, failed, skippedTo, validateVersion } = this.#host;

@@ -31,9 +31,9 @@ export function transportReceiver(
 ): Receiver {
   return {
     identity: () => ({
-      clusterUuid: raft.clusterUuid,
+      clusterUuid: raft.isSwitchingCluster ? '' : raft.clusterUuid,
       storeId,
-      hasLog: raft.lastIndex > 0,
+      hasLog: raft.lastIndex > 0 && !raft.isSwitchingCluster,
       stores: raft.configuration.stores,
       ...(commandVersion === 0 ? {} : { commandVersion }),
     }),
