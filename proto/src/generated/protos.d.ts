@@ -10726,9 +10726,6 @@ export namespace kv {
             /** InstanceReport discovered. */
             discovered: string[];
 
-            /** InstanceReport firstIndex. */
-            firstIndex: number;
-
             /** InstanceReport lastIndex. */
             lastIndex: number;
 
@@ -10827,9 +10824,6 @@ export namespace kv {
 
                 /** InstanceReport discovered */
                 discovered?: (string[]|null);
-
-                /** InstanceReport firstIndex */
-                firstIndex?: (number|null);
 
                 /** InstanceReport lastIndex */
                 lastIndex?: (number|null);

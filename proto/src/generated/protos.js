@@ -16274,7 +16274,6 @@ export const kv = $root.kv = (() => {
             InstanceReport.prototype.willLeave = false;
             InstanceReport.prototype.hasDirectory = false;
             InstanceReport.prototype.discovered = $util.emptyArray;
-            InstanceReport.prototype.firstIndex = 0;
             InstanceReport.prototype.lastIndex = 0;
             InstanceReport.prototype.lastTerm = 0;
             InstanceReport.prototype.predecessor = "";
@@ -16333,14 +16332,12 @@ export const kv = $root.kv = (() => {
                 if (message.discovered != null && message.discovered.length)
                     for (let i = 0; i < message.discovered.length; ++i)
                         writer.uint32(178).string(message.discovered[i]);
-                if (message.firstIndex != null && $Object.hasOwnProperty.call(message, "firstIndex") && (typeof message.firstIndex === "object" ? message.firstIndex.low || message.firstIndex.high : message.firstIndex !== 0))
-                    writer.uint32(184).uint64(message.firstIndex);
                 if (message.lastIndex != null && $Object.hasOwnProperty.call(message, "lastIndex") && (typeof message.lastIndex === "object" ? message.lastIndex.low || message.lastIndex.high : message.lastIndex !== 0))
-                    writer.uint32(192).uint64(message.lastIndex);
+                    writer.uint32(184).uint64(message.lastIndex);
                 if (message.lastTerm != null && $Object.hasOwnProperty.call(message, "lastTerm") && (typeof message.lastTerm === "object" ? message.lastTerm.low || message.lastTerm.high : message.lastTerm !== 0))
-                    writer.uint32(200).uint64(message.lastTerm);
+                    writer.uint32(192).uint64(message.lastTerm);
                 if (message.predecessor != null && $Object.hasOwnProperty.call(message, "predecessor") && message.predecessor !== "")
-                    writer.uint32(210).string(message.predecessor);
+                    writer.uint32(202).string(message.predecessor);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -16567,21 +16564,12 @@ export const kv = $root.kv = (() => {
                             if (wireType !== 0)
                                 break;
                             if ((value = $readUint64(reader)) !== 0)
-                                message.firstIndex = value;
-                            else
-                                delete message.firstIndex;
-                            continue;
-                        }
-                    case 24: {
-                            if (wireType !== 0)
-                                break;
-                            if ((value = $readUint64(reader)) !== 0)
                                 message.lastIndex = value;
                             else
                                 delete message.lastIndex;
                             continue;
                         }
-                    case 25: {
+                    case 24: {
                             if (wireType !== 0)
                                 break;
                             if ((value = $readUint64(reader)) !== 0)
@@ -16590,7 +16578,7 @@ export const kv = $root.kv = (() => {
                                 delete message.lastTerm;
                             continue;
                         }
-                    case 26: {
+                    case 25: {
                             if (wireType !== 2)
                                 break;
                             if ((value = reader.stringVerify()).length)

@@ -42,8 +42,7 @@ import { Driver } from './steps/driver.js';
 import { EventEmitter } from './event-emitter.js';
 import { Incidents } from './incidents.js';
 import { LeaderJobs } from './jobs/leader-jobs.js';
-import { MEMBERSHIP_CONTROL } from './membership/control.js';
-import type { MembershipControl } from './membership/control.js';
+import { membershipControls } from './membership/control.js';
 import { checkChange, checkMembershipOptions } from './membership/validate-change.js';
 import { checkEventName, checkProposeOptions } from './options/call-arguments.js';
 import { checkLevelFields } from './options/read-level.js';
@@ -99,9 +98,6 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   #driver: Driver<Command, Result, Query, Answer> | undefined;
   /** Ends the work that {@link StateMachine.attach} started. */
   #detach: (() => unknown) | undefined;
-
-  readonly [MEMBERSHIP_CONTROL] = (): MembershipControl | undefined =>
-    this.#state === 'running' ? this.#driver?.control : undefined;
 
   constructor(options: RaftNodeOptions<Command, Result, Query, Answer>) {
     // `validateParts` reports a missing state machine.
@@ -211,6 +207,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     );
     this.#driver.attach(startup.restored.storeId);
     this.#state = 'running';
+    membershipControls.set(this, this.#driver.control);
     this.#attachMachine();
     for (const subscription of this.#subscriptions) subscription.start();
     this.#driver.step();
@@ -271,6 +268,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     if (this.#closing !== undefined) return this.#closing;
     const wasRunning = this.#state === 'running';
     this.#state = 'stopped';
+    membershipControls.delete(this);
     this.#detachMachine();
     this.#driver?.control.manager?.stop();
     if (wasRunning) this.#driver?.detach();

@@ -24,8 +24,12 @@ export class Alarms {
     return this.#otherClusters.size;
   }
 
-  otherCluster({ id, address, clusterUuid }: Report): void {
+  otherCluster(self: Report, other: Report): void {
     const { clock, control, log } = this.#context;
+    const { id, address, clusterUuid } = other;
+    // A survivor of an earlier cluster joins the later one without help.
+    const earlier = self.lastIndex < other.lastIndex ? self : other;
+    if (!earlier.hasDirectory && earlier.leaderAddress === '') return;
     const isKnown = this.otherClusters > 0 && this.#otherClusters.has(clusterUuid);
     this.#otherClusters.set(clusterUuid, clock.now());
     if (isKnown) return;
@@ -38,18 +42,21 @@ export class Alarms {
     );
   }
 
-  /** `leaderlessMs` is how long a node with data has been without a leader. */
-  checkLeader(leaderlessMs: number): void {
-    const { control, log, timing } = this.#context;
+  /** `leaderlessMs` is how long a node with data has been without a leader. `obstacle` keeps it from healing. */
+  checkLeader(leaderlessMs: number, obstacle: string): void {
+    const { control, ephemeral, log, settings, timing } = this.#context;
     const isLost = leaderlessMs >= timing.alarmMs;
     if (isLost && !this.#hasLoggedNoLeader) {
       const { voters, addresses } = control.raft.configuration;
       const listed = voters.map((id) => `${id} (${addresses[id]})`).join(', ');
       const what = `no leader for ${Math.round(leaderlessMs / 1000)} s: a majority of the voters ${listed} may be down, unreachable or unable to write`;
-      const why = 'this is not repaired automatically, because it looks the same as a network partition';
-      const advice =
-        'bring the voters back, or if their data is gone, run "raft-server storage recover" on a remaining data directory, or stop all ephemeral instances and start new ones, which begin with no data';
-      log('error', 'majority_lost', `${what}; ${why}; ${advice}`);
+      let advice = `the cluster heals automatically, but is waiting for ${obstacle}`;
+      if (!ephemeral)
+        advice =
+          'bring the voters back, or if their data is gone, run "raft-server storage recover" on a remaining data directory';
+      else if (settings.bootstrapExpect === 0)
+        advice = 'the cluster does not heal, because bootstrapExpect is 0; raise it and restart all instances';
+      log('error', 'majority_lost', `${what}; ${advice}`);
     }
     this.#hasLoggedNoLeader = isLost;
   }

@@ -1,4 +1,4 @@
-import { RaftError } from '@raft/core';
+import { ChannelError, RaftError } from '@raft/core';
 import type { Address, Channel, Connector } from '@raft/core';
 import { messageOf } from './context.js';
 import type { Context } from './context.js';
@@ -7,7 +7,6 @@ import type { Report } from './report.js';
 
 interface ContactsHost {
   readonly connector: Connector;
-  readonly discover: () => Promise<readonly Address[]>;
   /** Returns this instance's next report. */
   report(): Report;
   /** Takes the response to `request`. */
@@ -23,18 +22,17 @@ interface Contact {
   error: unknown;
   /** When the request that failed was sent. */
   failedAt: number;
+  /** When the first of the consecutive requests that found nothing listening was sent. */
+  refusedSince: number | undefined;
 }
 
 const never = Number.NEGATIVE_INFINITY;
 
-/** Runs lookups and exchanges reports, and keeps their latest results. Nothing here waits for a slow instance. */
+/** Exchanges reports, and keeps the latest results. Nothing here waits for a slow instance. */
 export class Contacts {
   readonly #context: Context;
   readonly #host: ContactsHost;
   readonly #contacts = new Map<Address, Contact>();
-  #lookup = { startedAt: never, isPending: false };
-  #discovered: { readonly addresses: readonly Address[]; readonly at: number } | undefined;
-  #failure: { readonly since: number; message: string; isLogged: boolean } | undefined;
   #discardedAt = never;
   #isClosed = false;
 
@@ -43,17 +41,10 @@ export class Contacts {
     this.#host = host;
   }
 
-  /** The result of the last lookup, unless it failed or is outdated. */
-  get discovered(): readonly Address[] | undefined {
-    const { clock, timing } = this.#context;
-    const { addresses, at = never } = this.#discovered ?? {};
-    return clock.now() - at <= timing.deadMs ? addresses : undefined;
-  }
-
-  /** Why discovery or a request to one of these addresses has failed, if it has. */
+  /** Why a request to one of these addresses has failed, if it has. */
   problem(addresses: readonly Address[]): string | undefined {
     const failed = addresses.find((address) => this.#contacts.get(address)?.error !== undefined);
-    return failed === undefined ? this.#failure?.message : `${failed}: ${messageOf(this.#contacts.get(failed)?.error)}`;
+    return failed === undefined ? undefined : `${failed}: ${messageOf(this.#contacts.get(failed)?.error)}`;
   }
 
   /** Whether a request sent at or after `since` has shown that this server runs an earlier version or has fixed peers. */
@@ -75,45 +66,24 @@ export class Contacts {
     return responses;
   }
 
+  /** The addresses whose last request failed. */
+  failed(): Set<Address> {
+    return this.#where(({ error }) => error !== undefined);
+  }
+
+  /** The addresses that have refused every connection for longer than an instance needs to start listening. */
+  refusing(): Set<Address> {
+    const { deadMs } = this.#context.timing;
+    return this.#where(({ failedAt, refusedSince }) => failedAt - (refusedSince ?? failedAt) >= deadMs);
+  }
+
+  #where(test: (contact: Contact) => boolean): Set<Address> {
+    return new Set([...this.#contacts].filter(([, contact]) => test(contact)).map(([address]) => address));
+  }
+
   /** Ignores the responses to all requests so far. */
   discardResponses(): void {
     this.#discardedAt = this.#context.clock.now();
-  }
-
-  /** Starts a lookup if the last one began at least `intervalMs` ago. A lookup that hangs is given up. */
-  lookUp(intervalMs: number): void {
-    const { clock, timing } = this.#context;
-    const ageMs = clock.now() - this.#lookup.startedAt;
-    if (ageMs < (this.#lookup.isPending ? timing.alarmMs : intervalMs)) return;
-    if (this.#lookup.isPending) this.#lookupFailed(`no result within ${timing.alarmMs} ms`, this.#lookup.startedAt);
-    void this.#runLookup();
-  }
-
-  async #runLookup(): Promise<void> {
-    const { clock, wake } = this.#context;
-    const lookup = { startedAt: clock.now(), isPending: true };
-    this.#lookup = lookup;
-    try {
-      const addresses = [...new Set(await this.#host.discover())];
-      if (lookup !== this.#lookup) return;
-      this.#discovered = { addresses, at: clock.now() };
-      this.#failure = undefined;
-    } catch (error) {
-      if (lookup === this.#lookup) this.#lookupFailed(messageOf(error), clock.now(), error);
-    }
-    lookup.isPending = false;
-    wake();
-  }
-
-  /** A name often does not resolve for a few seconds during a deploy, so only a lasting failure is a warning. */
-  #lookupFailed(message: string, since: number, error?: unknown): void {
-    const { clock, log, timing } = this.#context;
-    this.#discovered = undefined;
-    const failure = (this.#failure ??= { since, message, isLogged: false });
-    failure.message = message;
-    if (failure.isLogged || this.#isClosed || clock.now() - failure.since < timing.alarmMs) return;
-    failure.isLogged = true;
-    log('warn', 'discovery_failed', `discovery keeps failing: ${message}`, error);
   }
 
   /** Sends a report, unless one is in flight or was sent within `intervalMs`. */
@@ -134,12 +104,14 @@ export class Contacts {
       const bytes = await contact.channel.request(encodeReportRequest(request, timeoutMs), { timeoutMs });
       const report = decodeReportResponse(bytes);
       contact.response = { report, askedAt, sequence: request.sequence };
-      contact.error = undefined;
+      contact.error = contact.refusedSince = undefined;
       if (!this.#isClosed) this.#host.receive(report, request);
     } catch (error) {
       contact.response = undefined;
       contact.error = error;
       contact.failedAt = askedAt;
+      const isRefused = error instanceof ChannelError && error.failure === 'noListener';
+      contact.refusedSince = isRefused ? (contact.refusedSince ?? askedAt) : undefined;
       // The host may be gone without having closed the connection.
       if (error instanceof RaftError && error.code === 'RAFT_TIMEOUT') contact.channel?.close();
     }
@@ -172,6 +144,7 @@ export class Contacts {
       response: undefined,
       error: undefined,
       failedAt: never,
+      refusedSince: undefined,
     };
     this.#contacts.set(address, contact);
     return contact;

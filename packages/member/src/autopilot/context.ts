@@ -10,6 +10,7 @@ export interface Context {
   readonly node: Pick<RaftNode<never, unknown, never, unknown>, 'barrier' | 'on' | 'transferLeadership'>;
   readonly control: MembershipControl;
   readonly settings: Readonly<Record<keyof AutopilotSettings, number>>;
+  readonly ephemeral: boolean;
   readonly timing: Timing;
   readonly clock: Clock;
   readonly random: Random;

@@ -2,9 +2,10 @@ import type { Address, NodeId, Term } from '@raft/core';
 import type { Contacts } from './contacts.js';
 import { messageOf } from './context.js';
 import type { Context } from './context.js';
+import type { Lookups } from './lookups.js';
 import { idsOf } from './members.js';
 import type { Members } from './members.js';
-import { hasJoined, mayStop, planOf, successorOf } from './plan.js';
+import { hasJoined, mayStop, planOf, successorOf, withCaretakers } from './plan.js';
 import type { Member, Plan, Situation } from './plan.js';
 import type { Report, Roster, RosterEntry } from './report.js';
 
@@ -19,6 +20,7 @@ export class Leader {
   readonly term: Term;
   readonly #context: Context;
   readonly #contacts: Contacts;
+  readonly #lookups: Lookups;
   readonly #members: Members;
   readonly #since: number;
   /** The latest report of each member and applicant in this term, including this node's. */
@@ -27,13 +29,16 @@ export class Leader {
   readonly #loggedRefusals = new Set<NodeId>();
   /** When an instance last arrived or announced its departure. */
   #changedAt: number;
+  /** When this leader first reported that it is leaving. */
+  #leavingSince: number | undefined;
   #isBusy = false;
   #retryAt = 0;
 
-  constructor(context: Context, contacts: Contacts, members: Members) {
+  constructor(context: Context, contacts: Contacts, lookups: Lookups, members: Members) {
     this.term = context.control.raft.term;
     this.#context = context;
     this.#contacts = contacts;
+    this.#lookups = lookups;
     this.#members = members;
     this.#since = this.#changedAt = context.clock.now();
   }
@@ -47,12 +52,13 @@ export class Leader {
   }
 
   record(report: Report): void {
-    const { clock, wake } = this.#context;
+    const { clock, id, wake } = this.#context;
     const at = clock.now();
+    if (report.id === id && report.leaves) this.#leavingSince ??= at;
     const before = this.#reporters.get(report.id);
     const isNew = before?.report.incarnation !== report.incarnation;
     this.#reporters.set(report.id, { report, at, firstAt: isNew ? at : before.firstAt });
-    if (!isNew && before.report.state === report.state) return;
+    if (!isNew && before.report.state === report.state && before.report.isDraining === report.isDraining) return;
     this.#changedAt = at;
     if (isNew) this.#currentSince.delete(report.id);
     wake();
@@ -71,7 +77,7 @@ export class Leader {
       index: control.raft.configurationIndex,
       members: this.entries(),
       hasJoined: isSettled && member !== undefined && !this.isImpostor(report) && hasJoined(situation, member),
-      mayStop: isSettled && report.state !== 'running' && isDone && !mustWait,
+      mayStop: isSettled && !staysForNow(report) && isDone && !mustWait,
       refusal: (member === undefined || this.isImpostor(report) ? this.#refusalOf(report) : undefined) ?? '',
     };
   }
@@ -80,12 +86,16 @@ export class Leader {
     const { clock, control, id: self } = this.#context;
     const { configuration, progress } = control.raft;
     return idsOf(configuration).map((id) => {
-      const { address = configuration.addresses[id] ?? '', state = 'running' } = this.#known(id) ?? {};
+      const {
+        address = configuration.addresses[id] ?? '',
+        state = 'running',
+        hasDirectory = false,
+      } = this.#known(id) ?? {};
       const { hasAnswered = false, contactAt = 0 } = progress.get(id) ?? {};
       const lastContactMs = hasAnswered ? Math.max(0, Math.round(clock.now() - contactAt)) : null;
       const isVoter = configuration.voters.includes(id) || configuration.outgoing.includes(id);
       const role = isVoter ? 'voter' : 'learner';
-      const entry = { id, address, state, isAutomatic: this.#members.isAutomatic(id) };
+      const entry = { id, address, state, hasDirectory, isAutomatic: this.#members.isAutomatic(id) };
       return id === self ? { ...entry, role: 'leader', lastContactMs: 0 } : { ...entry, role, lastContactMs };
     });
   }
@@ -94,6 +104,10 @@ export class Leader {
     const { control, timing } = this.#context;
     control.wake();
     this.#observe(now);
+    this.#patrol(now);
+    const { voters } = control.raft.configuration;
+    const isEphemeral = (id: NodeId): boolean => this.#members.isAutomatic(id) && !this.#known(id)?.hasDirectory;
+    control.allowContinuingAlone(voters.every(isEphemeral));
     const applicants = this.#applicants();
     // Calling back shows that the applicant has advertised an address at which it can be reached.
     for (const { report } of applicants) this.#contacts.poll(report.address, timing.searchMs);
@@ -128,7 +142,36 @@ export class Leader {
     }
   }
 
-  #known(id: NodeId): Pick<Report, 'address' | 'state'> | undefined {
+  /** Looks for other clusters, and for a successor, at the addresses that no live member has. */
+  #patrol(now: number): void {
+    const { timing } = this.#context;
+    const isLeaving = this.#leavingSince !== undefined;
+    if (this.#leavingSince === undefined) this.#lookups.start(timing.patrolMs);
+    else this.#lookups.start(this.#lookups.hasResultSince(this.#leavingSince) ? timing.searchMs : 0);
+    for (const address of this.#unclaimed(now))
+      this.#contacts.poll(address, isLeaving ? timing.searchMs : timing.deadMs);
+  }
+
+  #unclaimed(now: number): Address[] {
+    const { address, control, timing } = this.#context;
+    const live = [...control.raft.progress].filter(([, { contactAt }]) => now - contactAt < timing.deadMs);
+    const taken = new Set([address, ...live.map(([id]) => control.raft.configuration.addresses[id])]);
+    return (this.#lookups.latest ?? []).filter((other) => !taken.has(other));
+  }
+
+  /** Whether an instance that may want to join has responded, or is at an address that has just been listed. */
+  #expectsApplicants(now: number): boolean {
+    const since = this.#leavingSince;
+    if (since === undefined) return false;
+    if (!this.#lookups.hasResultSince(since) && now - since < this.#context.timing.searchMs) return true;
+    return this.#unclaimed(now).some((address) => {
+      const report = this.#respondent(address);
+      if (report === undefined) return this.#lookups.isNew(address) && !this.#members.hasUsed(address);
+      return !report.hasLog && report.state === 'running' && this.#refusalOf(report) === undefined;
+    });
+  }
+
+  #known(id: NodeId): Pick<Report, 'address' | 'state' | 'hasDirectory'> | undefined {
     return this.#reporters.get(id)?.report ?? this.#members.get(id);
   }
 
@@ -143,7 +186,8 @@ export class Leader {
     const now = clock.now();
     const members = idsOf(control.raft.configuration).map((id) => this.#member(id, now));
     const hasApplicants = this.#applicants().some(({ report }) => this.#refusalOf(report) === undefined);
-    return { members, targetVoters: settings.voters, hasApplicants };
+    const expectsApplicants = this.#expectsApplicants(now);
+    return { members: withCaretakers(members), targetVoters: settings.voters, hasApplicants, expectsApplicants };
   }
 
   #member(id: NodeId, now: number): Member {
@@ -151,7 +195,12 @@ export class Leader {
     const { addresses, voters } = control.raft.configuration;
     const isLeader = id === this.#context.id;
     const { contactAt = now, hasAnswered = isLeader } = control.raft.progress.get(id) ?? {};
-    const { leaves = false, isUrgent = false } = this.#reporters.get(id)?.report ?? {};
+    const {
+      leaves = false,
+      willLeave = false,
+      isDraining = false,
+      isUrgent = false,
+    } = this.#reporters.get(id)?.report ?? {};
     const { state = 'running' } = this.#known(id) ?? {};
     const silentMs = now - contactAt;
     const isDead = silentMs >= timing.deadMs || state === 'stopped';
@@ -161,10 +210,11 @@ export class Leader {
       id,
       isLeader,
       isUrgent,
+      isDraining,
       isDead,
       isVoter: voters.includes(id),
       isAutomatic: this.#members.isAutomatic(id),
-      intent: state === 'running' ? 'stay' : leaves ? 'leave' : 'stop',
+      intent: state === 'running' ? 'stay' : leaves ? 'leave' : willLeave ? 'retire' : 'stop',
       isResponsive: !isDead && hasAnswered && silentMs < timing.responsiveMs && contactAt >= this.#changedAt,
       isExpired: isDead && (silentMs >= settings.removeAfterMs || [...this.#reporters.values()].some(hasAddress)),
       isCurrent: this.#isCurrent(id, now),
@@ -177,8 +227,7 @@ export class Leader {
     const { clock, control, timing } = this.#context;
     const members = idsOf(control.raft.configuration);
     return [...this.#reporters.values()].filter(
-      ({ report, at }) =>
-        !members.includes(report.id) && report.state === 'running' && clock.now() - at < timing.deadMs,
+      ({ report, at }) => !members.includes(report.id) && staysForNow(report) && clock.now() - at < timing.deadMs,
     );
   }
 
@@ -211,7 +260,8 @@ export class Leader {
   #hasWaitingMembers(): boolean {
     const { clock, id, timing } = this.#context;
     return [...this.#reporters.values()].some(
-      ({ report, at }) => report.id !== id && report.state === 'stopping' && clock.now() - at < timing.idleMs,
+      ({ report, at }) =>
+        report.id !== id && report.state === 'stopping' && !report.isDraining && clock.now() - at < timing.idleMs,
     );
   }
 
@@ -252,8 +302,10 @@ export class Leader {
   }
 }
 
+const staysForNow = ({ state, isDraining }: Report): boolean => state === 'running' || isDraining;
+
 function reasonOf({ intent, isDead }: Member): string {
-  if (intent === 'leave') return 'it is leaving';
+  if (intent === 'leave' || intent === 'retire') return 'it is leaving';
   if (intent === 'stop') return isDead ? 'it has stopped' : 'it is stopping';
   return isDead ? 'it is not responding' : 'there are more voters than needed';
 }

@@ -7,6 +7,7 @@ export interface Acquaintance {
   readonly address: Address;
   readonly state: RunState;
   readonly isAutomatic: boolean;
+  readonly hasDirectory: boolean;
   /** When this was learned. */
   readonly at: number;
   /** The source, unless it was the leader's roster. */
@@ -17,12 +18,15 @@ export const idsOf = ({ voters, outgoing, learners }: Configuration): NodeId[] =
   ...new Set([...voters, ...outgoing, ...learners]),
 ];
 
+const maxUsedAddresses = 1000;
+
 /** What this instance knows about the other instances of its cluster, from their reports and the leader's roster. */
 export class Members {
   /** The latest roster from a leader, and when it arrived. */
   latest: { readonly roster: Roster; readonly at: number } | undefined;
   readonly #context: Context;
   readonly #known = new Map<NodeId, Acquaintance>();
+  readonly #usedAddresses = new Set<Address>();
 
   constructor(context: Context) {
     this.#context = context;
@@ -41,20 +45,48 @@ export class Members {
    * roster shows that it has been removed.
    */
   hasLeft(id: NodeId): boolean {
-    const { address, clock, control, id: self, timing } = this.#context;
+    const { address, control, id: self } = this.#context;
     const lastAddress = this.#known.get(id)?.address ?? control.raft.configuration.addresses[id];
     if (id !== self && lastAddress === address && this.isAutomatic(id)) return true;
-    if (this.latest === undefined || clock.now() - this.latest.at > timing.deadMs) return false;
-    const { index, members } = this.latest.roster;
+    const { index = 0, members = [] } = this.roster ?? {};
     return index > control.raft.configurationIndex && !members.some((member) => member.id === id);
+  }
+
+  /** The roster, unless it is outdated. */
+  get roster(): Roster | undefined {
+    const { clock, timing } = this.#context;
+    return this.latest !== undefined && clock.now() - this.latest.at < timing.deadMs ? this.latest.roster : undefined;
+  }
+
+  hasStopped(id: NodeId): boolean {
+    return this.#known.get(id)?.state === 'stopped';
+  }
+
+  /** The address at which a member is most likely to be found. */
+  addressOf(id: NodeId): Address | undefined {
+    const { control } = this.#context;
+    return control.reachedAt(id) ?? this.#known.get(id)?.address ?? control.raft.configuration.addresses[id];
+  }
+
+  /** The addresses of the other members that may be running. */
+  get addresses(): Address[] {
+    const { control, id: self } = this.#context;
+    const ids = new Set([...idsOf(control.raft.configuration), ...(this.roster?.members ?? []).map(({ id }) => id)]);
+    const others = [...ids].filter((id) => id !== self && !this.hasLeft(id) && !this.hasStopped(id));
+    return others.flatMap((id) => this.addressOf(id) ?? []);
+  }
+
+  /** Whether an instance of this cluster has had the address, so that it says nothing about a new one. */
+  hasUsed(address: Address): boolean {
+    return this.#usedAddresses.has(address);
   }
 
   /** Returns false for a report that has been overtaken by a later one. */
   record(report: Report): boolean {
-    const { id, address, state, incarnation, sequence } = report;
+    const { id, address, state, hasDirectory, incarnation, sequence } = report;
     const before = this.#known.get(id)?.report;
     if (before?.incarnation === incarnation && before.sequence >= sequence) return false;
-    this.#known.set(id, { address, state, isAutomatic: true, at: this.#context.clock.now(), report });
+    this.#known.set(id, { address, state, hasDirectory, isAutomatic: true, at: this.#context.clock.now(), report });
     return true;
   }
 
@@ -62,11 +94,11 @@ export class Members {
     const { clock, timing } = this.#context;
     const at = clock.now();
     this.latest = { roster, at };
-    for (const { id, address, state, isAutomatic } of roster.members) {
+    for (const { id, address, state, isAutomatic, hasDirectory } of roster.members) {
       const known = this.#known.get(id);
       // The roster may have been sent before the member's own report.
       if (known?.report === undefined || at - known.at > timing.deadMs)
-        this.#known.set(id, { address, state, isAutomatic, at });
+        this.#known.set(id, { address, state, isAutomatic, hasDirectory, at });
     }
   }
 
@@ -79,8 +111,13 @@ export class Members {
   prune(): void {
     const { clock, control, timing } = this.#context;
     const members = idsOf(control.raft.configuration);
-    for (const [id, { at }] of this.#known) {
+    for (const [id, { address, at }] of this.#known) {
+      this.#usedAddresses.add(address);
       if (clock.now() - at > timing.alarmMs && !members.includes(id)) this.#known.delete(id);
+    }
+    for (const address of this.#usedAddresses) {
+      if (this.#usedAddresses.size <= maxUsedAddresses) break;
+      this.#usedAddresses.delete(address);
     }
   }
 }

@@ -8,8 +8,13 @@ export interface Member {
   readonly isLeader: boolean;
   /** False for a member with fixed peers. It cannot rejoin, so it is never promoted, demoted or removed. */
   readonly isAutomatic: boolean;
-  /** A member that stops intends to come back with its data. One that leaves does not. */
-  readonly intent: 'stay' | 'stop' | 'leave';
+  /**
+   * A member that stops intends to come back with its data. One that leaves does not. One that retires will leave as
+   * soon as its application has finished, and gives up only its vote until then.
+   */
+  readonly intent: 'stay' | 'stop' | 'retire' | 'leave';
+  /** It is stopping, but its application still uses the cluster. */
+  readonly isDraining: boolean;
   /** It cannot wait any longer for a successor. */
   readonly isUrgent: boolean;
   /** It has responded a moment ago, and since the last member arrived or announced its departure. */
@@ -29,6 +34,8 @@ export interface Situation {
   readonly targetVoters: number;
   /** An instance has asked to join and has not been added yet. */
   readonly hasApplicants: boolean;
+  /** An instance may be starting, and has not asked to join yet. */
+  readonly expectsApplicants: boolean;
 }
 
 export interface Plan {
@@ -40,6 +47,14 @@ export interface Plan {
 const isLost = (member: Member): boolean => member.isAutomatic && (member.intent !== 'stay' || member.isDead);
 const keptVoters = (members: readonly Member[]): Member[] => members.filter((one) => one.isVoter && !isLost(one));
 const leaves = (member: Member): boolean => member.intent === 'leave';
+
+const isGoing = (member: Member): boolean => leaves(member) || member.intent === 'retire';
+
+/** If every member is stopping, those whose applications still use the cluster keep it running. */
+export function withCaretakers(members: readonly Member[]): readonly Member[] {
+  if (members.some(({ intent, isDead }) => intent === 'stay' && !isDead)) return members;
+  return members.map((member) => (member.isDraining ? { ...member, intent: 'stay' } : member));
+}
 
 const hasLiveMajority = (voters: readonly Member[]): boolean =>
   2 * voters.filter(({ isResponsive }) => isResponsive).length > voters.length;
@@ -97,7 +112,9 @@ function retiringVoters(situation: Situation, promote: readonly Member[]): Membe
   const dead = ranked.filter((one) => one.isDead && !retiring.includes(one));
   retiring.push(...dead.slice(0, Math.max(0, promote.length - retiring.length)));
   // A voter that leaves goes even without a successor.
-  const mayGo = (one: Member): boolean => leaves(one) && (one.isUrgent || !expectsSuccessor(situation, promote));
+  const mayGo = (one: Member): boolean =>
+    (leaves(one) || (isGoing(one) && keptVoters(voters).length + promote.length > 0)) &&
+    (one.isUrgent || !expectsSuccessor(situation, promote));
   retiring.push(...ranked.filter((one) => mayGo(one) && !retiring.includes(one)));
   const remaining = (): Member[] => [...voters, ...promote].filter((member) => !retiring.includes(member));
   // A leader that leaves and has nobody to transfer to passes the cluster on to the voters that will restart.
@@ -105,7 +122,7 @@ function retiringVoters(situation: Situation, promote: readonly Member[]): Membe
   const heirs = remaining().filter((member) => member !== leader && !member.isDead);
   if (leader !== undefined && mayGo(leader) && heirs.length > 0 && heirs.every(({ intent }) => intent === 'stop'))
     retiring.push(leader);
-  if (!retiring.some(leaves)) return retiring;
+  if (!retiring.some(isGoing)) return retiring;
   // If one of three voters is dead and another one leaves, the last one must not need the dead one for a quorum.
   for (const voter of remaining()) {
     if (voter.isDead && voter.isAutomatic && !hasLiveMajority(remaining())) retiring.push(voter);
@@ -126,7 +143,8 @@ export function mayStop(situation: Situation, member: Member): boolean {
   if (!member.isVoter) return !leaves(member);
   // The members that leave need a quorum to be removed.
   if (others.some(leaves)) return false;
-  if (leaves(member)) return others.every(({ isVoter }) => !isVoter) && !expectsSuccessor(situation);
+  if (leaves(member))
+    return others.every(({ isVoter }) => !isVoter) && !expectsSuccessor(situation) && !situation.expectsApplicants;
   if (member.isUrgent) return true;
   if (member.isLeader && others.some((one) => one.isVoter && one.intent === 'stay')) return false;
   return !expectsSuccessor(situation);

@@ -25,6 +25,13 @@ export interface Report {
   readonly formation: Formation | null;
   readonly confirmed: NodeId[];
   readonly roster: Roster | null;
+  readonly isDraining: boolean;
+  readonly willLeave: boolean;
+  readonly hasDirectory: boolean;
+  readonly discovered: Address[];
+  readonly lastIndex: LogIndex;
+  readonly lastTerm: Term;
+  readonly predecessor: string;
 }
 
 export interface Formation {
@@ -32,6 +39,8 @@ export interface Formation {
   readonly index: LogIndex;
   readonly commandVersion: number;
   readonly founders: Founder[];
+  readonly predecessor: string;
+  readonly heals: boolean;
 }
 
 interface Founder {
@@ -57,7 +66,12 @@ export interface RosterEntry {
   readonly state: RunState;
   readonly isAutomatic: boolean;
   readonly lastContactMs: number | null;
+  readonly hasDirectory: boolean;
 }
+
+/** Whether the instance has stopped, and its data has ended with it. */
+export const isGoneForGood = ({ state, leaves, hasDirectory }: Report): boolean =>
+  state === 'stopped' && leaves && !hasDirectory;
 
 export function encodeReportRequest(report: Report, timeoutMs: number): Uint8Array {
   return protoRequest({ autopilot: report })({ timeoutMs });

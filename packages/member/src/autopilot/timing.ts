@@ -17,6 +17,10 @@ export interface Timing {
   readonly deadMs: number;
   /** How long a problem lasts before it is logged as one. Also the default timeout of a handover. */
   readonly alarmMs: number;
+  /** How long lookups must omit an unreachable ephemeral instance before it counts as gone. */
+  readonly goneMs: number;
+  /** How long an instance waits before it joins a cluster that may belong to another deployment. */
+  readonly doubtMs: number;
 }
 
 export function timingOf({ min, max }: { readonly min: number; readonly max: number }): Timing {
@@ -30,5 +34,7 @@ export function timingOf({ min, max }: { readonly min: number; readonly max: num
     responsiveMs: min,
     deadMs: 3 * max,
     alarmMs: 10 * max,
+    goneMs: 15 * max,
+    doubtMs: 30 * max,
   };
 }

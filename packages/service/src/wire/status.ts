@@ -23,7 +23,12 @@ export function statusToProto(status: ServerStatus): kvV1.StatusResponse.$Proper
 
 function autopilotToProto(status: AutopilotStatus): kvV1.AutopilotStatus.$Properties {
   const { waitingFor = '', dataLosses = 0, members, ...rest } = status;
-  return { ...rest, waitingFor, dataLosses, members: members.map((one) => ({ ...one, lastContactMs: one.lastContactMs ?? null })) };
+  return {
+    ...rest,
+    waitingFor,
+    dataLosses,
+    members: members.map((one) => ({ ...one, lastContactMs: one.lastContactMs ?? null })),
+  };
 }
 
 export function statusFrom(properties: kvV1.StatusResponse.$Properties): ServerStatus {

@@ -29,12 +29,12 @@ export interface MembershipManager {
   stop(): void;
 }
 
-/** The key under which a node offers its {@link MembershipControl}. */
-export const MEMBERSHIP_CONTROL: unique symbol = Symbol('membership control');
+/** The control of each running node. It is not a property, because it is not part of the node's public API. */
+export const membershipControls: WeakMap<object, MembershipControl> = new WeakMap();
 
 /** Returns undefined unless `node` is from `createNode` and is running. */
 export function membershipControlOf(node: object): MembershipControl | undefined {
-  return (node as { readonly [MEMBERSHIP_CONTROL]?: () => MembershipControl | undefined })[MEMBERSHIP_CONTROL]?.();
+  return membershipControls.get(node);
 }
 
 export interface ControlHost {

@@ -1,0 +1,99 @@
+import { InvalidArgumentError } from '@raft/core';
+import type { NodeId } from '@raft/core';
+import type { Leader } from './leader.js';
+import { idsOf } from './members.js';
+import type { Parts } from './parts.js';
+import { decodeReport, encodeReportResponse } from './report.js';
+import type { Report, Roster } from './report.js';
+
+/** Writes this instance's reports, and passes those of other instances to the parts that need them. */
+export class Exchange {
+  readonly #parts: Parts;
+  readonly #incarnation: number;
+  #sequence = 0;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+    this.#incarnation = parts.context.randomId();
+  }
+
+  report(): Report {
+    const { context, handover, lookups, seeker, standing, survey } = this.#parts;
+    const { address, control, ephemeral, id } = context;
+    const { raft } = control;
+    const { clusterUuid, hasLog } = seeker;
+    const { leaderAddress = '' } = standing;
+    return {
+      ...seeker.report(),
+      ...handover.report(),
+      id,
+      address,
+      clusterUuid,
+      hasLog,
+      leaderAddress,
+      storeId: control.storeId,
+      commandVersion: control.options.commandVersion ?? 0,
+      incarnation: this.#incarnation,
+      sequence: ++this.#sequence,
+      term: raft.term,
+      hasDirectory: !ephemeral,
+      discovered: leaderAddress === '' ? survey.shared() : lookups.recent,
+      lastIndex: hasLog ? raft.lastIndex : 0,
+      lastTerm: hasLog ? (raft.termAt(raft.lastIndex) ?? 0) : 0,
+      roster: null,
+    };
+  }
+
+  respond(request: Uint8Array, from: NodeId): Uint8Array {
+    const { alarms, context, lookups, seeker } = this.#parts;
+    const report = decodeReport(request);
+    if (report.id !== from) throw new InvalidArgumentError(`node ${from} cannot report for node ${report.id}`);
+    const leader = this.#receive(report) ? this.#leader : undefined;
+    // An instance that has yet to choose this cluster wants to know whether discovery leads here and back.
+    if (report.clusterUuid !== seeker.clusterUuid && report.leaderAddress === '')
+      lookups.start(context.timing.searchMs);
+    const roster = leader && { ...leader.rosterFor(report), otherClusters: alarms.otherClusters };
+    return encodeReportResponse({ ...this.report(), roster: roster ?? null });
+  }
+
+  receiveResponse(response: Report, request: Report): void {
+    const { context, members, standing } = this.#parts;
+    const { roster, term } = response;
+    // A deposed leader does not know whether its successor counts on this instance.
+    if (!this.#receive(response) || roster === null || term < context.control.raft.term) return;
+    members.recordRoster(roster);
+    standing.ledAt = context.clock.now();
+    this.follow(roster, request);
+  }
+
+  /** Takes the leader's response to `request`. */
+  follow(roster: Omit<Roster, 'otherClusters'>, request: Report): void {
+    this.#parts.standing.follow(roster);
+    if (roster.mayStop) this.#parts.handover.permit(request);
+  }
+
+  get #leader(): Leader | undefined {
+    const { handover, standing } = this.#parts;
+    return handover.state === 'stopped' ? undefined : standing.leader;
+  }
+
+  /** Takes note of a request or a response. Returns whether it comes from another instance of this cluster. */
+  #receive(report: Report): boolean {
+    const { alarms, context, members, seeker, standing, survey } = this.#parts;
+    const { raft } = context.control;
+    if (report.id === context.id) return false;
+    seeker.receive(report);
+    if (standing.leaderAddress === undefined) {
+      survey.receive(report);
+      if (report.formation !== null) context.wake();
+    }
+    const [own, other] = [seeker.clusterUuid, report.clusterUuid];
+    if (own === '' || other === '' ? !idsOf(raft.configuration).includes(report.id) : own !== other) {
+      if (seeker.hasLog && own !== '' && other !== '' && report.hasLog) alarms.otherCluster(this.report(), report);
+      return false;
+    }
+    const leader = this.#leader;
+    if (leader?.isImpostor(report) !== true && members.record(report)) leader?.record(report);
+    return true;
+  }
+}

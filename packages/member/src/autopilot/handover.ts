@@ -1,0 +1,122 @@
+import type { Address } from '@raft/core';
+import type { HandoverOptions } from './api.js';
+import type { Contacts } from './contacts.js';
+import type { Context } from './context.js';
+import type { Members } from './members.js';
+import type { Report, RunState } from './report.js';
+import type { Seeker } from './seeker.js';
+
+/** The last phase, in which the application no longer uses the node. */
+interface Ending {
+  readonly startedAt: number;
+  readonly timeoutMs: number;
+  readonly done: Promise<void>;
+  readonly resolve: () => void;
+}
+
+/** Stops an instance without costing the cluster: announces the intent, and waits until the leader has acted on it. */
+export class Handover {
+  state: RunState = 'running';
+  readonly #context: Context;
+  readonly #contacts: Contacts;
+  readonly #members: Members;
+  readonly #seeker: Seeker;
+  #leaves: boolean;
+  #urgentAt = Number.POSITIVE_INFINITY;
+  #ending: Ending | undefined;
+  #mayStop = false;
+
+  constructor(context: Context, contacts: Contacts, members: Members, seeker: Seeker) {
+    this.#context = context;
+    this.#contacts = contacts;
+    this.#members = members;
+    this.#seeker = seeker;
+    this.#leaves = context.ephemeral;
+  }
+
+  /** See `Autopilot.beginHandOver`. */
+  begin({ leave = false, timeoutMs = this.#context.timing.alarmMs }: HandoverOptions): void {
+    if (this.#ending !== undefined) return;
+    this.state = 'stopping';
+    this.#leaves ||= leave;
+    this.#urgentAt = this.#context.clock.now() + timeoutMs / 2;
+    this.#context.wake();
+  }
+
+  /** See `Autopilot.handOver`. */
+  end(options: HandoverOptions): Promise<void> {
+    if (this.#ending !== undefined) return this.#ending.done;
+    const { clock, timing } = this.#context;
+    this.begin(options);
+    let resolve!: () => void;
+    const done = new Promise<void>((settle) => (resolve = settle));
+    this.#ending = { startedAt: clock.now(), timeoutMs: options.timeoutMs ?? timing.alarmMs, done, resolve };
+    return done;
+  }
+
+  /** Called when the node stops. */
+  abort(): void {
+    this.#ending?.resolve();
+  }
+
+  report(): Pick<Report, 'state' | 'leaves' | 'willLeave' | 'isDraining' | 'isUrgent'> {
+    const { state } = this;
+    const isDraining = state === 'stopping' && this.#ending === undefined;
+    const leaves = this.#leaves && this.#ending !== undefined;
+    const isUrgent = this.#context.clock.now() >= this.#urgentAt;
+    return { state, isDraining, leaves, willLeave: this.#leaves && isDraining, isUrgent };
+  }
+
+  /** Takes the leader's permission to stop. Leaders of earlier releases also give it to an instance that is draining. */
+  permit(request: Report): void {
+    this.#mayStop ||= !request.isDraining;
+  }
+
+  /** `ledAt` is when this instance last knew of a leader. */
+  step(leaderAddress: Address | undefined, ledAt: number, now: number): void {
+    if (this.#ending === undefined) return;
+    const { control, id, timing } = this.#context;
+    const { startedAt, timeoutMs, resolve } = this.#ending;
+    const { voters } = control.raft.configuration;
+    const stopped = voters.filter((voter) => this.#members.hasStopped(voter));
+    const mayHeal = this.#mayHeal();
+    const isDown = voters.length > 0 && 2 * stopped.length >= voters.length && !mayHeal;
+    const isOutside = this.#seeker.clusterUuid === '' && control.raft.lastIndex === 0 && !this.#seeker.isForming;
+    let obstacle: string | undefined;
+    // An earlier refusal may have come from a process that has since been restarted with discovery.
+    if (leaderAddress !== undefined && this.#contacts.lacksAutopilot(leaderAddress, startedAt))
+      obstacle = 'the leader is not running with discovery';
+    // Time without a leader before the call does not count: this process may have been blocked, or an election due.
+    else if (now - Math.max(ledAt, startedAt) >= timing.deadMs && !mayHeal) obstacle = 'there is no leader';
+    else if (now - startedAt >= timeoutMs) obstacle = `it did not finish within ${timeoutMs} ms`;
+    if (!this.#mayStop && !isDown && !isOutside && obstacle === undefined) return;
+
+    this.#log(voters.includes(id), this.#mayStop || isDown ? undefined : obstacle);
+    // Tell everyone that the connections are about to close on purpose, and that there is nothing to wait for.
+    this.state = 'stopped';
+    const known = [...this.#members.addresses, ...this.#contacts.responses().keys(), leaderAddress ?? []].flat();
+    void Promise.all([...new Set(known)].map((address) => this.#contacts.send(address, timing.searchMs))).then(resolve);
+  }
+
+  /** Whether this instance has data that it could pass on to a running instance by healing the cluster. */
+  #mayHeal(): boolean {
+    const { ephemeral, settings } = this.#context;
+    if (!ephemeral || settings.bootstrapExpect === 0 || !this.#seeker.hasLog) return false;
+    return [...this.#contacts.responses().values()].some(({ hasLog, state }) => !hasLog && state === 'running');
+  }
+
+  #log(isVoter: boolean, obstacle: string | undefined): void {
+    const { control, ephemeral, id, log } = this.#context;
+    const isLast = isVoter && control.raft.configuration.voters.every((one) => one === id);
+    if (ephemeral && isLast)
+      log(
+        'warn',
+        'last_member_stopped',
+        "stopping the last member of an ephemeral cluster; the cluster's data is lost",
+      );
+    else if (obstacle !== undefined && this.#leaves && isVoter)
+      log('warn', 'handover_failed', `stopping without having handed over this node's vote: ${obstacle}`);
+    else if (this.#leaves) log('info', 'handover_done', 'leaving the cluster');
+    else log('info', 'handover_done', `stopping, and remaining a member as a ${isVoter ? 'voter' : 'learner'}`);
+  }
+}

@@ -1,0 +1,36 @@
+import type { Configuration, NodeId } from '@raft/core';
+import type { Report } from './report.js';
+
+// The decisions that heal an ephemeral cluster, as pure functions.
+//
+// Healing is a formation (`formation.ts`) whose founders include survivors: instances that have a log but no leader. The
+// most up-to-date survivor proposes it and is the only voter. It carries its state over to a cluster with a new UUID, and
+// the other founders join that cluster as learners. A survivor ignores its old cluster from the moment that it confirms.
+
+/** The survivor whose log an election would prefer, in the cluster that got furthest. Ties go to the first one. */
+export function bestSurvivor(instances: readonly Report[]): Report | undefined {
+  const survivors = instances.filter(({ hasLog }) => hasLog);
+  // Terms of different clusters are not comparable, but a later cluster starts at a higher index.
+  const [furthest] = survivors.toSorted((a, b) => b.lastIndex - a.lastIndex);
+  return survivors
+    .filter(({ clusterUuid }) => clusterUuid === furthest?.clusterUuid)
+    .toSorted((a, b) => b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex)[0];
+}
+
+/**
+ * Returns the voters that keep a cluster from being healed because they may be alive, or undefined if it has lost its
+ * majority for good. `gone` are known never to return, and `founders` are about to leave the cluster.
+ */
+export function votersInDoubt(
+  { voters, outgoing }: Pick<Configuration, 'voters' | 'outgoing'>,
+  gone: ReadonlySet<NodeId>,
+  founders: readonly NodeId[],
+): NodeId[] | undefined {
+  const sets = outgoing.length === 0 ? [voters] : [voters, outgoing];
+  const mayBeAlive = (id: NodeId): boolean => !gone.has(id);
+  const isInDoubt = (id: NodeId): boolean => mayBeAlive(id) && !founders.includes(id);
+  const isLost = sets.some((set) => 2 * set.filter(mayBeAlive).length <= set.length);
+  // Voters that lack the joint configuration, or have the next one, need a majority of only one of the sets.
+  const mayContinue = sets.some((set) => 2 * set.filter(isInDoubt).length > set.length);
+  return isLost && !mayContinue ? undefined : [...new Set(sets.flat())].filter(isInDoubt);
+}

@@ -1,0 +1,45 @@
+import type { Address } from '@raft/core';
+import type { Report } from './report.js';
+
+// Which cluster to join, as a pure function. A stale record can lead to an instance of another deployment, so having found
+// a cluster is not enough.
+
+export interface Candidates {
+  readonly self: Report;
+  /** The addresses that this instance's own lookups have returned. */
+  readonly discovered: readonly Address[];
+  readonly responses: ReadonlyMap<Address, Report>;
+  /** The addresses whose last request failed. */
+  readonly failed: ReadonlySet<Address>;
+}
+
+export interface Choice {
+  /** A member of the cluster that knows its leader. */
+  readonly member: Report;
+  /** False if the cluster has only a minority of the addresses, and its own lookups return other ones. */
+  readonly isCertain: boolean;
+}
+
+/** Returns the cluster, other than its own, that most of an instance's addresses belong to, if it has a leader. */
+export function chooseCluster({ self, discovered, responses, failed }: Candidates): Choice | undefined {
+  const isOwn = (address: Address): boolean => address === self.address || responses.get(address)?.id === self.id;
+  const others = discovered.filter((address) => !isOwn(address));
+  const members = [...responses.values()].filter(
+    ({ hasLog, clusterUuid }) => hasLog && clusterUuid !== '' && !(self.hasLog && clusterUuid === self.clusterUuid),
+  );
+  const sizeOf = (uuid: string): number => others.filter((one) => responses.get(one)?.clusterUuid === uuid).length;
+  const uuids = [...new Set(members.map(({ clusterUuid }) => clusterUuid))];
+  const [first = '', second] = uuids.toSorted((a, b) => sizeOf(b) - sizeOf(a));
+  const chosen = members.filter(({ clusterUuid }) => clusterUuid === first);
+  const member = chosen.find(({ leaderAddress }) => leaderAddress !== '');
+  if (member === undefined) return undefined;
+  if (2 * sizeOf(first) > others.length) return { member, isCertain: true };
+  if (others.some((address) => !responses.has(address) && !failed.has(address))) return undefined;
+  if (second !== undefined && sizeOf(second) === sizeOf(first)) return undefined;
+  const theirs = new Set(chosen.flatMap((report) => report.discovered));
+  const isMutual =
+    [...theirs].some(isOwn) || 2 * discovered.filter((one) => theirs.has(one)).length > discovered.length;
+  // Earlier releases report neither their last index nor their addresses.
+  if (isMutual || member.lastIndex === 0) return { member, isCertain: true };
+  return sizeOf(first) > 0 ? { member, isCertain: false } : undefined;
+}

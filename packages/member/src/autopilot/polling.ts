@@ -1,0 +1,33 @@
+import type { Address } from '@raft/core';
+import { idsOf } from './members.js';
+import type { Parts } from './parts.js';
+
+// Whom an instance that does not lead sends its reports to.
+
+/** In the steady state, a member reports to the leader once per election timeout, and does nothing else. */
+export function reportToLeader({ context, contacts, handover, standing }: Parts, leaderAddress: Address): void {
+  const { control, id, timing } = context;
+  const isManual = contacts.lacksAutopilot(leaderAddress);
+  // A leader with fixed peers changes nothing by itself, so there is nothing to wait for.
+  if (isManual && idsOf(control.raft.configuration).includes(id)) standing.hasJoined = true;
+  const isIdle = (isManual || standing.isMember) && handover.state === 'running';
+  contacts.poll(leaderAddress, isIdle ? timing.idleMs : timing.busyMs);
+}
+
+/** Without a leader, an instance polls every address that it knows or discovers. */
+export function search({ context: { timing }, contacts, lookups, members, seeker }: Parts): void {
+  const own = seeker.clusterUuid;
+  const fellows = [...contacts.responses()].filter(([, { clusterUuid }]) => clusterUuid !== '' && clusterUuid === own);
+  for (const [address, { roster, leaderAddress, address: advertised }] of fellows) {
+    // An instance that is not a member yet, or has been removed, knows the leader only from reports.
+    if (roster !== null || leaderAddress === advertised) contacts.poll(address, timing.busyMs);
+    else if (leaderAddress !== '') contacts.poll(leaderAddress, timing.searchMs);
+  }
+  if (fellows.some(([, { roster }]) => roster !== null)) return;
+  lookups.start(timing.searchMs);
+  const addresses = new Set([...seeker.addresses, ...members.addresses]);
+  // All instances poll each other until they have a leader, so larger groups do it less often.
+  const intervalMs = seeker.isForming ? timing.busyMs : timing.searchMs / 2;
+  const slowdown = Math.min(Math.max(1, addresses.size / 5), timing.idleMs / intervalMs);
+  for (const address of addresses) contacts.poll(address, intervalMs * slowdown);
+}

@@ -1,0 +1,183 @@
+import type { Address, LogIndex, NodeId } from '@raft/core';
+import type { Contacts } from './contacts.js';
+import type { Context } from './context.js';
+import { sharedAddresses } from './formation.js';
+import type { Observation } from './formation.js';
+import type { Lookups } from './lookups.js';
+import type { Members } from './members.js';
+import { isGoneForGood } from './report.js';
+import type { Report } from './report.js';
+
+interface Suspect {
+  readonly clusterUuid: string;
+  readonly seenAt: number;
+  /** False for a founder that may or may not have founded the cluster. */
+  readonly isCertain: boolean;
+}
+
+/** What an instance without a leader finds out over time: where a cluster may be, and which instances are gone. */
+export class Survey {
+  /** A cluster that was seen at an address where it no longer is. Empty if there is none. */
+  vanished = '';
+  readonly #context: Context;
+  readonly #contacts: Contacts;
+  readonly #lookups: Lookups;
+  readonly #members: Members;
+  /** A cluster that has been seen does not cease to exist when a lookup omits it. */
+  readonly #suspects = new Map<Address, Suspect>();
+  /** For how many milliseconds successful lookups have omitted each address that is of interest. */
+  #omittedMs = new Map<Address, number>();
+  /** The voters at whose addresses other instances have responded. */
+  readonly #replaced = new Set<NodeId>();
+  #observedAt: number | undefined;
+  /** The highest log index seen, less the time in microseconds at which it was current. */
+  #indexOffset = Number.NEGATIVE_INFINITY;
+
+  constructor(context: Context, contacts: Contacts, lookups: Lookups, members: Members) {
+    this.#context = context;
+    this.#contacts = contacts;
+    this.#lookups = lookups;
+    this.#members = members;
+  }
+
+  /** The addresses from this instance's own lookups. One that the last lookup omits counts only if it responds. */
+  discovered(responses: ReadonlyMap<Address, Report> = this.#contacts.responses()): Address[] {
+    const { latest = [], recent } = this.#lookups;
+    return [...new Set([...latest, ...recent.filter((address) => responses.has(address))])];
+  }
+
+  /** The addresses that this instance tells the others about. Every survivor has a say, even if no lookup lists it. */
+  shared(responses: ReadonlyMap<Address, Report> = this.#contacts.responses()): Address[] {
+    const survivors = [...responses].filter(([, { hasLog, leaderAddress }]) => hasLog && leaderAddress === '');
+    return [...new Set([...this.discovered(responses), ...survivors.map(([address]) => address)])];
+  }
+
+  /** The addresses to poll. */
+  get addresses(): Address[] {
+    const responses = this.#contacts.responses();
+    const listed = sharedAddresses(this.shared(responses), responses);
+    const advertised = listed.flatMap((address) => responses.get(address)?.address ?? []);
+    return [...new Set([...listed, ...advertised, ...this.#suspects.keys()])];
+  }
+
+  /** The voters of this node's configuration that will never return. */
+  get gone(): Set<NodeId> {
+    const isGone = ([id, address]: [NodeId, Address]): boolean => {
+      const { report, hasDirectory = false } = this.#members.get(id) ?? {};
+      if (hasDirectory || !this.#members.isAutomatic(id)) return false;
+      return this.#replaced.has(id) || this.#isOmitted(address) || (report !== undefined && isGoneForGood(report));
+    };
+    return new Set(this.#otherVoters.filter(isGone).map(([id]) => id));
+  }
+
+  /** An index that no cluster seen so far can have reached, since none appends more than one entry per microsecond. */
+  unusedIndex(now: number): LogIndex {
+    return Math.ceil(this.#indexOffset + now * 1000) + 1;
+  }
+
+  /** Records that a log ended at `index` at the time `at`. */
+  sawIndex(index: LogIndex, at: number): void {
+    this.#indexOffset = Math.max(this.#indexOffset, index - at * 1000);
+  }
+
+  suspects(clusterUuid: string): boolean {
+    return [...this.#suspects.values()].some((suspect) => suspect.clusterUuid === clusterUuid);
+  }
+
+  suspectFounder(address: Address, clusterUuid: string, seenAt: number): void {
+    this.#suspects.set(address, { clusterUuid, seenAt, isCertain: false });
+  }
+
+  /** Takes note of a request or a response. A firewall may let requests through in only one direction. */
+  receive(report: Report): void {
+    const { address, hasLog, id } = report;
+    this.#replaced.delete(id);
+    if (isGoneForGood(report)) return this.#clear(address);
+    if (report.leaderAddress === '') this.#omittedMs.delete(address);
+    if (hasLog && this.#lookups.latest?.includes(address) === true) this.#suspect(address, report);
+  }
+
+  /** Called once this instance has a leader. */
+  reset(): void {
+    this.#suspects.clear();
+    this.#omittedMs.clear();
+    this.#replaced.clear();
+    this.#observedAt = undefined;
+  }
+
+  /** `joining` is the cluster that this instance has chosen. `founders` may become suspects. */
+  observe(self: Report, joining: string, founders: readonly Address[], now: number): Observation {
+    const responses = this.#contacts.responses();
+    const observation = {
+      self,
+      responses,
+      lookup: this.#lookups.latest,
+      addresses: sharedAddresses(this.shared(responses), responses),
+      failed: this.#contacts.failed(),
+      refusing: this.#contacts.refusing(),
+    };
+    this.#countOmissions(observation, founders, now);
+    this.#updateSuspects(observation, joining, now);
+    for (const [id, address] of this.#otherVoters) {
+      const found = address === self.address ? self : responses.get(address);
+      if ([...responses.values()].some((report) => report.id === id)) this.#replaced.delete(id);
+      else if (found !== undefined) this.#replaced.add(id);
+    }
+    const suspects = new Map([...this.#suspects].map(([address, { clusterUuid }]) => [address, clusterUuid]));
+    return { ...observation, suspects };
+  }
+
+  get #otherVoters(): [NodeId, Address][] {
+    const { control, id: self } = this.#context;
+    const { voters, outgoing, addresses } = control.raft.configuration;
+    const others = [...new Set([...voters, ...outgoing])].filter((id) => id !== self);
+    return others.map((id) => [id, this.#members.get(id)?.address ?? addresses[id] ?? '']);
+  }
+
+  #isOmitted(address: Address): boolean {
+    return (this.#omittedMs.get(address) ?? 0) >= this.#context.timing.goneMs;
+  }
+
+  #countOmissions(observation: Omit<Observation, 'suspects'>, founders: readonly Address[], now: number): void {
+    const { self, lookup = [], addresses, refusing } = observation;
+    // Time in which this process was paused says nothing about discovery.
+    const elapsedMs = Math.min(now - (this.#observedAt ?? now), this.#context.timing.idleMs);
+    this.#observedAt = now;
+    // If members advertise names and discovery lists numbers, an address that refuses may be an omitted one.
+    const isComparable = addresses.includes(self.address) || !addresses.some((address) => refusing.has(address));
+    const addedMs = lookup.length > 0 && isComparable ? elapsedMs : 0;
+    const watched = [...this.#suspects.keys(), ...founders, ...this.#otherVoters.map(([, address]) => address)];
+    const omitted = watched.filter((address) => !addresses.includes(address));
+    this.#omittedMs = new Map(omitted.map((address) => [address, (this.#omittedMs.get(address) ?? 0) + addedMs]));
+  }
+
+  #updateSuspects({ self, addresses, responses }: Omit<Observation, 'suspects'>, joining: string, now: number): void {
+    const { ephemeral, settings } = this.#context;
+    for (const [address, report] of responses) {
+      const { hasLog, formation, clusterUuid } = report;
+      const isOwn = clusterUuid === joining || clusterUuid === self.clusterUuid;
+      if (hasLog) this.sawIndex(report.lastIndex, now);
+      if (report.id === self.id) this.#suspects.delete(address);
+      else if (isGoneForGood(report) || (!hasLog && formation === null)) this.#clear(address);
+      // A working cluster that this instance has not chosen, and that no lookup leads to, belongs to another deployment.
+      else if (!isOwn && report.leaderAddress !== '' && this.#isOmitted(address)) this.#suspects.delete(address);
+      else if (hasLog && (isOwn || addresses.includes(address) || this.#suspects.has(address)))
+        this.#suspect(address, report);
+    }
+    for (const [address, { seenAt }] of this.#suspects) {
+      if (addresses.includes(address) || responses.has(address)) continue;
+      if (now - seenAt >= settings.removeAfterMs || (ephemeral && this.#isOmitted(address))) this.#clear(address);
+    }
+  }
+
+  #suspect(address: Address, { clusterUuid, formation }: Report): void {
+    const seenAt = this.#context.clock.now();
+    this.#suspects.set(address, { clusterUuid: formation?.clusterUuid ?? clusterUuid, seenAt, isCertain: true });
+  }
+
+  #clear(address: Address): void {
+    const suspect = this.#suspects.get(address);
+    this.#suspects.delete(address);
+    if (suspect?.isCertain === true) this.vanished = suspect.clusterUuid;
+  }
+}
