@@ -48,7 +48,7 @@ export async function queryNameServers(name: string, options: QueryOptions): Pro
 
   const queries: Promise<Addresses>[] = [];
   let giveUpOnEarlier: { cancel(): void } | undefined;
-  let failure: unknown;
+  let failure: Error | undefined;
   try {
     for (const candidate of searchedNames(name)) {
       if (stopped !== undefined || giveUpOnEarlier !== undefined) break;
@@ -58,7 +58,7 @@ export async function queryNameServers(name: string, options: QueryOptions): Pro
             giveUpOnEarlier ??= realTime.setTimeout(() => resolver.cancel(), earlierDomainMs);
           return records;
         },
-        (error: unknown) => {
+        (error: Error) => {
           failure ??= stopped ?? error;
           return [];
         },
@@ -70,7 +70,8 @@ export async function queryNameServers(name: string, options: QueryOptions): Pro
       const records = await query;
       if (records.length > 0) return records;
     }
-    if (failure !== undefined || stopped !== undefined) throw failure ?? stopped;
+    failure ??= stopped;
+    if (failure !== undefined) throw failure;
     return [];
   } finally {
     stop('the lookup has ended');
@@ -83,7 +84,7 @@ export async function queryNameServers(name: string, options: QueryOptions): Pro
 async function queryName(resolver: Resolver, name: string, otherFamilyMs: number): Promise<Addresses> {
   const records: LookupAddress[] = [];
   let isAbsent = false;
-  let failure: unknown;
+  let failure: Error | undefined;
   const queries = [resolver.resolve4(name), resolver.resolve6(name)].map(async (query, index) => {
     const family = index === 0 ? 4 : 6;
     try {
@@ -91,7 +92,7 @@ async function queryName(resolver: Resolver, name: string, otherFamilyMs: number
     } catch (error) {
       // NXDOMAIN covers all record types, but some servers wrongly send it for AAAA when a name has only A records.
       if (family === 4 && (error as NodeJS.ErrnoException).code === 'ENOTFOUND') isAbsent = true;
-      if (!isMissingName(error)) failure ??= error;
+      if (!isMissingName(error)) failure ??= error as Error;
     }
   });
   await Promise.race(queries);
