@@ -267,8 +267,8 @@ export type StoreAnswer =
       readonly type: 'leaseTime';
       readonly lease: { ttlMs: number; remainingMs: number; keyCount: number; keys: Uint8Array[] } | undefined;
     }
-  /** `markerTtlMs` is the TTL of a marker that the server must create, or 0. */
-  | { readonly type: 'lockDelay'; readonly delayMs: number; readonly markerTtlMs: number }
+  /** `delayMs` is undefined for a lease of an earlier history. `markerTtlMs` is the TTL of a marker to create, or 0. */
+  | { readonly type: 'lockDelay'; readonly delayMs: number | undefined; readonly markerTtlMs: number }
   /** `leases` is undefined if the changes are no longer known, so any lease may be affected. */
   | { readonly type: 'lockChanges'; readonly leases: readonly LogIndex[] | undefined; readonly next: number }
   | {

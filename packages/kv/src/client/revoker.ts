@@ -10,6 +10,9 @@ import type { Shutdown } from './shutdown.js';
 /** How long a canceled call waits for its cleanup, which then continues in the background. */
 const cleanupWaitMs = 250;
 
+/** Higher log indexes come from the clock in microseconds, so no later history gives them to another lease. */
+const minUniqueId = 1e15;
+
 /** Revokes the client's own leases. */
 export class Revoker {
   readonly #dispatcher: Dispatcher<KeyValueResponse>;
@@ -31,8 +34,10 @@ export class Revoker {
       revocation = this.#dispatcher.call(request, {}, 'own').then(
         ({ existed }) => existed,
         (error: unknown) => {
-          // The id means nothing in the new history, and a restored copy of the lease expires by its TTL.
-          if (!lease.history.isCurrent) return false;
+          if (!lease.history.isCurrent) {
+            if (lease.isLock && lease.id >= minUniqueId) void this.#shutdown.track(this.#revokeRestored(lease));
+            return false;
+          }
           this.#revocations.delete(lease);
           if (error instanceof TimeoutError || error instanceof UnknownOutcomeError || isFull(error)) {
             void this.#shutdown.track(this.#keepRevoking(lease));
@@ -64,6 +69,12 @@ export class Revoker {
     if (this.#shutdown.isClosed) return;
     const message = `could not revoke a lease, so it may remain until its TTL ends: ${String(error)}`;
     this.#dispatcher.options.logger('warn', message, { event: 'lease_not_revoked', error });
+  }
+
+  /** A healed cluster keeps the lock for the lease's whole TTL, unless it hears that the holder has stopped. */
+  async #revokeRestored({ id, ttlMs }: HeldLease): Promise<void> {
+    const request = idempotentWrite('revokeLease', { id }, { history: this.#dispatcher.history.current, ttlMs });
+    await this.#dispatcher.call(request, { timeoutMs: maxOutageMs }, 'own').catch((error: unknown) => this.warn(error));
   }
 
   /** Without this, an outage would keep a released lock from its waiters for a whole TTL. */

@@ -42,7 +42,7 @@ export class LockDelays {
 
   /** Whether the lease may use the lock that it holds. If not, waits for at most `waitMs` before it resolves. */
   async hasEnded(id: LogIndex, waitMs: number, { signal }: CallOptions): Promise<boolean> {
-    const { delayMs } = await this.#read(id);
+    const delayMs = await this.#delayOf(id);
     if (delayMs === 0) return true;
     if (signal?.aborted === true) return false;
     const { clock } = this.#context;
@@ -52,7 +52,7 @@ export class LockDelays {
         stopListening?.();
         resolve();
       };
-      const timer = clock.setTimer(clock.now() + Math.min(delayMs, waitMs, recheckMs), wake);
+      const timer = clock.setTimer(clock.now() + Math.min(delayMs ?? recheckMs, waitMs, recheckMs), wake);
       const stopListening = signal && onAbort(signal, wake);
     });
     return false;
@@ -60,12 +60,21 @@ export class LockDelays {
 
   async #reviewed(grant: Grant): Promise<Grant> {
     try {
-      const { delayMs } = await this.#read(grant.id);
-      return delayMs === 0 ? grant : { ...grant, holdsLock: false, delayMs };
+      const delayMs = await this.#delayOf(grant.id);
+      return delayMs === 0 ? grant : { ...grant, holdsLock: false, ...(delayMs !== undefined && { delayMs }) };
     } catch {
       // The grant was applied, so it must not fail. The client waits for the lock, and gets the error then.
       return { ...grant, holdsLock: false };
     }
+  }
+
+  /**
+   * Resolves with undefined if the lease must never use its lock. The survivor of a lost majority applies grants that
+   * were never committed, and the lost leader may have given their locks to others.
+   */
+  async #delayOf(id: LogIndex): Promise<number | undefined> {
+    const { delayMs } = await this.#read(id);
+    return this.#context.history.isChanging ? undefined : delayMs;
   }
 
   async #read(id: LogIndex): Promise<StoreAnswer & { type: 'lockDelay' }> {

@@ -31,6 +31,7 @@ export function lockDelay(store: KvStore, { id, hasPredecessor }: StoreQuery & {
   else if (hasPredecessor && !isRecovered) ageMs = expirations.listener?.elapsedMs?.() ?? 0;
   const markerTtlMs = markerId === undefined ? Math.max(0, Math.ceil(maxDelayMs - (ageMs ?? Infinity))) : 0;
 
+  if (id <= leases.recoveredIndex) return { type: 'lockDelay', delayMs: undefined, markerTtlMs };
   const lock = leases.usable(id)?.lock ?? '';
   if (lock === '') return { type: 'lockDelay', delayMs: 0, markerTtlMs };
   let delayMs = remainingOf(leases.recoveredIndex);

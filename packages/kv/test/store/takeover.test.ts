@@ -10,7 +10,7 @@ async function takeOver(store: Store): Promise<void> {
   await store.restart();
 }
 
-const delayOf = (store: Store, lock: string, ttlMs: number): number =>
+const delayOf = (store: Store, lock: string, ttlMs: number): number | undefined =>
   store.query({ type: 'lockDelay', id: store.grant(lock, ttlMs), hasPredecessor: false }).delayMs;
 
 describe('a store that takes over from a predecessor', () => {
@@ -39,6 +39,7 @@ describe('a store that takes over from a predecessor', () => {
     await takeOver(store);
     expect(expirationsOf(store.machine).get(id)!.renewedIndex).toBe(index);
     expect(store.holders()).toEqual([]);
+    expect(store.query({ type: 'lockDelay', id, hasPredecessor: false }).delayMs).toBeUndefined();
   });
 
   it('waits as a founder, whose command version is still 0', async () => {

@@ -116,7 +116,14 @@ export function callHandler(
     }
     const fail = (error: unknown): void => {
       const mayHaveStarted = route.kind === 'command' || (route.kind === 'change' && !(error instanceof DecodeError));
-      respondError(call, mayHaveStarted ? context.changeError(error) : error);
+      if (mayHaveStarted) return respondError(call, context.changeError(error));
+      try {
+        // The cluster may have healed during a long poll. The error would then describe a history that the client lacks.
+        if (historyId !== undefined && historyId !== 0 && route.kind === 'read') context.history.check(historyId);
+        respondError(call, error);
+      } catch (changed) {
+        respondError(call, changed);
+      }
     };
     const deliver = (reply: unknown): void => {
       if (received.isCanceled) return;

@@ -1,4 +1,5 @@
 import { type CallOptions, type LogIndex, NotLeaderError, SessionExpiredError } from '@raft/core';
+import { membershipControlOf } from '@raft/core/internal';
 import { HistoryChangedError } from '../errors.js';
 import type { ClusterNode } from './node.js';
 
@@ -49,13 +50,21 @@ export class HistoryGuard {
     const id = this.#currentId();
     if (id === claimed) return;
     if (claimed === 0) throw new HistoryChangedError(id);
-    const { storeId, leaderId } = this.#node.status();
     // A storage backend without an id never gets a cluster UUID, so waiting would not help.
-    if (id === 0 && storeId === '') return;
+    if (id === 0 && this.#node.status().storeId === '') return;
     if (this.#claims.size < maxClaims) this.#claims.add(claimed);
     this.#compareClaims();
-    // A node without a leader may be the one that is outdated, and must not lead a client back to an earlier history.
-    throw id === 0 || leaderId === undefined ? new NotLeaderError(undefined, undefined) : new HistoryChangedError(id);
+    // Do not lead a client back to an earlier history.
+    throw id === 0 || this.#mayBeOutdated ? new NotLeaderError(undefined, undefined) : new HistoryChangedError(id);
+  }
+
+  /** Whether the node is about to replace its state with that of a healed or other cluster. */
+  get isChanging(): boolean {
+    return membershipControlOf(this.#node)?.raft.isSwitchingCluster === true;
+  }
+
+  get #mayBeOutdated(): boolean {
+    return this.isChanging || this.#node.status().leaderId === undefined;
   }
 
   /**
@@ -105,7 +114,7 @@ export class HistoryGuard {
   }
 
   #compareClaims(): void {
-    if (this.#claims.size === 0 || this.#node.status().leaderId === undefined) return;
+    if (this.#claims.size === 0 || this.#mayBeOutdated) return;
     const id = this.#currentId();
     if (id === 0) return;
     this.#claims.delete(id);
