@@ -1,4 +1,4 @@
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import type { Cluster, SharedCluster } from '../src/index.js';
 import { aborted, freePeers, start, startThree, temporaryDirectory } from './support.js';
@@ -29,13 +29,15 @@ async function voterAndSuccessor(shared: boolean) {
   const discover = Object.values(await freePeers(2));
   const directory = await temporaryDirectory();
   const options = { discover: discover[0], listen: discover[0], voters: 1, bootstrapExpect: 1, closeGraceMs };
-  const startVoter = (): Promise<Cluster> => start({ ...options, directory, shared });
+  const logger = vi.fn();
+  const countHosts = (): number => logger.mock.calls.filter((call) => call[2]?.event === 'hosting').length;
+  const startVoter = (): Promise<Cluster> => start({ ...options, directory, shared, logger });
   const voter = await startVoter();
   await voter.ready(limits);
   const successor = await start({ discover, listen: discover[1], voters: 1, bootstrapExpect: 0 });
   await successor.ready(limits);
   const hasVote = (): boolean => successor.node.status().membership.voters.join() === successor.node.id;
-  return { voter, successor, startVoter, hasVote };
+  return { voter, successor, startVoter, hasVote, countHosts };
 }
 
 it('with discover, hands over the vote while a job is still running', async () => {
@@ -67,13 +69,14 @@ it('with peers, transfers leadership after the leader-only jobs and before the o
 });
 
 it('with shared, hands over the vote only once every worker is closing, and still admits a new worker', async () => {
-  const { voter: host, startVoter, successor, hasVote } = await voterAndSuccessor(true);
+  const { voter: host, startVoter, successor, hasVote, countHosts } = await voterAndSuccessor(true);
   const guest = await startVoter();
   const finishes = [await startJob(host, 'host'), await startJob(guest, 'guest')];
   const closings = [host.close()];
   await guest.kv.set('key', 'value', limits);
   // A member that is handing over is never ready.
   await guest.ready(limits);
+  expect(countHosts()).toBe(1);
   expect(successor.node.status().membership.learners).toEqual([successor.node.id]);
 
   closings.push(guest.close());
