@@ -188,6 +188,8 @@ describe('a restart with empty storage', () => {
 
   test('does not treat an equal revision of another key as confirming a stale one', async () => {
     const client = connect();
+    // Takes the log index that the new cluster uses to record that it has a predecessor.
+    await client.set('padding', 'x');
     const { revision } = await client.set('lock', 'mine');
     await restart();
     expect(await client.set('other', 'x')).toEqual({ revision });
