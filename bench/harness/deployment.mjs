@@ -135,8 +135,6 @@ export class Deployment {
     const { crashAfterMs } = pod.release;
     if (crashAfterMs) pod.timer = setTimeout(() => this.crash(pod), crashAfterMs());
 
-    // Sending fails if the process has just died.
-    child.on('error', (error) => this.log(`${pod.address} ${error.message}`));
     child.on('message', (/** @type {Message} */ { success, log, error, isLeader, isReady }) => {
       if (success) this.successes.push({ ...success, pod });
       if (log) this.log(`${pod.address} ${log}`);
@@ -188,6 +186,9 @@ export class Deployment {
   #publish(pods) {
     this.pods = pods;
     const addresses = pods.map(({ address }) => address);
-    for (const { child } of pods) child?.send(addresses);
+    // Sending fails if the process has just died. Its successor gets the addresses when it starts.
+    for (const { child, address } of pods) {
+      child?.send(addresses, (error) => error && this.log(`${address} ${error.message}`));
+    }
   }
 }

@@ -16,7 +16,7 @@ const name = `${process.pid}-${Math.round(now())}`;
 let discovered = addresses;
 
 /** @param {Message} message */
-const send = (message) => void process.send?.(message);
+const send = (message) => void (process.connected && process.send?.(message));
 /** @type {(work: Work, details?: { key?: string, token?: number }) => void} */
 const succeeded = (work, details) => send({ success: { work, at: now(), ...details } });
 /** @param {unknown} error */
