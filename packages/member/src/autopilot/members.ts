@@ -76,7 +76,7 @@ export class Members {
     return others.flatMap((id) => this.addressOf(id) ?? []);
   }
 
-  /** Whether an instance of this cluster has had the address, so that it says nothing about a new one. */
+  /** Whether a member has had the address, so that it says nothing about a new one. */
   hasUsed(address: Address): boolean {
     return this.#usedAddresses.has(address);
   }
@@ -112,7 +112,7 @@ export class Members {
     const { clock, control, timing } = this.#context;
     const members = idsOf(control.raft.configuration);
     for (const [id, { address, at }] of this.#known) {
-      this.#usedAddresses.add(address);
+      if (members.includes(id)) this.#usedAddresses.add(address);
       if (clock.now() - at > timing.alarmMs && !members.includes(id)) this.#known.delete(id);
     }
     for (const address of this.#usedAddresses) {

@@ -1,6 +1,7 @@
 import { must } from '../shared/violation.js';
 import type { Rng } from '../shared/rng.js';
 import { discoveryFaults } from './discovery.js';
+import { blockingVoters, healings } from './healing.js';
 import type { Instance } from './instance.js';
 import { addressesOf } from './openings.js';
 import type { Scenario } from './openings.js';
@@ -21,17 +22,6 @@ const planned =
     return world.routinely(() => change(world, rng));
   };
 
-async function growTo(world: World, count: number): Promise<void> {
-  await world.ready(world.startMany(Math.max(0, count - world.running.length)));
-  await world.settle();
-}
-
-/** The fewest voters whose loss leaves no majority. */
-function blockingVoters(world: World, rng: Rng): Instance[] {
-  const voters = rng.shuffled(world.voters);
-  return voters.slice(0, Math.ceil(voters.length / 2));
-}
-
 export const changes: Readonly<Record<string, Scenario>> = {
   rollingDeploys: planned(async (world, rng) => {
     for (const old of rng.shuffled(world.running).slice(0, 4)) {
@@ -41,7 +31,7 @@ export const changes: Readonly<Record<string, Scenario>> = {
   }),
 
   rollingRestarts: planned(async (world, rng) => {
-    await growTo(world, 3);
+    await world.growTo(3);
     for (const old of rng.shuffled(world.running).slice(0, 4)) {
       await world.stop([old], { leave: false });
       if (rng.chance(0.25)) await world.sleep(4000);
@@ -58,7 +48,7 @@ export const changes: Readonly<Record<string, Scenario>> = {
 
   /** Seven of ten instances stop at the same moment, including all voters. */
   simultaneousStops: planned(async (world, rng) => {
-    await growTo(world, 10);
+    await world.growTo(10);
     const { voters } = world;
     const learners = rng.shuffled(world.running.filter((instance) => !voters.includes(instance)));
     await world.stop([...voters, ...learners.slice(3)], leave);
@@ -66,12 +56,12 @@ export const changes: Readonly<Record<string, Scenario>> = {
 
   scalesToOne: planned(async (world, rng) => {
     while (world.running.length > 1) await world.stop([rng.pick(world.running)], leave);
-    await growTo(world, 3);
+    await world.growTo(3);
   }),
 
   /** Each replacement is ready before the next crash, and may have the address of the instance that it replaces. */
   async crashesInARow(world, rng) {
-    await growTo(world, 3);
+    await world.growTo(3);
     disturbDiscovery(world, rng);
     for (let crashes = 0; crashes < 3; crashes++) {
       const victim = rng.pick(world.voters);
@@ -83,7 +73,7 @@ export const changes: Readonly<Record<string, Scenario>> = {
   },
 
   async deadVotersReplaced(world, rng) {
-    await growTo(world, world.deployment.voters + 1);
+    await world.growTo(world.deployment.voters + 1);
     const victim = rng.pick(world.voters);
     world.crash(victim);
     // A follower that was cut off a moment ago may not know yet that the victim was alive.
@@ -100,7 +90,7 @@ export const changes: Readonly<Record<string, Scenario>> = {
   },
 
   async crashesDuringHandover(world, rng) {
-    await growTo(world, world.deployment.voters + 2);
+    await world.growTo(world.deployment.voters + 2);
     const [leaver, victim] = rng.shuffled(world.voters) as [Instance, Instance];
     const stopped = world.stop([leaver], leave);
     await world.sleep(rng.spread(1, 500));
@@ -110,7 +100,7 @@ export const changes: Readonly<Record<string, Scenario>> = {
 
   /** A minority is cut off, perhaps until it has been removed. It must then join again without a restart. */
   async partitions(world, rng) {
-    await growTo(world, 3);
+    await world.growTo(3);
     disturbDiscovery(world, rng);
     const { voters } = world;
     const learners = world.running.filter((instance) => !voters.includes(instance));
@@ -147,27 +137,63 @@ export const changes: Readonly<Record<string, Scenario>> = {
     if (world.ephemeral) world.startMany(Math.max(0, 3 - old.length));
   },
 
-  /** The survivors only report the loss, and new instances that have seen them do not start over. */
-  async majoritiesLost(world, rng) {
-    await growTo(world, 3);
-    const victims = blockingVoters(world, rng);
-    for (const victim of victims) world.crash(victim);
-    const survivors = world.running;
-    await world.until('the loss to be logged', 15_000, () =>
-      survivors.every(({ events }) => events.has('majority_lost')),
-    );
-    const newcomers = world.startMany(3);
-    await world.sleep(6000);
-    for (const { address } of newcomers) world.discovery.overrides.set(address, addressesOf(newcomers));
-    await world.sleep(5000);
-    world.discovery.overrides.clear();
-    must(world.leader === undefined, () => `${world.leader?.id} leads without a majority`);
-    if (world.ephemeral) {
-      world.expectNewCluster();
-      return world.stop(survivors, leave);
-    }
-    const restarted = victims.map((victim) => world.restart(victim, world.newAddress()));
-    await world.until('a leader', 20_000, () => world.leader !== undefined);
-    world.hasLostRoster ||= restarted.includes(world.leader!);
+  /** Instances are killed while their jobs are still running, with or without successors. */
+  async killsWhileDraining(world, rng) {
+    await world.growTo(3);
+    const old = world.running;
+    const hasSuccessors = !world.ephemeral || rng.chance(0.5);
+    if (hasSuccessors) await world.ready(world.startMany(world.deployment.voters));
+    const draining = hasSuccessors ? old : rng.shuffled(old).slice(1);
+    for (const instance of draining) instance.drain();
+    await world.sleep(4000);
+    // The jobs can still write.
+    await rng.pick(draining).node.propose(Uint8Array.of(1), { timeoutMs: 500 });
+    for (const instance of draining) world.crash(instance);
+    await world.serving(2000);
+    await world.growTo(3);
   },
+
+  /** All instances begin to stop, and the last one to finish its jobs still has a cluster. */
+  async drainsInTurn(world, rng) {
+    const [last, ...others] = rng.shuffled(world.running) as [Instance, ...Instance[]];
+    for (const instance of [...others, last]) {
+      instance.drain();
+      await world.sleep(rng.spread(1, 1000));
+    }
+    await world.stop(others, leave);
+    await last.node.propose(Uint8Array.of(1), { timeoutMs: 2000 });
+    await world.ready(world.startMany(3));
+    await world.stop([last], leave);
+  },
+
+  /** The only instance is stopped while its successor is listed, but not listening yet. */
+  async successorsStartLate(world, rng) {
+    while (world.running.length > 1) await world.stop([rng.pick(world.running)], leave);
+    const address = world.newAddress();
+    world.discovery.clear();
+    await world.sleep(6000);
+    world.listRefusing(address);
+    const stopped = world.stop(world.running, leave);
+    await world.sleep(rng.between(0, 5000));
+    world.start({ address });
+    await stopped;
+    world.discovery.clear();
+    await world.growTo(3);
+  },
+
+  /** An instance that has been without a leader for a while is stopped just as the network recovers. */
+  async stopsAfterOutage(world, rng) {
+    await world.growTo(3);
+    const stopping = rng.pick(world.voters.filter((voter) => voter !== world.leader));
+    world.network.isolated = new Set([stopping.address]);
+    await world.sleep(rng.between(4500, 6000));
+    const stopped = world.stop([stopping], leave);
+    await world.sleep(rng.between(0, 500));
+    world.network.isolated = new Set();
+    await stopped;
+    must(world.membership?.addresses[stopping.id] === undefined, () => `${stopping.id} stopped without leaving`);
+    await world.growTo(3);
+  },
+
+  ...healings,
 };

@@ -16,6 +16,11 @@ export type DiscoveryFault = (typeof discoveryFaults)[number];
 export class Discovery {
   /** Fixed results for the instances at these addresses. */
   readonly overrides: Map<Address, readonly Address[] | 'fail'> = new Map();
+  /** Addresses that are listed although nothing runs there, and those that are not listed although something does. */
+  readonly extra: Set<Address> = new Set();
+  readonly omitted: Set<Address> = new Set();
+  /** A lookup returns at most this many addresses, chosen at random. */
+  limit: number = Number.POSITIVE_INFINITY;
   readonly #agenda: EventQueue;
   readonly #rng: Rng;
   readonly #list: () => Address[];
@@ -25,13 +30,22 @@ export class Discovery {
   constructor(agenda: EventQueue, rng: Rng, list: () => Address[], count: (fault: DiscoveryFault) => void) {
     this.#agenda = agenda;
     this.#rng = rng;
-    this.#list = list;
+    this.#list = () => [...new Set([...list(), ...this.extra])].filter((address) => !this.omitted.has(address));
     this.#count = count;
   }
 
   /** Makes most lookups go wrong for a while. */
   disturb(name: DiscoveryFault, lastsMs: number): void {
     this.#fault = { name, until: this.#agenda.now + lastsMs, stale: this.#list() };
+  }
+
+  /** Goes back to listing exactly the running instances. */
+  clear(): void {
+    this.#fault = undefined;
+    this.overrides.clear();
+    this.extra.clear();
+    this.omitted.clear();
+    this.limit = Number.POSITIVE_INFINITY;
   }
 
   lookUp(from: Address, process: Process): Promise<readonly Address[]> {
@@ -46,7 +60,8 @@ export class Discovery {
   /** Undefined for a lookup that hangs for seconds and finds nothing. */
   #result(): readonly Address[] | 'fail' | undefined {
     const fault = this.#fault;
-    if (fault === undefined || this.#agenda.now >= fault.until || this.#rng.chance(0.2)) return this.#list();
+    if (fault === undefined || this.#agenda.now >= fault.until || this.#rng.chance(0.2))
+      return this.#rng.shuffled(this.#list()).slice(0, this.limit);
     this.#count(fault.name);
     switch (fault.name) {
       case 'staleLookups':

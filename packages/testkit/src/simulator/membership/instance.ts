@@ -17,6 +17,8 @@ export interface Surroundings {
   readonly discovery: Discovery;
   readonly startAutopilot: StartAutopilot;
   readonly ephemeral: boolean;
+  /** How far all wall clocks have been set forward. */
+  readonly clockOffsetMs: number;
   logged(instance: Instance, level: LogLevel, event: unknown, message: string): void;
   membershipChanged(instance: Instance, membership: Membership): void;
   violated(error: unknown): void;
@@ -70,6 +72,8 @@ export class Instance {
   state: 'starting' | 'ready' | 'stopping' | 'down' = 'starting';
   /** Whether it was asked to give up its membership. */
   leaves = false;
+  /** The address that it tells the other instances. */
+  advertised: Address;
   readonly #world: Surroundings;
   readonly #started: Promise<Autopilot | undefined>;
 
@@ -80,12 +84,12 @@ export class Instance {
     const skewMs = rng.between(-100, 100);
     const clock: Clock = {
       now: () => process.now(),
-      wallNow: () => EPOCH_MS + skewMs + agenda.now,
+      wallNow: () => EPOCH_MS + world.clockOffsetMs + skewMs + agenda.now,
       setTimer: (at, task) => process.setTimer(at, task),
       defer: (task) => process.defer(task),
     };
     this.id = id;
-    this.address = address;
+    this.address = this.advertised = address;
     this.options = options;
     this.#world = world;
     this.endpoint = new Endpoint(id, address, process);
@@ -110,6 +114,7 @@ export class Instance {
       const connector = network.connector(this.endpoint);
       const discover = (): Promise<readonly Address[]> => discovery.lookUp(address, process);
       const given = { ...settings, node, address, connector, discover, ephemeral, random };
+      Object.defineProperty(given, 'address', { get: () => this.advertised });
       const pilot = peers === undefined ? world.startAutopilot(given) : undefined;
       void (pilot?.ready() ?? node.barrier({ timeoutMs: 600_000 })).then(
         () => this.state === 'starting' && (this.state = 'ready'),
@@ -117,6 +122,13 @@ export class Instance {
       );
       return pilot;
     });
+  }
+
+  /** Begins to stop, while the application's jobs are still running. */
+  drain(): void {
+    this.state = 'stopping';
+    this.leaves = this.#world.ephemeral;
+    void this.#started.then((pilot) => pilot?.beginHandOver());
   }
 
   async stop(leave: boolean): Promise<void> {

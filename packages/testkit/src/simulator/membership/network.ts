@@ -30,6 +30,10 @@ export class AddressNetwork {
   readonly endpoints: Map<Address, Endpoint> = new Map();
   /** These addresses can reach only each other. */
   isolated: ReadonlySet<Address> = new Set();
+  /** Whether requests across that boundary are refused, as by a firewall, instead of dropped. */
+  refusesAcross = false;
+  /** Hosts that are up, and so refuse connections whenever nothing listens. Others may also drop them. */
+  readonly hosts: Set<Address> = new Set();
   lossRate = 0;
   requests = 0;
   readonly #agenda: EventQueue;
@@ -103,9 +107,11 @@ export class AddressNetwork {
           settle();
         });
       const target = this.endpoints.get(address);
+      const refuse = (): void =>
+        reject(new ChannelError('RAFT_CHANNEL_LOST', 'refused', 'no', { failure: 'noListener' }));
+      if (this.refusesAcross && !this.#connects(own.address, address)) return this.#carry(own.address, own, refuse);
       if (target?.handler === undefined) {
-        // A host that is gone may refuse the connection or drop it.
-        if (this.#rng.chance(0.5)) reply(() => reject(new ChannelError('RAFT_CHANNEL_LOST', 'refused', 'no')));
+        if (this.hosts.has(address) || this.#rng.chance(0.5)) reply(refuse);
         return;
       }
       this.#carry(own.address, target, () =>

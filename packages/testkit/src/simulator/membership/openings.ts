@@ -16,7 +16,7 @@ function proposer(world: World): Promise<Instance> {
   return new Promise((resolve) => (world.onForming = resolve));
 }
 
-function restrict(world: World, instances: readonly Instance[], visible: readonly Instance[]): void {
+export function restrict(world: World, instances: readonly Instance[], visible: readonly Instance[]): void {
   for (const { address } of instances) world.discovery.overrides.set(address, addressesOf(visible));
 }
 
@@ -100,6 +100,84 @@ export const openings: Readonly<Record<string, Scenario>> = {
     }
     await world.stop(other, { leave: true });
     world.isWriting = true;
+  },
+
+  /** Discovery lists instances that never listen. Without directories, a majority goes ahead without them. */
+  async refusingAddresses(world, rng) {
+    const count = world.deployment.instances;
+    const refusing = Array.from({ length: count }, () => world.newAddress());
+    for (const address of refusing) world.listRefusing(address);
+    const instances = world.startMany(count);
+    await world.sleep(7000);
+    must(world.leader === undefined, () => 'half of the addresses have formed a cluster');
+    for (const address of refusing.slice(rng.whole(1, count - 1))) world.discovery.extra.delete(address);
+    if (world.ephemeral) await world.ready(instances, 6000);
+    else await world.sleep(6000);
+    must(world.ephemeral || world.leader === undefined, () => 'a cluster with directories has ignored an address');
+    world.discovery.clear();
+  },
+
+  /** A firewall refuses the connections between two groups, or between new instances and a cluster they have seen. */
+  async firewalls(world, rng) {
+    const hasCluster = rng.chance(0.5);
+    const one = world.startMany(Math.max(3, world.deployment.instances));
+    if (hasCluster) await world.ready(one);
+    const other = world.startMany(one.length + rng.whole(0, 1));
+    if (hasCluster) {
+      await world.until('the cluster to be seen', 5000, () =>
+        other.every(({ events }) => events.has('cluster_joining')),
+      );
+    }
+    world.network.isolated = new Set(addressesOf(other));
+    world.network.refusesAcross = true;
+    await world.sleep(20_000);
+    world.network.isolated = new Set();
+    world.network.refusesAcross = false;
+  },
+
+  /** Every lookup returns a random part of the instances. */
+  async partialAnswers(world) {
+    world.discovery.limit = 5;
+    await world.ready(world.startMany(9), 12_000);
+    world.discovery.clear();
+  },
+
+  /** A stale record leads to another deployment, before or after this one has formed its cluster. */
+  async staleRecords(world, rng) {
+    const count = Math.max(3, world.deployment.instances);
+    const foreign = world.startMany(count);
+    restrict(world, foreign, foreign);
+    world.allowedClusters++;
+    world.isWriting = false;
+    if (rng.chance(0.7)) await world.ready(foreign);
+    const own = world.startMany(count);
+    const showStaleRecord = async (instances: readonly Instance[]): Promise<void> => {
+      restrict(world, own, own);
+      restrict(world, instances, [rng.pick(foreign), ...own]);
+      await world.sleep(rng.between(2000, 8000));
+      restrict(world, own, own);
+      await world.ready(own, 35_000);
+    };
+    await showStaleRecord(rng.chance(0.5) ? own : []);
+    own.push(world.start());
+    await showStaleRecord(own.slice(-1));
+    const clusters = new Set(foreign.map(({ node }) => node.status().clusterUuid));
+    const stray = own.find(({ node }) => clusters.has(node.status().clusterUuid));
+    must(stray === undefined, () => `${stray?.id} has joined the cluster of another deployment`);
+    await world.stop(foreign, { leave: true });
+    world.discovery.clear();
+    world.isWriting = true;
+  },
+
+  /** Instances advertise addresses that nobody can reach, until their hosts correct them. */
+  async guessedAddresses(world, rng) {
+    const instances = world.startMany(Math.max(3, world.deployment.instances));
+    const guessing = rng.shuffled(instances).slice(0, rng.whole(1, instances.length));
+    for (const instance of guessing) instance.advertised = `guess-${instance.address}`;
+    await world.sleep(6000);
+    const stored = instances.flatMap(({ node }) => Object.values(node.status().membership.addresses));
+    must(!stored.some((address) => address.startsWith('guess')), () => 'an address was stored before it was reached');
+    for (const instance of guessing) instance.advertised = instance.address;
   },
 
   /** A rolling restart from fixed peers to discovery, during which a member with fixed peers is down for long. */

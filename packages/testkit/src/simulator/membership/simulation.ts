@@ -42,7 +42,10 @@ export function drawMembershipProfile(rng: Rng, nodes: number | undefined): Memb
 
 export function membershipCoverage(): SituationCounter {
   const scenarios = [...Object.keys(openings), ...Object.keys(changes)];
-  return new SituationCounter([...scenarios, ...discoveryFaults, 'formationsAbandoned', 'writes'], []);
+  return new SituationCounter(
+    [...scenarios, ...discoveryFaults, 'formationsAbandoned', 'healingsLogged', 'writes'],
+    [],
+  );
 }
 
 /** Simulates instances that form a cluster by discovery and go through deploys and failures, without an operator. */

@@ -40,6 +40,7 @@ export class World implements Surroundings {
   /** How many more clusters may form. */
   allowedClusters = 1;
   isWriting = true;
+  clockOffsetMs = 0;
   /** Whether a node was elected right after a restart, without the roster of an earlier leader. */
   hasLostRoster = false;
   /** Called when an instance logs that it has confirmed a formation. */
@@ -47,7 +48,10 @@ export class World implements Surroundings {
   readonly #rng: Rng;
   readonly #trace: Trace;
   readonly #instances: Instance[] = [];
-  readonly #clusters = new Set<string>();
+  /** The last membership that each cluster had under a leader, or when it was founded. */
+  readonly #clusters = new Map<string, Membership>();
+  /** Whether any number of clusters may form, provided that the earlier ones cannot work any more. */
+  #isChaotic = false;
   /** The latest membership of each instance. */
   readonly #memberships = new Map<Instance, Membership>();
   readonly #learnerSince = new Map<NodeId, number>();
@@ -156,6 +160,17 @@ export class World implements Surroundings {
     return Array.from({ length: count }, () => this.start());
   }
 
+  async growTo(count: number): Promise<void> {
+    await this.ready(this.startMany(Math.max(0, count - this.running.length)));
+    await this.settle();
+  }
+
+  /** Lists an address in discovery, and makes it refuse connections for as long as nothing runs there. */
+  listRefusing(address: Address): void {
+    this.discovery.extra.add(address);
+    this.network.hosts.add(address);
+  }
+
   /** Starts the next process of an instance that is down. It keeps its id exactly if it keeps its data. */
   restart({ options }: Instance, address: Address): Instance {
     return this.start(this.ephemeral ? { address } : { id: options.id, disk: options.disk, address });
@@ -180,6 +195,24 @@ export class World implements Surroundings {
 
   ready(instances: readonly Instance[], timeoutMs = 20_000): Promise<void> {
     return this.until('the instances to be ready', timeoutMs, () => instances.every(({ state }) => state === 'ready'));
+  }
+
+  /** Waits until the instances are members of one cluster, and a write through each of them succeeds. */
+  async serving(timeoutMs: number, instances: readonly Instance[] = this.running): Promise<void> {
+    const isServing = ({ node }: Instance): boolean => {
+      const { autopilot, leaderId } = node.status();
+      return autopilot?.phase === 'member' && autopilot.waitingFor === undefined && leaderId === this.leader?.id;
+    };
+    await this.until(
+      'the cluster to work again',
+      timeoutMs,
+      () => this.leader !== undefined && instances.every(isServing),
+    );
+    // The network reorders messages, and a leader drops a forwarded command that another has overtaken.
+    this.isWriting = false;
+    await this.#write?.ended;
+    await Promise.all(instances.map(({ node }) => node.propose(Uint8Array.of(1), { timeoutMs: 2000 })));
+    this.isWriting = true;
   }
 
   // Checks
@@ -228,6 +261,36 @@ export class World implements Surroundings {
     this.#acknowledged = [];
   }
 
+  /** Crashes `victims`. One cluster may then form, with every acknowledged write that a survivor but `absent` has. */
+  async loseMajority(victims: readonly Instance[], absent: readonly Instance[] = []): Promise<void> {
+    for (const victim of victims) this.crash(victim);
+    this.allowedClusters++;
+    // Let the messages in flight arrive.
+    await this.sleep(POLL_MS);
+    const survivors = this.running.filter((instance) => !absent.includes(instance));
+    const lastIndex = Math.max(0, ...survivors.map(({ node }) => node.status().lastIndex));
+    this.#acknowledged = this.#acknowledged.filter((index) => index <= lastIndex);
+  }
+
+  expectChaos(): void {
+    this.#isChaotic = true;
+  }
+
+  endChaos(): void {
+    this.#isChaotic = false;
+    this.#acknowledged = [];
+  }
+
+  /** Whether a majority of the cluster's voters is running, according to every instance that may know them best. */
+  #couldWork(clusterUuid: string, last: Membership): boolean {
+    const statuses = this.running.map(({ node }) => node.status()).filter((one) => one.clusterUuid === clusterUuid);
+    const lastIndex = Math.max(...statuses.map((status) => status.lastIndex));
+    const known = [last, ...statuses.filter((one) => one.lastIndex === lastIndex).map(({ membership }) => membership)];
+    const isAlive = (voters: readonly NodeId[]): boolean =>
+      voters.length === 0 || 2 * statuses.filter(({ id }) => voters.includes(id)).length > voters.length;
+    return known.every(({ voters, outgoing }) => isAlive(voters) && isAlive(outgoing));
+  }
+
   logged(instance: Instance, level: LogLevel, event: unknown, message: string): void {
     if (level === 'debug' || instance.state === 'down') return;
     this.note(`${instance.id} ${level}: ${message}`);
@@ -235,7 +298,8 @@ export class World implements Surroundings {
     const isAllowed = level === 'info' || (this.#routineSince === undefined && event !== 'autopilot_failed');
     this.#check(isAllowed, () => `${instance.id} logged: ${message}`);
     if (event === 'cluster_formed') this.#formedAt = this.agenda.now;
-    if (event === 'majority_lost')
+    if (event === 'cluster_healed') this.count('healingsLogged');
+    if (event === 'majority_lost' && !this.#isChaotic)
       this.#check(
         this.agenda.now - this.#formedAt > 5000,
         () => `${instance.id} gave up on a cluster that has just formed`,
@@ -249,10 +313,14 @@ export class World implements Surroundings {
     this.#memberships.set(instance, next);
     const { clusterUuid = '', role } = instance.node.status();
     if (clusterUuid !== '' && !this.#clusters.has(clusterUuid)) {
-      this.#clusters.add(clusterUuid);
-      this.#check(this.allowedClusters-- > 0, () => `${instance.id} has formed a second cluster`);
+      const isAllowed = this.#isChaotic
+        ? ![...this.#clusters].some(([uuid, last]) => this.#couldWork(uuid, last))
+        : this.allowedClusters-- > 0;
+      this.#check(isAllowed, () => `${instance.id} has formed a second cluster`);
+      this.#clusters.set(clusterUuid, next);
     }
     if (role !== 'leader' || before === undefined) return;
+    if (clusterUuid !== '') this.#clusters.set(clusterUuid, next);
     const { now } = this.agenda;
     for (const id of next.learners) if (before.addresses[id] === undefined) this.#learnerSince.set(id, now);
     for (const id of next.voters.filter((voter) => !before.voters.includes(voter))) {
@@ -263,8 +331,9 @@ export class World implements Surroundings {
     const retired = before.voters.filter((id) => !next.voters.includes(id));
     const hasShrunk = next.voters.length < Math.min(before.voters.length, this.deployment.voters);
     const isWanted = this.#instances.some(({ id, leaves }) => leaves && retired.includes(id));
+    const continuesAlone = this.ephemeral && before.voters.length === 2;
     this.#check(
-      !hasShrunk || isWanted,
+      !hasShrunk || isWanted || continuesAlone,
       () => `the voters shrank below the target, although ${retired.join()} did not leave`,
     );
   }

@@ -1,0 +1,184 @@
+import type { Rng } from '../shared/rng.js';
+import { must } from '../shared/violation.js';
+import { discoveryFaults } from './discovery.js';
+import type { Instance } from './instance.js';
+import { addressesOf, restrict } from './openings.js';
+import type { Scenario } from './openings.js';
+import type { World } from './world.js';
+
+// Failures that cost a cluster its majority, or look as if they had. Each begins with a settled cluster.
+
+/** The time in which a cluster must work again once other instances have the addresses of its voters. */
+const REPLACED_MS = 8000;
+/** The same if the voters have only left discovery. */
+const OMITTED_MS = 24_000;
+/** Long enough for a cluster to heal by mistake. */
+const TEMPTATION_MS = 22_000;
+
+/** The fewest voters whose loss leaves no majority. */
+export function blockingVoters(world: World, rng: Rng): Instance[] {
+  const voters = rng.shuffled(world.voters);
+  return voters.slice(0, Math.ceil(voters.length / 2));
+}
+
+const except = (all: readonly Instance[], some: readonly Instance[]): Instance[] =>
+  all.filter((instance) => !some.includes(instance));
+
+/** With directories, these scenarios check that the cluster waits for its voters instead. */
+const ephemeralOnly =
+  (scenario: Scenario): Scenario =>
+  (world, rng) =>
+    world.ephemeral ? scenario(world, rng) : waitsForDirectories(world, rng);
+
+/** The survivors only report the loss, and new instances that have seen them do not start over. */
+async function waitsForDirectories(world: World, rng: Rng): Promise<void> {
+  await world.growTo(3);
+  const victims = blockingVoters(world, rng);
+  for (const victim of victims) world.crash(victim);
+  const survivors = world.running;
+  await world.until('the loss to be logged', 15_000, () =>
+    survivors.every(({ events }) => events.has('majority_lost')),
+  );
+  const newcomers = [...victims.map(({ address }) => world.start({ address })), world.start()];
+  await world.sleep(6000);
+  restrict(world, newcomers, newcomers);
+  await world.sleep(5000);
+  world.discovery.overrides.clear();
+  must(world.leader === undefined, () => `${world.leader?.id} leads without a majority`);
+  const restarted = victims.map((victim) => world.restart(victim, world.newAddress()));
+  await world.until('a leader', 20_000, () => world.leader !== undefined);
+  world.hasLostRoster ||= restarted.includes(world.leader!);
+}
+
+async function healed(world: World, timeoutMs: number, witnesses: readonly Instance[]): Promise<void> {
+  await world.serving(timeoutMs);
+  const silent = witnesses.find(({ node }) => node.status().autopilot?.dataLosses === undefined);
+  must(silent === undefined, () => `${silent?.id} does not report that writes may be missing`);
+}
+
+export const healings: Readonly<Record<string, Scenario>> = {
+  /** The voters come back without their data, while discovery, the network or the clocks add to the trouble. */
+  majoritiesReplaced: ephemeralOnly(async (world, rng) => {
+    await world.growTo(rng.pick([3, 5]));
+    const victims = blockingVoters(world, rng);
+    const survivors = except(world.running, victims);
+    // One survivor falls behind, and must not be the one from which the cluster continues.
+    if (survivors.length > 1) world.network.isolated = new Set([rng.pick(except(survivors, [world.leader!])).address]);
+    await world.sleep(400);
+    await world.loseMajority(victims);
+    world.network.isolated = new Set();
+    world.clockOffsetMs = rng.pick([0, -3_600_000]);
+    if (rng.chance(0.3)) world.discovery.limit = world.running.length;
+    if (rng.chance(0.3)) world.listRefusing(world.newAddress());
+    const disturbedMs = rng.pick([0, rng.between(0, 6000)]);
+    world.discovery.disturb(rng.pick(discoveryFaults), disturbedMs);
+    const keepsAddresses = rng.chance(0.5);
+    for (const victim of victims) {
+      await world.sleep(rng.spread(1, 2000));
+      world.restart(victim, keepsAddresses ? victim.address : world.newAddress());
+    }
+    if (disturbedMs > 0) await world.sleep(disturbedMs + 5000);
+    await healed(world, keepsAddresses ? REPLACED_MS : OMITTED_MS, survivors);
+    world.clockOffsetMs = 0;
+    world.discovery.clear();
+  }),
+
+  /** The majority is only cut off. Whatever the others see, they must wait for it. */
+  async majoritiesCutOff(world, rng) {
+    await world.growTo(3);
+    const leader = world.leader!;
+    const voters = [leader, ...except(rng.shuffled(world.voters), [leader])];
+    const majority = voters.slice(0, Math.floor(voters.length / 2) + 1);
+    const newcomers = world.startMany(majority.length + 1);
+    const others = except(world.running, majority);
+    world.network.isolated = new Set(addressesOf(others));
+    world.network.refusesAcross = rng.chance(0.6);
+    await world.sleep(1500);
+    const sight = rng.pick(['all', 'all', 'nothing', 'failure', 'brieflyOwnSide', 'oneOmitsMajority'] as const);
+    if (sight === 'nothing') restrict(world, others, []);
+    if (sight === 'failure') for (const { address } of others) world.discovery.overrides.set(address, 'fail');
+    if (sight === 'brieflyOwnSide') restrict(world, others, others);
+    if (sight === 'oneOmitsMajority') restrict(world, except(others, newcomers.slice(0, 1)), others);
+    await world.sleep(sight === 'brieflyOwnSide' ? 11_000 : TEMPTATION_MS);
+    // Time in which lookups failed must not count once they omit the majority.
+    if (sight === 'nothing' || sight === 'failure') restrict(world, others, others);
+    await world.sleep(3000);
+    world.discovery.clear();
+    world.network.isolated = new Set();
+    world.network.refusesAcross = false;
+  },
+
+  /** A survivor that is silent may have the most data, and one that was given up joins the healed cluster. */
+  survivorsReturn: ephemeralOnly(async (world, rng) => {
+    await world.growTo(world.deployment.voters + 2);
+    const victims = blockingVoters(world, rng);
+    const late = rng.pick(except(world.running, victims));
+    await world.loseMajority(victims, [late]);
+    world.network.isolated = new Set([late.address]);
+    for (const victim of victims) world.restart(victim, victim.address);
+    await world.sleep(REPLACED_MS);
+    must(world.leader === undefined, () => `the cluster healed although ${late.id} is discovered and silent`);
+    world.discovery.omitted.add(late.address);
+    await world.serving(OMITTED_MS, except(world.running, [late]));
+    world.discovery.clear();
+    world.network.isolated = new Set();
+    await healed(world, REPLACED_MS, [late]);
+  }),
+
+  /** The only survivor is stopped. It passes its data on if it can, and otherwise does not delay a new cluster. */
+  survivorsStop: ephemeralOnly(async (world, rng) => {
+    await world.growTo(3);
+    const [survivor, ...victims] = rng.shuffled(world.running) as [Instance, ...Instance[]];
+    const keepsAddresses = rng.chance(0.5);
+    await world.loseMajority(victims, keepsAddresses ? [] : [survivor]);
+    await world.sleep(rng.between(0, 5000));
+    for (const victim of victims) world.restart(victim, keepsAddresses ? victim.address : world.newAddress());
+    await world.sleep(keepsAddresses ? 1500 : 600);
+    if (!keepsAddresses) world.start();
+    await world.stop([survivor], { leave: true });
+    await healed(world, 6000, keepsAddresses ? [] : world.running.filter(({ events }) => events.has('cluster_formed')));
+    await world.growTo(3);
+  }),
+
+  /** Instances keep crashing, also while they heal the cluster. Any data may be lost, but nothing may go backward. */
+  crashLoops: ephemeralOnly(async (world, rng) => {
+    await world.growTo(3);
+    world.expectChaos();
+    const endsAt = world.agenda.now + 20_000;
+    const crash = async (victim: Instance): Promise<void> => {
+      world.crash(victim);
+      world.listRefusing(victim.address);
+      await world.sleep(rng.spread(100, 4000));
+      world.discovery.extra.delete(victim.address);
+      world.restart(victim, rng.chance(0.8) ? victim.address : world.newAddress());
+    };
+    const restarts: Promise<void>[] = [];
+    world.onForming = (instance) => {
+      if (!rng.chance(0.2)) return;
+      world.agenda.after(rng.spread(1, 300), () => instance.state === 'down' || restarts.push(crash(instance)));
+    };
+    while (world.agenda.now < endsAt) {
+      restarts.push(...rng.some(world.running, 0.5).map(crash));
+      await world.sleep(rng.between(500, 8000));
+    }
+    world.onForming = undefined;
+    await world.sleep(300);
+    await Promise.all(restarts);
+    await world.serving(2 * OMITTED_MS);
+    world.endChaos();
+  }),
+
+  /** The second of two instances crashes and stays in discovery. */
+  secondInstancesCrash: ephemeralOnly(async (world, rng) => {
+    while (world.running.length > 1) await world.stop([rng.pick(world.running)], { leave: true });
+    const [first] = world.running as [Instance];
+    const second = world.start();
+    await world.ready([second]);
+    await world.sleep(rng.between(0, 1000));
+    world.crash(second);
+    world.listRefusing(second.address);
+    await first.node.propose(Uint8Array.of(1), { timeoutMs: 1500 });
+    world.discovery.clear();
+    await world.growTo(3);
+  }),
+};
