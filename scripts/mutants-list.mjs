@@ -9,6 +9,7 @@ import { join, resolve } from 'node:path';
  * @property {string} find
  * @property {string} replace
  * @property {string[]} [tests] The tests that should fail. Defaults to the package's tests.
+ * @property {string} [title] A pattern that limits `tests` to those with a matching title.
  */
 
 const root = resolve(import.meta.dirname, '..');

@@ -125,9 +125,9 @@ function simulate(level = 'node', seeds = values.seeds) {
  * @param {string} tier
  */
 function failing(mutant, tier) {
-  const failed = runTests(testsOf(mutant), tier);
+  const failed = runTests(testsOf(mutant), tier, mutant.title);
   if (failed === undefined) return undefined;
-  toVerify.set(failed.file, tier);
+  toVerify.set(`${failed.file} ${mutant.title}`, { file: failed.file, tier, title: mutant.title });
   return `${failed.file.replace(/.*\//, '')}: ${failed.what}`;
 }
 
@@ -137,25 +137,25 @@ const verified = new Set();
 
 /** Tests can time out on a busy machine, so verify that each test that killed a mutant passes without it. */
 function verifyTests() {
-  for (const [file, tier] of toVerify) {
-    const failed = verified.has(file) ? undefined : runTests([file], tier);
+  for (const [key, { file, tier, title }] of toVerify) {
+    const failed = verified.has(key) ? undefined : runTests([file], tier, title);
     if (failed !== undefined) throw new Error(`a test fails without any mutant: ${file}: ${failed.what}`);
-    verified.add(file);
+    verified.add(key);
   }
   toVerify.clear();
 }
 
 function simulateOnFiles() {
-  return runTests(['packages/testkit/test/simulator/own-storage.long.test.ts', '--testNamePattern=in files'], 'slow')
-    ?.what;
+  return runTests(['packages/testkit/test/simulator/own-storage.long.test.ts'], 'slow', 'in files')?.what;
 }
 
 /**
  * Returns the file and message of the first failed test, or undefined if all tests pass.
  * @param {string[]} paths
  * @param {string} tier
+ * @param {string} [title]
  */
-function runTests(paths, tier) {
+function runTests(paths, tier, title) {
   const files = testFiles
     .filter((file) => tierOf(file) === tier && paths.some((path) => file.includes(path)))
     // Skip the power-loss tests: they are slow, and simulated disk faults kill the same mutants.
@@ -168,11 +168,11 @@ function runTests(paths, tier) {
     'run',
     '--passWithNoTests',
     '--bail=1',
+    ...(title === undefined ? [] : [`--testNamePattern=${title}`]),
     // Only the mutated file changes between runs, and transforming the others would take most of the time.
     '--experimental.fsModuleCache',
     `--experimental.fsModuleCachePath=${join(copy, 'reports/modules')}`,
     ...files,
-    ...paths.filter((path) => path.startsWith('-')),
   ]);
   return status === 0
     ? undefined

@@ -28,9 +28,7 @@ test("every /internal export is used by another package's source", () => {
   const paths = repositoryFiles().filter((path) => /^(proto|(packages|apps)\/[^/]+)\/src\/.*\.tsx?$/.test(path));
   const unused = unusedExports(new Map(paths.map((path) => [path, read(path)])));
   // The build adds the import of this one; see scripts/bundle-library.mjs.
-  expect(unused).toContain('core requireCoreVersion');
-  const allowed = new Set(['core requireCoreVersion', 'member AutopilotOptions']);
-  expect(unused.filter((name) => !allowed.has(name))).toEqual([]);
+  expect(unused).toEqual(['core requireCoreVersion']);
 });
 
 test('counts imports and re-exports of the right package as uses', () => {

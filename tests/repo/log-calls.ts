@@ -20,8 +20,8 @@ export function logCalls(path: string, text: string): LogCall[] {
     if (at < 0) return;
     const [level = '', ...rest] = args.slice(at);
     const last = rest.at(-1) ?? '';
-    // Some wrappers take the event name right after the level, and the error last.
-    const event = (last.startsWith('{') ? /\bevent: '(\w+)'/.exec(last) : /^'(\w+)',/.exec(rest.join()))?.[1];
+    // Some wrappers take the event name right after the level, and the error or further fields last.
+    const event = (/\bevent: '(\w+)'/.exec(last) ?? /^'(\w+)',/.exec(rest.join()))?.[1];
     const isForwarded = /\bfields\b|\{ event[ ,]/.test(last);
     const isSerious = !/^'(debug|info)'$/.test(level) && !isForwarded;
     const quotesError = /\berror\.message|\(error\)/.test(rest.join());

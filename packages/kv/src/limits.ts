@@ -60,3 +60,9 @@ export function checkValueBytes(bytes: number, limits: KvLimits): void {
     throw new InvalidArgumentError(`the value is too large: ${bytes} bytes (the limit is ${limits.maxValueBytes})`);
   }
 }
+
+/** The lock whose lease tells the age of a cluster that has a predecessor. See `state-machine/lock-delay.ts`. */
+export const markerLock = '__recovery';
+
+/** Limits the delay for a holder that may not exist. A holder that the cluster knows of gets its whole TTL. */
+export const maxDelayMs = 60_000;

@@ -1,6 +1,6 @@
 /** @internal What raft-server and @raft/embedded share. Not covered by compatibility guarantees. */
 export { generateNodeId, resolveAutopilotSettings } from './autopilot/api.js';
-export type { Autopilot, AutopilotOptions, AutopilotSettings, StartAutopilot } from './autopilot/api.js';
+export type { Autopilot, AutopilotSettings, StartAutopilot } from './autopilot/api.js';
 export { loadAutopilot } from './autopilot/load.js';
 export type { HandoverOptions } from './handover.js';
 export { startMember } from './member.js';

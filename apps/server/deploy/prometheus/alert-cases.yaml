@@ -249,6 +249,18 @@ tests:
         exp_samples:
           - { labels: '{alertname="RaftTwoClusters", job="raft"}', value: 1 }
       - { expr: *firing, eval_time: 10m, exp_samples: [] }
+  - name: a cluster heals
+    interval: 15s
+    input_series:
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x100' }
+      - { series: 'raft_data_losses_total{job="raft", instance="a"}', values: '0x10 1x90' }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 2m, exp_samples: [] }
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="RaftDataLost", job="raft"}', value: 1 }
+      - { expr: *firing, eval_time: 20m, exp_samples: [] }
   - name: a job is late briefly, then overdue until it runs again
     interval: 15s
     input_series:

@@ -42,6 +42,11 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'The instances of {{ $labels.job }} form more than one cluster, and each grants its own locks. Stop all but one cluster; the logs list the addresses.'
+      - alert: RaftDataLost
+        expr: max by (job) (increase(raft_data_losses_total[15m])) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.job }} was healed or replaced after losing its majority, so acknowledged writes may be missing. Find out why the instances crashed.'
       - alert: RaftNodeDown
         expr: up == 0 and on (job) raft:cluster:expected
         for: 1m

@@ -2,7 +2,7 @@ import { type CallOptions, type LogIndex, onAbort } from '@raft/core';
 import { kvV1 } from '@raft/proto';
 import type { ServiceContext } from '@raft/service/internal';
 import { toBytes } from '../bytes.js';
-import { markerLock } from '../state-machine/lock-delay.js';
+import { markerLock } from '../limits.js';
 import type { StoreAnswer, StoreResult } from '../types.js';
 import type { EncodedResult } from './extension.js';
 import type { StoreNode } from './node.js';

@@ -6,14 +6,9 @@
 // age of the cluster. Servers apply the delay to their responses (see `server/lock-delays.ts`). No command depends on
 // it, so members of earlier versions apply the log identically.
 import type { LogIndex } from '@raft/core';
-import { defaultLeaseTtlMs } from '../limits.js';
+import { defaultLeaseTtlMs, markerLock, maxDelayMs } from '../limits.js';
 import type { StoreAnswer, StoreQuery } from '../types.js';
 import type { KvStore } from './store.js';
-
-export const markerLock = '__recovery';
-
-/** Limits the delay for a holder that may not exist. A holder that the cluster knows of gets its whole TTL. */
-export const maxDelayMs = 60_000;
 
 export function lockDelay(store: KvStore, { id, hasPredecessor }: StoreQuery & { type: 'lockDelay' }): StoreAnswer {
   const { leases, expirations } = store;

@@ -7,7 +7,7 @@ import { History, type HistoryLimits } from './history.js';
 import { type Label, LeaseLabels, unlabeled } from './lease-labels.js';
 import { type Lease, LeaseTable } from './leases.js';
 import { LockChanges } from './lock-changes.js';
-import { markerLock, maxDelayMs } from './lock-delay.js';
+import { markerLock, maxDelayMs } from '../limits.js';
 import { type KeySelection, KvMap } from './map.js';
 import type { Contents, ContentsView } from './snapshot.js';
 

@@ -1,3 +1,5 @@
+import { describeSuggestion } from '@raft/core/internal';
+import type { Suggestion } from '@raft/core/internal';
 import type { Context } from './context.js';
 import type { Report } from './report.js';
 
@@ -50,13 +52,14 @@ export class Alarms {
       const { voters, addresses } = control.raft.configuration;
       const listed = voters.map((id) => `${id} (${addresses[id]})`).join(', ');
       const what = `no leader for ${Math.round(leaderlessMs / 1000)} s: a majority of the voters ${listed} may be down, unreachable or unable to write`;
-      let advice = `the cluster heals automatically, but is waiting for ${obstacle}`;
-      if (!ephemeral)
-        advice =
-          'bring the voters back, or if their data is gone, run "raft-server storage recover" on a remaining data directory';
-      else if (settings.bootstrapExpect === 0)
-        advice = 'the cluster does not heal, because bootstrapExpect is 0; raise it and restart all instances';
-      log('error', 'majority_lost', `${what}; ${advice}`);
+      const advice = `${what}; bring the voters back, or if their data is gone, recover a remaining data directory with`;
+      const suggestion: Suggestion = { advice, program: 'raft-server', args: ['storage', 'recover'] };
+      const outlook =
+        settings.bootstrapExpect === 0
+          ? 'the cluster does not heal, because bootstrapExpect is 0; raise it and restart all instances'
+          : `the cluster heals automatically, but is waiting for ${obstacle}`;
+      if (ephemeral) log('error', 'majority_lost', `${what}; ${outlook}`);
+      else log('error', 'majority_lost', describeSuggestion(suggestion), { suggestion });
     }
     this.#hasLoggedNoLeader = isLost;
   }

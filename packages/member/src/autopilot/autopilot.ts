@@ -121,7 +121,7 @@ class Pilot implements Autopilot, MembershipManager {
     try {
       this.#step(now);
     } catch (error) {
-      log('error', 'autopilot_failed', `internal error in automatic membership: ${messageOf(error)}`, error);
+      log('error', 'autopilot_failed', `internal error in automatic membership: ${messageOf(error)}`, { error });
     }
     const isIdle = standing.isMember && handover.state === 'running';
     const delayMs = isIdle ? timing.idleMs / (standing.leader === undefined ? 2 : 10) : timing.busyMs;
@@ -197,6 +197,6 @@ function contextOf(options: AutopilotOptions, wake: () => void): Context {
       return timingOf(control.options.electionTimeoutMs);
     },
     randomId: () => Math.floor(random() * 2 ** 48),
-    log: (level, event, message, error) => logger(level, message, error === undefined ? { event } : { event, error }),
+    log: (level, event, message, fields) => logger(level, message, { event, ...fields }),
   };
 }

@@ -15,7 +15,7 @@ export interface Context {
   readonly clock: Clock;
   readonly random: Random;
   readonly randomId: () => number;
-  readonly log: (level: LogLevel, event: string, message: string, error?: unknown) => void;
+  readonly log: (level: LogLevel, event: string, message: string, fields?: object) => void;
   /** Schedules a step, because something has changed. */
   readonly wake: () => void;
 }

@@ -99,6 +99,6 @@ export class Lookups {
     failure.message = message;
     if (failure.isLogged || this.#isClosed || clock.now() - failure.since < timing.alarmMs) return;
     failure.isLogged = true;
-    log('warn', 'discovery_failed', `discovery keeps failing: ${message}`, error);
+    log('warn', 'discovery_failed', `discovery keeps failing: ${message}`, error === undefined ? {} : { error });
   }
 }

@@ -1,34 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { mayConfirm, mayPropose, outcomeOf, viewOf } from '../../src/autopilot/formation.js';
+import { mayConfirm, mayPropose, outcomeOf, sharedAddresses, viewOf } from '../../src/autopilot/formation.js';
 import type { Observation, View } from '../../src/autopilot/formation.js';
 import type { Formation, Report } from '../../src/autopilot/report.js';
-
-const ids = ['a', 'b', 'c'];
-
-/** The report of a running instance without a cluster, whose view is `ids`. */
-function report(id: string, rest: Partial<Report> = {}): Report {
-  return {
-    id,
-    address: `${id}:1`,
-    storeId: id,
-    commandVersion: 1,
-    incarnation: 1,
-    sequence: 1,
-    clusterUuid: '',
-    hasLog: false,
-    term: 0,
-    leaderAddress: '',
-    state: 'running',
-    leaves: false,
-    isUrgent: false,
-    view: ids,
-    viewId: 1,
-    formation: null,
-    confirmed: [],
-    roster: null,
-    ...rest,
-  };
-}
+import { byAddress, ids, report, survivor } from './reports.js';
 
 function formationOf(voters: string[], learners: string[] = []): Formation {
   const founders = [...voters, ...learners].map((id) => ({
@@ -37,21 +11,66 @@ function formationOf(voters: string[], learners: string[] = []): Formation {
     viewId: 1,
     isVoter: voters.includes(id),
   }));
-  return { clusterUuid: 'ours', index: 1, commandVersion: 1, founders };
+  return { clusterUuid: 'ours', index: 1, commandVersion: 1, founders, predecessor: '', heals: false };
 }
-
-const byAddress = (...reports: Report[]): Map<string, Report> => new Map(reports.map((one) => [one.address, one]));
 
 const [a, b, c] = [report('a'), report('b'), report('c')];
 const formation = formationOf(ids);
 const rival = { ...formation, clusterUuid: 'theirs' };
 
 describe('viewOf', () => {
-  const view = (observed: Partial<Observation>, bootstrapExpect = 3): View =>
-    viewOf(
-      { self: a, discovered: ['a:1', 'b:1', 'c:1'], suspects: [], responses: byAddress(a, b, c), ...observed },
-      bootstrapExpect,
-    );
+  type Observed = Partial<Omit<Observation, 'suspects'>> & { discovered?: string[] | undefined; suspects?: string[] };
+  function view(observed: Observed, bootstrapExpect = 3): View {
+    const { discovered: lookup, suspects = [], ...rest } = { discovered: ['a:1', 'b:1', 'c:1'], ...observed };
+    const defaults = { self: a, responses: byAddress(a, b, c), failed: new Set<string>(), refusing: new Set<string>() };
+    const seen = new Map(suspects.map((address) => [address, 'old']));
+    return viewOf({ ...defaults, lookup, addresses: lookup ?? [], suspects: seen, ...rest }, bootstrapExpect);
+  }
+  const withRefusing = (...refusing: string[]) => ({
+    discovered: ['a:1', 'b:1', 'c:1', ...refusing],
+    refusing: new Set(refusing),
+  });
+
+  it('ignores addresses that refuse connections only if the instances are a majority', () => {
+    expect(view(withRefusing('d:1', 'e:1'))).toEqual({ instances: [a, b, c] });
+    expect(view(withRefusing('d:1', 'e:1', 'f:1'))).toEqual({
+      obstacle:
+        'instances at a majority of the discovered addresses; found 3, and nothing is listening on d:1, e:1, f:1',
+    });
+  });
+
+  it('does not count an address that refuses connections toward bootstrapExpect', () => {
+    expect(view(withRefusing('d:1'), 4)).toEqual({
+      obstacle: '4 instances to form a cluster (bootstrapExpect); found 3, and nothing is listening on d:1',
+    });
+  });
+
+  it('waits for an address that refuses connections if any instance has a directory', () => {
+    const responses = byAddress(a, b, report('c', { hasDirectory: true }));
+    expect(view({ ...withRefusing('d:1'), responses })).toHaveProperty('obstacle');
+  });
+
+  it('waits for a refusing address that had a cluster, unless that is the cluster to heal', () => {
+    const observed = { ...withRefusing('d:1'), suspects: ['d:1'] };
+    expect(view(observed)).toEqual({ obstacle: 'a response from d:1, which may have a cluster' });
+    expect(view({ ...observed, responses: byAddress(a, b, survivor('c', 'other')) })).toHaveProperty('obstacle');
+    expect(view({ ...observed, responses: byAddress(a, b, survivor('c', 'old')) })).toHaveProperty('instances');
+  });
+
+  it('leaves out an instance that cannot be reached at the address that it advertises', () => {
+    const observed = { responses: byAddress(a, b).set('c:1', { ...c, address: 'x:1' }), failed: new Set(['x:1']) };
+    expect(view(observed, 2)).toEqual({ instances: [a, b] });
+    expect(view(observed)).toEqual({ obstacle: 'a response from node c at x:1, the address that it advertises' });
+  });
+
+  it('counts survivors, also while they are stopping', () => {
+    const stopping = survivor('c', 'old', { state: 'stopping' });
+    expect(view({ responses: byAddress(a, b, stopping) })).toEqual({ instances: [a, b, stopping] });
+  });
+
+  it('does not heal a cluster if bootstrapExpect is 0', () => {
+    expect(view({ responses: byAddress(a, b, survivor('c', 'old')) }, 0)).toHaveProperty('obstacle');
+  });
 
   it('returns all instances sorted by id, even more than expected', () => {
     expect(view({ discovered: ['c:1', 'a:1', 'b:1'] }, 2)).toEqual({ instances: [a, b, c] });
@@ -76,11 +95,14 @@ describe('viewOf', () => {
     expect(view({ discovered: ['a:1', 'b:1'], suspects: ['c:1'] }, 2)).toEqual({ instances: [a, b] });
   });
 
-  it.each([{ hasLog: true }, { clusterUuid: 'theirs' }])('waits for the cluster of any instance with %o', (rest) => {
-    expect(view({ responses: byAddress(a, b, c, report('d', rest)) })).toEqual({
-      obstacle: 'a leader of the existing cluster at d:1',
-    });
-  });
+  it.each([{ hasLog: true, leaderAddress: 'e:1' }, { hasLog: true, hasDirectory: true }, { clusterUuid: 'theirs' }])(
+    'waits for the cluster of any instance with %o',
+    (rest) => {
+      expect(view({ responses: byAddress(a, b, c, report('d', rest)) })).toEqual({
+        obstacle: 'a leader of the existing cluster at d:1',
+      });
+    },
+  );
 
   it('never forms a cluster if bootstrapExpect is 0', () => {
     expect(view({}, 0)).toEqual({ obstacle: 'an existing cluster, because bootstrapExpect is 0' });
@@ -104,7 +126,24 @@ describe('viewOf', () => {
   });
 });
 
+describe('sharedAddresses', () => {
+  it('follows the lookups of instances without a leader, and no others', () => {
+    const responses = byAddress(
+      report('a', { discovered: ['b:1'] }),
+      report('b', { discovered: ['a:1', 'c:1'] }),
+      survivor('c', 'theirs', { discovered: ['d:1'], leaderAddress: 'd:1' }),
+      report('e', { discovered: ['f:1'] }),
+    );
+    expect(sharedAddresses(['a:1'], responses)).toEqual(['a:1', 'b:1', 'c:1']);
+  });
+});
+
 describe('mayPropose', () => {
+  it('allows only the best survivor if there is one', () => {
+    const instances = [a, survivor('b', 'old'), survivor('c', 'old', { lastIndex: 11 })];
+    expect(instances.map((self) => mayPropose(self, instances))).toEqual([false, false, true]);
+  });
+
   it('allows only the instance with the lowest id', () => {
     expect([a, b, c].map((self) => mayPropose(self, [a, b, c]))).toEqual([true, false, false]);
   });

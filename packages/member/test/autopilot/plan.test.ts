@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { hasJoined, mayStop, planOf, successorOf } from '../../src/autopilot/plan.js';
+import { hasJoined, mayStop, planOf, successorOf, withCaretakers } from '../../src/autopilot/plan.js';
 import type { Member, Situation } from '../../src/autopilot/plan.js';
 
 type Trait = Partial<Member>;
@@ -11,6 +11,7 @@ const lagging: Trait = { isCurrent: false, isStable: false };
 const unstable: Trait = { isStable: false };
 const stopping: Trait = { intent: 'stop' };
 const leaving: Trait = { intent: 'leave' };
+const retiring: Trait = { intent: 'retire', isDraining: true };
 const urgent: Trait = { isUrgent: true };
 const fixed: Trait = { isAutomatic: false };
 
@@ -22,6 +23,7 @@ function voter(id: string, ...traits: Trait[]): Member {
     isAutomatic: true,
     intent: 'stay',
     isUrgent: false,
+    isDraining: false,
     isResponsive: true,
     isDead: false,
     isExpired: false,
@@ -38,7 +40,7 @@ const [a, b, c, d, e] = [leader('a'), voter('b'), voter('c'), voter('d'), voter(
 const [x, y] = [learner('x'), learner('y')];
 
 function situation(members: Member[], rest: Partial<Situation> = {}): Situation {
-  return { members, targetVoters: 3, hasApplicants: false, ...rest };
+  return { members, targetVoters: 3, hasApplicants: false, expectsApplicants: false, ...rest };
 }
 
 /** The ids in each part of the plan. Omits empty parts. */
@@ -50,6 +52,19 @@ function plan(members: Member[], rest?: Partial<Situation>): Record<string, stri
 describe('planOf', () => {
   it('changes nothing in a healthy cluster that has its target of voters', () => {
     expect(plan([a, b, c, x])).toEqual({});
+  });
+
+  describe('with members whose jobs are still running', () => {
+    it('demotes them instead of removing them, even without a successor', () => {
+      expect(plan([a, voter('b', retiring), voter('c', retiring)])).toEqual({ demote: ['b', 'c'] });
+      expect(plan([a, b, c, learner('x', retiring)])).toEqual({});
+    });
+
+    it('lets them keep the cluster running if no other member stays', () => {
+      const last = [leader('a', leaving), learner('x', retiring)];
+      expect(plan([...withCaretakers(last)])).toEqual({ promote: ['x'] });
+      expect(plan([...withCaretakers([...last, y])])).toEqual({ promote: ['y'] });
+    });
   });
 
   describe('with learners', () => {

@@ -1,0 +1,42 @@
+import { describe, expect, it } from 'vitest';
+import { chooseCluster } from '../../src/autopilot/joining.js';
+import type { Report } from '../../src/autopilot/report.js';
+import { byAddress, report, survivor } from './reports.js';
+
+const member = (id: string, cluster: string, rest: Partial<Report> = {}): Report =>
+  survivor(id, cluster, { leaderAddress: `${id}:1`, ...rest });
+
+/** What instance `z` chooses if it has discovered itself, `reports` and the addresses that have not responded yet. */
+function choose(reports: Report[], pending: string[] = []): [string, boolean] | undefined {
+  const responses = byAddress(...reports);
+  const discovered = ['z:1', ...responses.keys(), ...pending];
+  const choice = chooseCluster({ self: report('z'), discovered, responses, failed: new Set() });
+  return choice && [choice.member.clusterUuid, choice.isCertain];
+}
+
+describe('chooseCluster', () => {
+  it('joins the cluster that has a majority of the addresses, without waiting for the others', () => {
+    expect(choose([member('a', 'own'), member('b', 'own')], ['x:1'])).toEqual(['own', true]);
+  });
+
+  it('does not join the first cluster that responds', () => {
+    expect(choose([member('x', 'foreign', { discovered: ['z:1'] })], ['a:1', 'b:1'])).toBeUndefined();
+  });
+
+  it('waits if two clusters have as many addresses, or the larger one has no leader', () => {
+    expect(choose([member('x', 'foreign'), member('a', 'own')])).toBeUndefined();
+    expect(choose([member('x', 'foreign'), survivor('a', 'own'), survivor('b', 'own')])).toBeUndefined();
+  });
+
+  it.each([
+    ['this instance', ['z:1'], true],
+    ['most of the same addresses', ['a:1', 'b:1', 'c:1'], true],
+    ['other addresses', ['a:1', 'x:1', 'y:1'], false],
+  ])('is certain of a minority cluster only by its lookups, which return %s', (_, discovered, isCertain) => {
+    expect(choose([member('a', 'one', { discovered }), report('b'), report('c')])).toEqual(['one', isCertain]);
+  });
+
+  it('trusts a cluster of an earlier release, which shares no lookups', () => {
+    expect(choose([member('a', 'one', { lastIndex: 0 }), report('b'), report('c')])).toEqual(['one', true]);
+  });
+});
