@@ -1,5 +1,5 @@
 import { startNode } from '@raft/core';
-import type { Address, LogLevel } from '@raft/core';
+import type { Address, Logger, LogLevel } from '@raft/core';
 import { kvService, KvStateMachine } from '@raft/kv';
 import { generateNodeId, loadAutopilot } from '@raft/member/internal';
 import { memoryStorage } from '@raft/storage-memory';
@@ -15,10 +15,11 @@ const token = 'the-token-of-this-cluster';
 
 function group() {
   const addresses = new Set<Address>();
-  const lines: { readonly level: LogLevel; readonly message: string }[] = [];
+  const lines: { readonly level: LogLevel; readonly message: string; readonly event: unknown }[] = [];
   async function start({ clusterToken = token, bootstrapExpect = 3 } = {}) {
     const id = generateNodeId();
-    const logger = (level: LogLevel, message: string): void => void lines.push({ level, message: `${id}: ${message}` });
+    const logger: Logger = (level, message, fields) =>
+      void lines.push({ level, message: `${id}: ${message}`, event: fields?.['event'] });
     const secret = { tokens: [clusterToken] };
     const transport = tcpTransport({
       nodeId: id,
@@ -60,7 +61,7 @@ function group() {
 }
 
 describe('automatic membership over TCP', () => {
-  it('passes the cluster from blue to green instances, and logs no warning', async () => {
+  it('passes the cluster from blue to green instances, and warns only when it begins and ends', async () => {
     const { startReady, lines } = group();
     const blue = await startReady(3);
     const { clusterUuid } = blue[0]!.node.status();
@@ -76,7 +77,8 @@ describe('automatic membership over TCP', () => {
       autopilot: { phase: 'member', otherClusters: 0, members: { length: 3 } },
     });
     await Promise.all(green.map(({ close }) => close()));
-    expect(lines.filter(({ level }) => level === 'warn' || level === 'error')).toEqual([]);
+    const warnings = lines.filter(({ level }) => level === 'warn' || level === 'error').map(({ event }) => event);
+    expect(warnings).toEqual(['cluster_formed', 'cluster_formed', 'cluster_formed', 'last_member_stopped']);
   });
 
   it('refuses an instance that has another cluster token, and says why', async () => {

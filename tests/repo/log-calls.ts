@@ -21,7 +21,8 @@ export function logCalls(path: string, text: string): LogCall[] {
     const [level = '', ...rest] = args.slice(at);
     const last = rest.at(-1) ?? '';
     // Some wrappers take the event name right after the level, and the error or further fields last.
-    const event = (/\bevent: '(\w+)'/.exec(last) ?? /^'(\w+)',/.exec(rest.join()))?.[1];
+    const isWrapper = !last.startsWith('{') || rest.length > 2;
+    const event = (isWrapper ? /^'(\w+)',/.exec(rest.join()) : /\bevent: '(\w+)'/.exec(last))?.[1];
     const isForwarded = /\bfields\b|\{ event[ ,]/.test(last);
     const isSerious = !/^'(debug|info)'$/.test(level) && !isForwarded;
     const quotesError = /\berror\.message|\(error\)/.test(rest.join());

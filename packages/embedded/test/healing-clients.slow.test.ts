@@ -2,6 +2,7 @@ import { defineStateMachine, type RaftError } from '@raft/core';
 import type { HistoryGoneError, KvClient } from '@raft/kv';
 import { expect, it, onTestFinished } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
+import { isLong } from '../../../tests/support/tier.js';
 import { connectCluster, joinCluster } from '../src/index.js';
 import { aborted, freePeers } from './support.js';
 
@@ -97,27 +98,30 @@ function keepWriting(write: () => Promise<unknown>): () => Promise<{ acknowledge
   };
 }
 
-it.each(['leader', 'follower'])('clients and jobs carry on when a cluster heals from its %s', async (role) => {
-  const { survivor, remote, loseMajority } = await startCluster(role);
-  const checks = await Promise.all([useClient(survivor, 'embedded'), useClient(remote, 'remote')]);
-  await survivor.app.propose(['add'], limits);
-  const increment = (kv: KvClient, key: string) => () => kv.increment(key, 1, limits);
-  const stops = [
-    keepWriting(increment(survivor.kv, 'a')),
-    keepWriting(increment(remote.kv, 'b')),
-    keepWriting(() => survivor.app.propose(['add'], limits)),
-  ];
-  await expect.poll(() => remote.kv.get('b'), patiently).toBeDefined();
+it.each(isLong ? ['leader', 'follower'] : ['follower'])(
+  'clients and jobs carry on when a cluster heals from its %s',
+  async (role) => {
+    const { survivor, remote, loseMajority } = await startCluster(role);
+    const checks = await Promise.all([useClient(survivor, 'embedded'), useClient(remote, 'remote')]);
+    await survivor.app.propose(['add'], limits);
+    const increment = (kv: KvClient, key: string) => () => kv.increment(key, 1, limits);
+    const stops = [
+      keepWriting(increment(survivor.kv, 'a')),
+      keepWriting(increment(remote.kv, 'b')),
+      keepWriting(() => survivor.app.propose(['add'], limits)),
+    ];
+    await expect.poll(() => remote.kv.get('b'), patiently).toBeDefined();
 
-  await loseMajority();
-  const healedAt = survivor.node.status().snapshotIndex;
-  const [a, b, app] = await Promise.all(stops.map((stop) => stop()));
-  const count = async (key: string) => Number(Buffer.from((await remote.kv.get(key, limits))!.value).toString());
-  // An acknowledged write may be lost, but a write that was reported as not applied must be absent.
-  expect(await count('a')).toBeLessThanOrEqual(a!.acknowledged + a!.unknown);
-  expect(await count('b')).toBeLessThanOrEqual(b!.acknowledged + b!.unknown);
-  const total = await survivor.app.propose(['add'], limits);
-  expect(total).toBeGreaterThanOrEqual(2);
-  expect(total - 2).toBeLessThanOrEqual(app!.acknowledged + app!.unknown);
-  await Promise.all(checks.map((check) => check(healedAt)));
-});
+    await loseMajority();
+    const healedAt = survivor.node.status().snapshotIndex;
+    const [a, b, app] = await Promise.all(stops.map((stop) => stop()));
+    const count = async (key: string) => Number(Buffer.from((await remote.kv.get(key, limits))!.value).toString());
+    // An acknowledged write may be lost, but a write that was reported as not applied must be absent.
+    expect(await count('a')).toBeLessThanOrEqual(a!.acknowledged + a!.unknown);
+    expect(await count('b')).toBeLessThanOrEqual(b!.acknowledged + b!.unknown);
+    const total = await survivor.app.propose(['add'], limits);
+    expect(total).toBeGreaterThanOrEqual(2);
+    expect(total - 2).toBeLessThanOrEqual(app!.acknowledged + app!.unknown);
+    await Promise.all(checks.map((check) => check(healedAt)));
+  },
+);

@@ -35,6 +35,17 @@ it('reports the new history as the cause of a read that fails because the cluste
   expect(await historyId()).not.toBe(before);
 });
 
+it('does not return the result of a read that began in another history', async () => {
+  const { node, send, install, historyId } = startServer();
+  const before = await historyId();
+  node.onRead = async () => {
+    install('second');
+    return { type: 'get', found: undefined } as never;
+  };
+  const { error } = await send({ get: { key: Buffer.from('k') }, historyId: before });
+  expect(error).toMatchObject({ code: 'RAFT_HISTORY_CHANGED', historyId: await historyId() });
+});
+
 it('does not name its history to a client of another one while it may be outdated', async () => {
   const { node, raft, send } = startServer();
   const code = async () => (await send({ status: {}, historyId: 1 })).error?.code;

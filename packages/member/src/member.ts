@@ -69,7 +69,11 @@ export async function startMember(options: MemberOptions): Promise<Member> {
     // Stop the node first, so that the autopilot does not report the canceled lookup.
     const stopping = stopNode();
     stopped.abort();
-    await stopping.finally(() => transport.close());
+    try {
+      await stopping;
+    } finally {
+      await transport.close();
+    }
   };
   let failure: RaftError | undefined;
   node.on('fatal', ({ error: fatal }) => {

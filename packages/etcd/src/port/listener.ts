@@ -120,7 +120,7 @@ export async function openListener(
   const calls = () => [...connections.values()].flatMap((connection) => [...connection.calls]);
 
   return {
-    address: listener.address!,
+    address: listener.address,
     async close() {
       timer.cancel();
       router.isStopping = true;

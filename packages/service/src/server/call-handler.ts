@@ -114,12 +114,13 @@ export function callHandler(
       };
       call.oncancel = oncancel;
     }
+    // The cluster may heal while a read waits. Its result or error would then belong to a history that the client lacks.
+    const checksAgain = historyId !== undefined && historyId !== 0 && route.kind === 'read';
     const fail = (error: unknown): void => {
       const mayHaveStarted = route.kind === 'command' || (route.kind === 'change' && !(error instanceof DecodeError));
       if (mayHaveStarted) return respondError(call, context.changeError(error));
       try {
-        // The cluster may have healed during a long poll. The error would then describe a history that the client lacks.
-        if (historyId !== undefined && historyId !== 0 && route.kind === 'read') context.history.check(historyId);
+        if (checksAgain) context.history.check(historyId);
         respondError(call, error);
       } catch (changed) {
         respondError(call, changed);
@@ -128,6 +129,7 @@ export function callHandler(
     const deliver = (reply: unknown): void => {
       if (received.isCanceled) return;
       try {
+        if (checksAgain) context.history.check(historyId);
         if (reply !== discarded) call.respond(route.encode(reply));
         else if (route.reread === undefined) throw resultDiscarded();
         else route.reread(body, options).then(deliver, fail);

@@ -87,6 +87,9 @@ export class HistoryStage implements Stage {
 
   /** Records the log indexes in the response to a request that was sent in `history`. */
   #observe(request: PreparedRequest, answer: Answer, history: History): void {
+    // The client's own lease writes need no session, so the cluster may apply them after it has healed. Their indexes
+    // never reach the application, and would make those of the new history look ambiguous.
+    if (request.needsLeader === true && !history.isCurrent) return;
     const seen = this.#seen;
     seen.history = history;
     if (request instanceof Batch) {
