@@ -11,6 +11,8 @@ export class Alarms {
   #wait: { readonly reason: string; readonly since: number } | undefined;
   #loggedReason = '';
   #waitingSince: number | undefined;
+  #checkedAt = 0;
+  #resumedAt = 0;
   #hasLoggedStall = false;
   #hasLoggedNoLeader = false;
 
@@ -44,9 +46,13 @@ export class Alarms {
     );
   }
 
-  /** `leaderlessMs` is how long a node with data has been without a leader. `obstacle` keeps it from healing. */
-  checkLeader(leaderlessMs: number, obstacle: string): void {
+  /** `ledAt` is since when a node with data has been without a leader. `obstacle` keeps it from healing. */
+  checkLeader(ledAt: number, obstacle: string, now: number): void {
     const { control, ephemeral, log, settings, timing } = this.#context;
+    // A process that was paused has not looked for a leader in the meantime.
+    if (now - this.#checkedAt > timing.deadMs) this.#resumedAt = now;
+    this.#checkedAt = now;
+    const leaderlessMs = now - Math.max(ledAt, this.#resumedAt);
     const isLost = leaderlessMs >= timing.alarmMs;
     if (isLost && !this.#hasLoggedNoLeader) {
       const { voters, addresses } = control.raft.configuration;

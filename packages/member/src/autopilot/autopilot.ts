@@ -43,7 +43,7 @@ class Pilot implements Autopilot, MembershipManager {
     const survey = new Survey(context, contacts, lookups, members);
     const seeker = new Seeker(context, contacts, survey);
     const standing = new Standing(context, members, () => new Leader(context, contacts, lookups, members));
-    const handover = new Handover(context, contacts, members, seeker);
+    const handover = new Handover(context, contacts, lookups, members, seeker);
     const alarms = new Alarms(context);
     this.#parts = { context, alarms, contacts, handover, lookups, members, seeker, standing, survey };
     this.#exchange = new Exchange(this.#parts);
@@ -144,7 +144,7 @@ class Pilot implements Autopilot, MembershipManager {
     contacts.prune();
     members.prune();
     if (handover.state !== 'running') return handover.step(leaderAddress, standing.ledAt, now);
-    alarms.checkLeader(seeker.hasLog && !seeker.isForming ? now - standing.ledAt : 0, seeker.waitingFor);
+    alarms.checkLeader(seeker.hasLog && !seeker.isForming ? standing.ledAt : now, seeker.waitingFor, now);
     alarms.checkProgress(standing.isMember ? undefined : waitingFor(this.#parts), now);
   }
 

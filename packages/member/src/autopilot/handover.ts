@@ -2,6 +2,7 @@ import type { Address } from '@raft/core';
 import type { HandoverOptions } from './api.js';
 import type { Contacts } from './contacts.js';
 import type { Context } from './context.js';
+import type { Lookups } from './lookups.js';
 import type { Members } from './members.js';
 import type { Report, RunState } from './report.js';
 import type { Seeker } from './seeker.js';
@@ -19,6 +20,7 @@ export class Handover {
   state: RunState = 'running';
   readonly #context: Context;
   readonly #contacts: Contacts;
+  readonly #lookups: Lookups;
   readonly #members: Members;
   readonly #seeker: Seeker;
   #leaves: boolean;
@@ -26,9 +28,10 @@ export class Handover {
   #ending: Ending | undefined;
   #mayStop = false;
 
-  constructor(context: Context, contacts: Contacts, members: Members, seeker: Seeker) {
+  constructor(context: Context, contacts: Contacts, lookups: Lookups, members: Members, seeker: Seeker) {
     this.#context = context;
     this.#contacts = contacts;
+    this.#lookups = lookups;
     this.#members = members;
     this.#seeker = seeker;
     this.#leaves = context.ephemeral;
@@ -79,41 +82,43 @@ export class Handover {
     const { startedAt, timeoutMs, resolve } = this.#ending;
     const { voters } = control.raft.configuration;
     const stopped = voters.filter((voter) => this.#members.hasStopped(voter));
-    const mayHeal = this.#mayHeal();
-    const isDown = voters.length > 0 && 2 * stopped.length >= voters.length && !mayHeal;
+    const successor = this.#successor();
+    const isDown = voters.length > 0 && 2 * stopped.length >= voters.length && successor !== 'running';
     const isOutside = this.#seeker.clusterUuid === '' && control.raft.lastIndex === 0 && !this.#seeker.isForming;
     let obstacle: string | undefined;
     // An earlier refusal may have come from a process that has since been restarted with discovery.
     if (leaderAddress !== undefined && this.#contacts.lacksAutopilot(leaderAddress, startedAt))
       obstacle = 'the leader is not running with discovery';
     // Time without a leader before the call does not count: this process may have been blocked, or an election due.
-    else if (now - Math.max(ledAt, startedAt) >= timing.deadMs && !mayHeal) obstacle = 'there is no leader';
+    else if (now - Math.max(ledAt, startedAt) >= timing.deadMs && successor === undefined)
+      obstacle = 'there is no leader';
     else if (now - startedAt >= timeoutMs) obstacle = `it did not finish within ${timeoutMs} ms`;
     if (!this.#mayStop && !isDown && !isOutside && obstacle === undefined) return;
 
-    this.#log(voters.includes(id), this.#mayStop || isDown ? undefined : obstacle);
+    this.#log(voters.includes(id), leaderAddress !== undefined, this.#mayStop || isDown ? undefined : obstacle);
     // Tell everyone that the connections are about to close on purpose, and that there is nothing to wait for.
     this.state = 'stopped';
     const known = [...this.#members.addresses, ...this.#contacts.responses().keys(), leaderAddress ?? []].flat();
     void Promise.all([...new Set(known)].map((address) => this.#contacts.send(address, timing.searchMs))).then(resolve);
   }
 
-  /** Whether this instance has data that it could pass on to a running instance by healing the cluster. */
-  #mayHeal(): boolean {
-    const { ephemeral, settings } = this.#context;
-    if (!ephemeral || settings.bootstrapExpect === 0 || !this.#seeker.hasLog) return false;
-    return [...this.#contacts.responses().values()].some(({ hasLog, state }) => !hasLog && state === 'running');
+  /** Whether there is an instance to which this one could pass its data by healing the cluster, or may soon be. */
+  #successor(): 'running' | 'possible' | undefined {
+    const { address: own, ephemeral, settings } = this.#context;
+    if (!ephemeral || settings.bootstrapExpect === 0 || !this.#seeker.hasLog) return undefined;
+    const responses = this.#contacts.responses();
+    if ([...responses.values()].some(({ hasLog, state }) => !hasLog && state === 'running')) return 'running';
+    return this.#lookups.latest?.some((address) => address !== own && !responses.has(address)) ? 'possible' : undefined;
   }
 
-  #log(isVoter: boolean, obstacle: string | undefined): void {
+  #log(isVoter: boolean, hasLeader: boolean, obstacle: string | undefined): void {
     const { control, ephemeral, id, log } = this.#context;
     const isLast = isVoter && control.raft.configuration.voters.every((one) => one === id);
+    const lost = "the cluster's data is lost";
     if (ephemeral && isLast)
-      log(
-        'warn',
-        'last_member_stopped',
-        "stopping the last member of an ephemeral cluster; the cluster's data is lost",
-      );
+      log('warn', 'last_member_stopped', `stopping the last member of an ephemeral cluster; ${lost}`);
+    else if (ephemeral && obstacle !== undefined && !hasLeader && this.#seeker.hasLog)
+      log('error', 'handover_failed', `stopping while there is no leader; unless another member is running, ${lost}`);
     else if (obstacle !== undefined && this.#leaves && isVoter)
       log('warn', 'handover_failed', `stopping without having handed over this node's vote: ${obstacle}`);
     else if (this.#leaves) log('info', 'handover_done', 'leaving the cluster');

@@ -16,7 +16,7 @@ export interface Candidates {
 export interface Choice {
   /** A member of the cluster that knows its leader. */
   readonly member: Report;
-  /** False if the cluster has only a minority of the addresses, and its own lookups return other ones. */
+  /** False if the cluster's own lookups return other addresses than those of this instance. */
   readonly isCertain: boolean;
 }
 
@@ -33,12 +33,14 @@ export function chooseCluster({ self, discovered, responses, failed }: Candidate
   const chosen = members.filter(({ clusterUuid }) => clusterUuid === first);
   const member = chosen.find(({ leaderAddress }) => leaderAddress !== '');
   if (member === undefined) return undefined;
-  if (2 * sizeOf(first) > others.length) return { member, isCertain: true };
-  if (others.some((address) => !responses.has(address) && !failed.has(address))) return undefined;
+  const hasMajority = 2 * sizeOf(first) > others.length;
+  if (!hasMajority && others.some((address) => !responses.has(address) && !failed.has(address))) return undefined;
   if (second !== undefined && sizeOf(second) === sizeOf(first)) return undefined;
   const theirs = new Set(chosen.flatMap((report) => report.discovered));
+  const common = discovered.filter((address) => theirs.has(address)).length;
+  // A cluster's lookups may not list this instance yet. They still return mostly the same addresses.
   const isMutual =
-    [...theirs].some(isOwn) || 2 * discovered.filter((one) => theirs.has(one)).length > discovered.length;
+    [...theirs].some(isOwn) || 2 * common > discovered.length || (hasMajority && 2 * common > theirs.size);
   // Earlier releases report neither their last index nor their addresses.
   if (isMutual || member.lastIndex === 0) return { member, isCertain: true };
   return sizeOf(first) > 0 ? { member, isCertain: false } : undefined;

@@ -168,7 +168,9 @@ export class Seeker {
     if (lastIndex > 0 && choice.member.lastIndex <= lastIndex)
       return `a restart, because ${found} is older than this instance's own`;
     this.#join(clusterUuid);
-    this.#context.log('info', 'cluster_joining', `joining cluster ${clusterUuid}, found at ${address}`);
+    const doubt = choice.isCertain ? '' : ', although it does not discover this instance; check that discover is right';
+    const message = `joining cluster ${clusterUuid}, found at ${address}${doubt}`;
+    this.#context.log(choice.isCertain ? 'info' : 'warn', 'cluster_joining', message);
     return undefined;
   }
 

@@ -16,7 +16,13 @@ function choose(reports: Report[], pending: string[] = []): [string, boolean] | 
 
 describe('chooseCluster', () => {
   it('joins the cluster that has a majority of the addresses, without waiting for the others', () => {
-    expect(choose([member('a', 'own'), member('b', 'own')], ['x:1'])).toEqual(['own', true]);
+    const lookups = { discovered: ['a:1', 'b:1'] };
+    expect(choose([member('a', 'own', lookups), member('b', 'own')], ['x:1'])).toEqual(['own', true]);
+  });
+
+  it('doubts the only other address if its cluster discovers other instances', () => {
+    expect(choose([member('x', 'foreign', { discovered: ['v:1', 'w:1', 'x:1'] })])).toEqual(['foreign', false]);
+    expect(choose([member('a', 'own', { discovered: ['a:1'] })])).toEqual(['own', true]);
   });
 
   it('does not join the first cluster that responds', () => {

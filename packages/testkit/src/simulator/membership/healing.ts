@@ -131,11 +131,15 @@ export const healings: Readonly<Record<string, Scenario>> = {
     const [survivor, ...victims] = rng.shuffled(world.running) as [Instance, ...Instance[]];
     const keepsAddresses = rng.chance(0.5);
     await world.loseMajority(victims, keepsAddresses ? [] : [survivor]);
+    if (keepsAddresses) for (const { address } of victims) world.listRefusing(address);
     await world.sleep(rng.between(0, 5000));
-    for (const victim of victims) world.restart(victim, keepsAddresses ? victim.address : world.newAddress());
-    await world.sleep(keepsAddresses ? 1500 : 600);
-    if (!keepsAddresses) world.start();
-    await world.stop([survivor], { leave: true });
+    if (!keepsAddresses) world.startMany(victims.length + 1);
+    await world.sleep(600);
+    const stopped = world.stop([survivor], { leave: true });
+    await world.sleep(rng.between(0, 6000));
+    if (keepsAddresses) for (const victim of victims) world.restart(victim, victim.address);
+    await stopped;
+    world.discovery.clear();
     await healed(world, 6000, keepsAddresses ? [] : world.running.filter(({ events }) => events.has('cluster_formed')));
     await world.growTo(3);
   }),

@@ -122,12 +122,8 @@ export const openings: Readonly<Record<string, Scenario>> = {
     const hasCluster = rng.chance(0.5);
     const one = world.startMany(Math.max(3, world.deployment.instances));
     if (hasCluster) await world.ready(one);
-    const other = world.startMany(one.length + rng.whole(0, 1));
-    if (hasCluster) {
-      await world.until('the cluster to be seen', 5000, () =>
-        other.every(({ events }) => events.has('cluster_joining')),
-      );
-    }
+    const other = world.startMany(one.length + (hasCluster ? 1 : rng.whole(0, 1)));
+    if (hasCluster) await new Promise<void>((resolve) => (world.onJoining = resolve));
     world.network.isolated = new Set(addressesOf(other));
     world.network.refusesAcross = true;
     await world.sleep(20_000);
@@ -135,10 +131,14 @@ export const openings: Readonly<Record<string, Scenario>> = {
     world.network.refusesAcross = false;
   },
 
-  /** Every lookup returns a random part of the instances. */
-  async partialAnswers(world) {
+  /** Each instance's lookups return only some of the instances: always the same ones, as from a cache, or random ones. */
+  async partialAnswers(world, rng) {
+    const instances = rng.shuffled(world.startMany(9));
     world.discovery.limit = 5;
-    await world.ready(world.startMany(9), 12_000);
+    for (const [at, instance] of instances.entries()) {
+      if (rng.chance(0.8)) restrict(world, [instance], [...instances, ...instances].slice(at + 1, at + 5));
+    }
+    await world.ready(instances, 12_000);
     world.discovery.clear();
   },
 
@@ -150,7 +150,11 @@ export const openings: Readonly<Record<string, Scenario>> = {
     world.allowedClusters++;
     world.isWriting = false;
     if (rng.chance(0.7)) await world.ready(foreign);
-    const own = world.startMany(count);
+    const own = [world.start()];
+    // The first instance discovers only itself and the stale record.
+    restrict(world, own, [...(rng.chance(0.5) ? [rng.pick(foreign)] : []), ...own]);
+    await world.sleep(rng.between(0, 3000));
+    own.push(...world.startMany(count - 1));
     const showStaleRecord = async (instances: readonly Instance[]): Promise<void> => {
       restrict(world, own, own);
       restrict(world, instances, [rng.pick(foreign), ...own]);

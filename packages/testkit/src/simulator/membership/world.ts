@@ -45,6 +45,8 @@ export class World implements Surroundings {
   hasLostRoster = false;
   /** Called when an instance logs that it has confirmed a formation. */
   onForming: ((instance: Instance) => void) | undefined;
+  /** Called when an instance logs that it has chosen a cluster to join. */
+  onJoining: (() => void) | undefined;
   readonly #rng: Rng;
   readonly #trace: Trace;
   readonly #instances: Instance[] = [];
@@ -305,6 +307,7 @@ export class World implements Surroundings {
         () => `${instance.id} gave up on a cluster that has just formed`,
       );
     if (event === 'formation_abandoned') this.count('formationsAbandoned');
+    if (event === 'cluster_joining') this.onJoining?.();
     if (event === 'cluster_forming') this.onForming?.(instance);
   }
 
