@@ -185,12 +185,15 @@ export const changes: Readonly<Record<string, Scenario>> = {
   async stopsAfterOutage(world, rng) {
     await world.growTo(3);
     const stopping = rng.pick(world.voters.filter((voter) => voter !== world.leader));
+    // A write in progress would delay the handover.
+    world.isWriting = false;
     world.network.isolated = new Set([stopping.address]);
     await world.sleep(rng.between(4500, 6000));
     const stopped = world.stop([stopping], leave);
     await world.sleep(rng.between(0, 500));
     world.network.isolated = new Set();
     await stopped;
+    world.isWriting = true;
     must(world.membership?.addresses[stopping.id] === undefined, () => `${stopping.id} stopped without leaving`);
     await world.growTo(3);
   },

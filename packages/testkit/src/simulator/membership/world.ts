@@ -265,6 +265,8 @@ export class World implements Surroundings {
 
   /** Crashes `victims`. One cluster may then form, with every acknowledged write that a survivor but `absent` has. */
   async loseMajority(victims: readonly Instance[], absent: readonly Instance[] = []): Promise<void> {
+    // The followers do not know yet that this write is committed.
+    this.#acknowledged.push(await this.leader!.node.propose(Uint8Array.of(1)));
     for (const victim of victims) this.crash(victim);
     this.allowedClusters++;
     // Let the messages in flight arrive.
