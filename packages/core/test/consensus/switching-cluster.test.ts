@@ -18,13 +18,14 @@ function switching(): Cluster {
 const fromNew = { from: '9', to: '2', term: 2, round: 1, clusterUuid: 'new' };
 
 describe('a node that expects another cluster than that of its log', () => {
-  it('neither acknowledges entries nor campaigns in its old cluster', () => {
+  it('does not acknowledge entries, vote or campaign in its old cluster', () => {
     const cluster = switching();
     const index = cluster.propose('1');
     cluster.beat('1', 3 * ELECTION_MS.max);
     expect(cluster.view('1').commitIndex).toBe(index - 1);
     expect(cluster.view('2')).toMatchObject({ role: 'follower', lastIndex: index - 1 });
     expect(cluster.raft('2').wouldCampaign).toBe(false);
+    expect(() => cluster.elect('1')).toThrow('1 is preCandidate');
   });
 
   it('takes part in its old cluster again once the restriction is lifted', () => {

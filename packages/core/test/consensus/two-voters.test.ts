@@ -30,6 +30,7 @@ describe('a leader that may continue alone', () => {
     cluster.isolate('1');
     cluster.change('1', { remove: ['3'] });
     cluster.beat('1', 2 * ELECTION_MS.max);
+    expect(cluster.raft('1').configuration.voters).toEqual(['1', '2']);
     expect(cluster.view('1').role).toBe('follower');
   });
 

@@ -29,6 +29,8 @@ export class Survey {
   #omittedMs = new Map<Address, number>();
   /** The voters at whose addresses other instances have responded. */
   readonly #replaced = new Set<NodeId>();
+  /** The instances that have just stopped for good. Their earlier responses are still around, or still arriving. */
+  readonly #stoppedAt = new Map<NodeId, number>();
   #observedAt: number | undefined;
   /** The highest log index seen, less the time in microseconds at which it was current. */
   #indexOffset = Number.NEGATIVE_INFINITY;
@@ -92,7 +94,10 @@ export class Survey {
   receive(report: Report): void {
     const { address, hasLog, id } = report;
     this.#replaced.delete(id);
-    if (isGoneForGood(report)) return this.#clear(address);
+    if (isGoneForGood(report)) {
+      this.#stoppedAt.set(id, this.#context.clock.now());
+      return this.#clear(address);
+    }
     if (report.leaderAddress === '') this.#omittedMs.delete(address);
     if (hasLog && this.#lookups.latest?.includes(address) === true) this.#suspect(address, report);
   }
@@ -102,6 +107,7 @@ export class Survey {
     this.#suspects.clear();
     this.#omittedMs.clear();
     this.#replaced.clear();
+    this.#stoppedAt.clear();
     this.#observedAt = undefined;
   }
 
@@ -152,7 +158,8 @@ export class Survey {
   }
 
   #updateSuspects({ self, addresses, responses }: Omit<Observation, 'suspects'>, joining: string, now: number): void {
-    const { ephemeral, settings } = this.#context;
+    const { ephemeral, settings, timing } = this.#context;
+    for (const [id, at] of this.#stoppedAt) if (now - at > timing.alarmMs) this.#stoppedAt.delete(id);
     for (const [address, report] of responses) {
       const { hasLog, formation, clusterUuid } = report;
       const isOwn = clusterUuid === joining || clusterUuid === self.clusterUuid;
@@ -170,7 +177,8 @@ export class Survey {
     }
   }
 
-  #suspect(address: Address, { clusterUuid, formation }: Report): void {
+  #suspect(address: Address, { id, clusterUuid, formation }: Report): void {
+    if (this.#stoppedAt.has(id)) return;
     const seenAt = this.#context.clock.now();
     this.#suspects.set(address, { clusterUuid: formation?.clusterUuid ?? clusterUuid, seenAt, isCertain: true });
   }
