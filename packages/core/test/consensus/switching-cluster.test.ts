@@ -28,6 +28,13 @@ describe('a node that expects another cluster than that of its log', () => {
     expect(() => cluster.elect('1')).toThrow('1 is preCandidate');
   });
 
+  it('does not follow a later leader of its old cluster', () => {
+    const cluster = switching();
+    const heartbeat = { prevLogIndex: 0, prevLogTerm: 0, leaderCommit: 0, entries: [], quiesce: false };
+    cluster.inject({ type: 'appendEntries', ...fromNew, from: '1', term: 7, clusterUuid: 'old', ...heartbeat });
+    expect(cluster.view('2')).toMatchObject({ term: 2, leaderId: undefined });
+  });
+
   it('takes part in its old cluster again once the restriction is lifted', () => {
     const cluster = switching();
     cluster.raft('2').expectCluster('', 0);
