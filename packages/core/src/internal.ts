@@ -27,6 +27,7 @@ export {
 export { callOptionNames, checkCallOptions, checkOptions, isArrayCallback, noOptions } from './check-options.js';
 export type { IsUnsafe } from './check-options.js';
 export { checkChange, checkMembershipOptions } from './node/membership/validate-change.js';
+export { leaderRuns } from './node/jobs/leader-jobs.js';
 export { membershipControlOf } from './node/membership/control.js';
 export type { MembershipControl, MembershipManager } from './node/membership/control.js';
 export { checkLevelFields } from './node/options/read-level.js';

@@ -9,6 +9,8 @@ export type { PageReader } from './runs/list.js';
 export { cronPrefix, decodeCronRecord } from './runs/records.js';
 export type { CronRecord, OnceRecord } from './runs/records.js';
 export { resolveOwner } from './client/lease-owner.js';
+export { clientParts } from './client/parts.js';
+export type { DelegatedGrant, RenewalDelegate } from './client/delegation.js';
 export { startCron } from './runs/cron.js';
 export type { CronContext, CronJob, CronOptions } from './runs/cron.js';
 export type { Schedule } from './runs/plan.js';

@@ -2,6 +2,7 @@ import type { Clock, LogIndex } from '@raft/core';
 import type { History, KnownHistory } from '@raft/service/internal';
 import { LeaseLostError } from '../errors.js';
 import type { Due } from '../due-queue.js';
+import type { LeaseObserver, Renewal } from './delegation.js';
 
 /** A lease that its client renews automatically. */
 export interface Lease {
@@ -55,6 +56,10 @@ export class HeldLease implements Lease, Due {
   renewalError: unknown;
   /** Set once the lease has ended for this client. The cluster may still have it. */
   endReason: LeaseLostError | undefined;
+  /** Set if another thread renews the lease. */
+  renewal: Renewal | undefined;
+  /** Set if this client renews the lease for another thread. */
+  observer: LeaseObserver | undefined;
   readonly #owner: LeaseOwner;
   /** Created on demand, because a signal needs more memory than the rest of the lease. */
   #controller: AbortController | undefined;
@@ -70,6 +75,7 @@ export class HeldLease implements Lease, Due {
   }
 
   get deadline(): number {
+    if (this.renewal !== undefined) this.sentAt = this.#owner.clock.now() - this.renewal.ageMs();
     return this.sentAt + this.ttlMs * trustedShare;
   }
 
@@ -102,6 +108,8 @@ export class HeldLease implements Lease, Due {
     if (this.endReason !== undefined) return;
     this.endReason = reason;
     this.#owner.stopRenewing(this);
+    this.renewal?.stop();
+    this.observer?.ended(reason);
     this.#controller?.abort(reason);
   }
 

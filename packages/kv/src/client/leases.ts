@@ -4,6 +4,7 @@ import { type Dispatcher, protoRequest } from '@raft/service/internal';
 import { LeaseLostError } from '../errors.js';
 import { defaultLeaseTtlMs } from '../limits.js';
 import type { KeyValueResponse } from '../wire/response.js';
+import type { DelegatedGrant, LeaseObserver, RenewalDelegate } from './delegation.js';
 import { HistoryProbe } from './history-probe.js';
 import { attemptMsFor } from './lease-requests.js';
 import { HeldLease, type LeaseOwner } from './lease.js';
@@ -54,6 +55,8 @@ export class Leases {
   readonly revoker: Revoker;
   /** The owner label of all these leases. */
   readonly label: string;
+  /** Renews the leases that are granted from now on. */
+  delegate: RenewalDelegate | undefined;
   readonly #dispatcher: Dispatcher<KeyValueResponse>;
   readonly #shutdown: Shutdown;
   readonly #renewer: Renewer;
@@ -138,14 +141,33 @@ export class Leases {
       void this.revoker.release(lease);
       throw error;
     }
+    if (this.delegate !== undefined && history.isCurrent) {
+      const ageMs = options.clock.now() - lease.sentAt;
+      const delegated = { id, ttlMs, ageMs, isStandby: lease.isStandby, historyId: known.id };
+      lease.renewal = this.delegate(delegated, (reason) => lease.end(reason));
+    }
     this.#renewer.add(lease);
     return { lease, holdsLock, delayMs };
+  }
+
+  /** Renews another client's lease. Returns undefined if this client knows another history than that of the grant. */
+  adopt({ id, ttlMs, ageMs, isStandby, historyId }: DelegatedGrant, observer: LeaseObserver): HeldLease | undefined {
+    const { history: known, options } = this.#dispatcher;
+    known.learn(0, historyId);
+    if (known.id !== historyId && historyId !== 0) return undefined;
+    const sentAt = options.clock.now() - ageMs;
+    const lease = new HeldLease(this.#owner, { id, ttlMs, history: known.current, isLock: false, sentAt });
+    lease.isStandby = isStandby;
+    lease.observer = observer;
+    this.#renewer.add(lease);
+    return lease;
   }
 
   /** Call this when a lease that is still held has acquired its lock. */
   locked(lease: HeldLease): void {
     lease.lockedAt = this.#dispatcher.options.clock.now();
-    this.#probe.add(lease);
+    if (lease.renewal === undefined) this.#probe.add(lease);
+    else lease.renewal.locked();
   }
 
   /** Renews a lease whose grant took most of its TTL, such as during an election, so that it does not start out lost. */

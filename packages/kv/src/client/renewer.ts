@@ -85,7 +85,7 @@ export class Renewer {
       if (!lease.isHeld()) continue;
       // A clock with a drift can round its reading to just before the deadline. Check again shortly in that case.
       this.#queue.schedule(lease, Math.max(lease.deadline, now + 0.001));
-      if (lease.deadline > now) due.push(lease);
+      if (lease.deadline > now && lease.renewal === undefined) due.push(lease);
     }
     for (let at = 0; at < due.length; at += maxBatchSize) void this.#renew(due.slice(at, at + maxBatchSize));
     this.#updateTimer();
@@ -104,6 +104,7 @@ export class Renewer {
         } else {
           lease.sentAt = Math.max(lease.sentAt, sentAt);
           lease.renewalError = undefined;
+          lease.observer?.renewed(clock.now() - lease.sentAt);
           this.#scheduleRenewal(lease);
         }
       }

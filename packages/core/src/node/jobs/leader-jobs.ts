@@ -20,6 +20,16 @@ export interface LeaderJobsHost {
   scheduleStep(): void;
 }
 
+/** Lets a task run in another thread, which needs a deadline because it cannot ask the node. */
+export interface LeaderRun {
+  /** Milliseconds for which no other node can start the job. */
+  leaseMs(): number;
+  abort(reason: RaftError): void;
+}
+
+/** The run behind the context that a task receives. */
+export const leaderRuns: WeakMap<JobContext, LeaderRun> = new WeakMap();
+
 interface Job {
   readonly task: (context: JobContext) => unknown;
   /** Set until the task has returned and its signal has aborted, so that runs never overlap. */
@@ -181,7 +191,12 @@ export class LeaderJobs {
     // The next step tells the Raft core about this run before it flushes, and sets the timer for the lease.
     this.#host.scheduleStep();
     try {
-      await job.task({ signal, token, isHeld: () => this.#checkLease(job, run, raft) });
+      const context = { signal, token, isHeld: () => this.#checkLease(job, run, raft) };
+      leaderRuns.set(context, {
+        leaseMs: () => (context.isHeld() ? this.#leaseMs(raft) : 0),
+        abort: (reason) => void (job.run === run && this.#abort(job, reason)),
+      });
+      await job.task(context);
       job.failures = 0;
     } catch (error) {
       if (!isCausedBy(error, signal)) {
