@@ -80,7 +80,9 @@ function checkImport(
   folderByName: ReadonlyMap<string, string>,
   workspace: Workspace,
 ): string | undefined {
-  if (specifier === '(computed)') return 'imports a specifier that is computed at run time';
+  // The one computed import loads a module of the application.
+  if (specifier === '(computed)')
+    return path.endsWith('/load-state-machine.ts') ? undefined : 'imports a specifier that is computed at run time';
   if (specifier.startsWith('.')) {
     const target = posix.join(posix.dirname(path), specifier);
     return target.startsWith(`${folder}/src/`) ? undefined : `${specifier} is outside the package's src directory`;

@@ -12,15 +12,14 @@ import {
   realTime,
 } from '@raft/core/internal';
 import type { KvClient } from '@raft/kv';
-import { resolveOwner } from '@raft/kv/internal';
+import { clientParts, resolveOwner } from '@raft/kv/internal';
 import type { App, AppStateMachine } from './app/types.js';
-import { ownBackend } from './backend.js';
 import { type Cron, cronOf } from './cron.js';
 import { localKv } from './local-clients.js';
-import { startLocalMember } from './member.js';
 import type { EmbeddedNode } from './member.js';
 import { resolveOptions } from './options.js';
 import type { JoinOptions } from './options.js';
+import { startBackend } from './start-backend.js';
 
 export interface CloseOptions {
   /** With `discover`: also gives up the membership, as an ephemeral instance always does. Default false. */
@@ -52,8 +51,29 @@ export interface Cluster {
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-/** The result of `joinCluster` with `shared: true`. The node may be running in another process. */
+/** The result of `joinCluster` with `shared` or `thread`. The node may be running in another process or thread. */
 export type SharedCluster = Omit<Cluster, 'node'>;
+
+type WithoutNode = { readonly shared: true } | { readonly thread: true };
+interface WithNode {
+  readonly shared?: false | undefined;
+  readonly thread?: false | undefined;
+}
+type MaybeWithNode =
+  | { readonly shared: boolean | undefined }
+  | { readonly thread: boolean | undefined }
+  | { readonly shared?: true }
+  | { readonly thread?: true };
+/** A URL says nothing about the machine's type, so pass that as the type argument. */
+interface WithMachine<Machine> {
+  readonly stateMachine: Machine | URL;
+}
+interface WithApp<Machine> {
+  readonly app: App<Machine>;
+}
+
+/** Loaded on demand, because most applications need none of it. */
+const loadThread = () => import('./thread/thread-backend.js');
 
 /**
  * Starts this instance's node, with storage, TCP and the key-value store. Resolves without waiting for the other
@@ -63,26 +83,41 @@ export type SharedCluster = Omit<Cluster, 'node'>;
  * starts, {@link NodeStoppedError}, and leaves nothing running.
  */
 export function joinCluster<Machine extends AppStateMachine>(
-  options: JoinOptions & { readonly shared: true; readonly stateMachine: Machine },
-): Promise<SharedCluster & { readonly app: App<Machine> }>;
-export function joinCluster(options: JoinOptions & { readonly shared: true }): Promise<SharedCluster>;
+  options: JoinOptions & WithoutNode & WithMachine<Machine>,
+): Promise<SharedCluster & WithApp<Machine>>;
+export function joinCluster(options: JoinOptions & WithoutNode): Promise<SharedCluster>;
 export function joinCluster<Machine extends AppStateMachine>(
-  options: JoinOptions & { readonly stateMachine: Machine },
-): Promise<Cluster & { readonly app: App<Machine> }>;
+  options: JoinOptions & WithNode & WithMachine<Machine>,
+): Promise<Cluster & WithApp<Machine>>;
+export function joinCluster(options: JoinOptions & WithNode): Promise<Cluster>;
+export function joinCluster<Machine extends AppStateMachine>(
+  options: JoinOptions & MaybeWithNode & WithMachine<Machine>,
+): Promise<SharedCluster & Partial<Pick<Cluster, 'node'>> & WithApp<Machine>>;
+export function joinCluster(
+  options: JoinOptions & MaybeWithNode,
+): Promise<SharedCluster & Partial<Pick<Cluster, 'node'>>>;
+// Options that are declared as `JoinOptions` say nothing about `shared` and `thread`, and are taken to set neither.
+export function joinCluster<Machine extends AppStateMachine>(
+  options: JoinOptions & WithMachine<Machine>,
+): Promise<Cluster & WithApp<Machine>>;
 export function joinCluster(options: JoinOptions): Promise<Cluster>;
-export async function joinCluster(options: JoinOptions): Promise<SharedCluster> {
-  const resolved = resolveOptions(options);
+export async function joinCluster(given: JoinOptions): Promise<SharedCluster> {
+  const resolved = resolveOptions(given);
   const { logger } = resolved;
-  const owner = resolveOwner(options.owner);
-  const { closeGraceMs = 5000, onFatal = rethrow } = options;
-  const appClient =
-    options.stateMachine === undefined ? undefined : (await import('./app/client.js')).appClient(options.stateMachine);
-  const backend =
-    options.shared === true
-      ? await (await import('./shared/shared-backend.js')).joinShared(options, resolved, resolved.directory!)
-      : ownBackend(await startLocalMember(options, resolved));
+  const owner = resolveOwner(given.owner);
+  const { closeGraceMs = 5000, onFatal = rethrow, stateMachine: machine } = given;
+  const stateMachineUrl = machine instanceof URL ? machine.href : undefined;
+  const stateMachine = machine instanceof URL ? await (await loadThread()).loadStateMachine(machine.href) : machine;
+  const options = { ...given, stateMachine };
+  const appClient = stateMachine === undefined ? undefined : (await import('./app/client.js')).appClient(stateMachine);
+  const thread =
+    given.thread === true
+      ? await (await loadThread()).joinInThread(given, resolved, { owner, stateMachineUrl })
+      : undefined;
+  const backend = thread ?? (await startBackend(options, resolved));
   const { id, node, connector, token } = backend;
   const kv = localKv(id, connector, token, logger, owner);
+  clientParts.get(kv)!.leases.delegate = thread?.renewLease;
   const own = appClient?.(id, connector, token, logger);
   backend.onFatal((error) => {
     // Call the handler after this listener, but before the application sees the client's calls fail.

@@ -9,7 +9,7 @@ import { memoryStorage } from '@raft/storage-memory';
 import { tokenLookup } from './client-tokens.js';
 import { localAddress } from './local-connector.js';
 import { singleNodeClusterId } from './options.js';
-import type { JoinOptions, ResolvedOptions } from './options.js';
+import type { LoadedOptions, ResolvedOptions } from './options.js';
 import { warningOfNewCluster, warnOfWaitingToJoin } from './startup-warnings.js';
 import { createTransport } from './transport.js';
 
@@ -32,7 +32,7 @@ const names = {
 };
 
 /** Starts this instance's member. If that fails, nothing is left running. */
-export async function startLocalMember(options: JoinOptions, resolved: ResolvedOptions): Promise<LocalMember> {
+export async function startLocalMember(options: LoadedOptions, resolved: ResolvedOptions): Promise<LocalMember> {
   const { id = '1', clusterId, directory, members, clusterTokens, tls, logger } = resolved;
   const { clientTokens, electionTimeoutMs, stateMachine } = options;
   // Peers and clients share a port, so a cluster token would protect nothing if clients could connect without one.
@@ -78,7 +78,7 @@ const sharingAdvice =
   'To run several workers on one machine, as pm2 and node:cluster do, give all of them the same directory and shared: true';
 
 /** Adds the most likely cause to an error that the options can explain. */
-function explainStartError(error: unknown, { shared, commandVersion }: JoinOptions): never {
+function explainStartError(error: unknown, { shared, commandVersion }: LoadedOptions): never {
   if (error instanceof CommandVersionError && commandVersion !== undefined) {
     const advice = `A cluster's command version cannot be lowered, so commandVersion ${commandVersion} may be too low`;
     throw new CommandVersionError(`${error.message}. ${advice}`);

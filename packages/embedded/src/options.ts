@@ -56,6 +56,16 @@ export interface JoinOptions {
    * One of them runs the node, and another takes over when it exits. The result has no `node`. Default false.
    */
   readonly shared?: boolean | undefined;
+  /**
+   * Runs the member, and the renewal of this process's leases, in a worker thread. The application then keeps its locks
+   * and the cluster its leader while the event loop is blocked. The result has no `node`. Default false.
+   */
+  readonly thread?: boolean | undefined;
+  /**
+   * With `thread`: milliseconds for which the event loop may be blocked. After that, the process counts as hung, and its
+   * locks and jobs pass to other instances. Default 60000.
+   */
+  readonly maxBlockedMs?: number | undefined;
   /** Waits to be added to a running cluster, instead of forming a new one with `peers`. Default false. */
   readonly join?: boolean | undefined;
   /** The `host:port` to listen on. Default: this instance's address in `peers`, or the port in `discover` on all interfaces. */
@@ -87,9 +97,10 @@ export interface JoinOptions {
   readonly maxMemoryBytes?: number | undefined;
   /**
    * Your own state machine, or a function that creates it, to replicate next to the key-value store. Use it through
-   * `cluster.app`. Once every member has started with it, none can start without it.
+   * `cluster.app`. Once every member has started with it, none can start without it. With `thread`, it must be the URL
+   * of a module that has it as its default export.
    */
-  readonly stateMachine?: AppStateMachine | undefined;
+  readonly stateMachine?: AppStateMachine | URL | undefined;
   /**
    * Uses this command version of the key-value store and no higher one, so that the cluster can be rolled back to an
    * earlier release. Default: 1, and 2 once a semaphore is used.
@@ -104,6 +115,9 @@ export interface JoinOptions {
   readonly onFatal?: ((error: RaftError) => void) | undefined;
 }
 
+/** The options once the module of the state machine has been loaded. */
+export type LoadedOptions = JoinOptions & { readonly stateMachine?: AppStateMachine | undefined };
+
 const optionNames: Readonly<Record<keyof JoinOptions, true>> = {
   discover: true,
   voters: true,
@@ -115,6 +129,8 @@ const optionNames: Readonly<Record<keyof JoinOptions, true>> = {
   directory: true,
   ephemeral: true,
   shared: true,
+  thread: true,
+  maxBlockedMs: true,
   join: true,
   listen: true,
   clusterId: true,
@@ -235,6 +251,21 @@ function checkStorage({ directory, ephemeral, peers, shared }: JoinOptions): voi
   }
 }
 
+function checkThread(options: JoinOptions): void {
+  const { thread, maxBlockedMs, stateMachine } = options;
+  checkOptional('thread', thread, 'boolean');
+  if (maxBlockedMs !== undefined) {
+    // `thread: false` is accepted, so that the same call works wherever a variable turns the thread off.
+    if (!('thread' in options)) throw new InvalidArgumentError('maxBlockedMs requires thread');
+    checkInteger('maxBlockedMs', maxBlockedMs, 100);
+  }
+  if (thread === true && stateMachine !== undefined && !(stateMachine instanceof URL)) {
+    throw new InvalidArgumentError(
+      "cannot pass stateMachine to a thread: export it as the default of a module, and pass that module's URL, such as new URL('./machine.js', import.meta.url)",
+    );
+  }
+}
+
 function checkShape(options: JoinOptions): void {
   checkOptions('joinCluster', options, Object.keys(optionNames));
   const { id, closeGraceMs = 0, maxMemoryBytes = minMemoryBytes } = options;
@@ -262,6 +293,7 @@ function checkShape(options: JoinOptions): void {
       'cannot use shared with ephemeral: the processes share the data through a directory',
     );
   }
+  checkThread(options);
   checkOptional('join', options.join, 'boolean');
   checkOptional('logger', options.logger, 'function');
   checkOptional('onFatal', options.onFatal, 'function');

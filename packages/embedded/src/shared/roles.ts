@@ -3,7 +3,7 @@ import { realTime } from '@raft/core/internal';
 import { instanceOf } from '../app/instance.js';
 import { startLocalMember } from '../member.js';
 import type { LocalMember } from '../member.js';
-import type { JoinOptions, ResolvedOptions } from '../options.js';
+import type { LoadedOptions, ResolvedOptions } from '../options.js';
 import { Guest } from './guest.js';
 import { Host } from './host.js';
 import { MeetingPoint } from './meeting-point.js';
@@ -35,7 +35,7 @@ export function pause(delayMs: number): Promise<void> {
 
 /** Makes this process the host if it gets the lock, and a guest otherwise. */
 export class Roles {
-  readonly #options: JoinOptions;
+  readonly #options: LoadedOptions;
   readonly #resolved: ResolvedOptions;
   readonly #directory: string;
   readonly #meetingPoint: MeetingPoint;
@@ -46,7 +46,7 @@ export class Roles {
   #retryMs = 0;
   #retryAt = -Infinity;
 
-  constructor(options: JoinOptions, resolved: ResolvedOptions, directory: string) {
+  constructor(options: LoadedOptions, resolved: ResolvedOptions, directory: string) {
     this.#meetingPoint = new MeetingPoint(directory);
     // The application may change its working directory before this process takes over.
     this.#directory = this.#meetingPoint.directory;

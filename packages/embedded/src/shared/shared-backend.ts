@@ -11,7 +11,7 @@ import { checkType, realTime } from '@raft/core/internal';
 import { instanceOf } from '../app/instance.js';
 import type { Backend } from '../backend.js';
 import { forwardingConnector } from '../local-connector.js';
-import type { JoinOptions, ResolvedOptions } from '../options.js';
+import type { LoadedOptions, ResolvedOptions } from '../options.js';
 import { Host } from './host.js';
 import type { WorkerState } from './protocol.js';
 import type { Role } from './role.js';
@@ -39,7 +39,11 @@ interface Job {
 }
 
 /** Joins the processes that share `directory`. */
-export async function joinShared(options: JoinOptions, resolved: ResolvedOptions, directory: string): Promise<Backend> {
+export async function joinShared(
+  options: LoadedOptions,
+  resolved: ResolvedOptions,
+  directory: string,
+): Promise<Backend> {
   const roles = new Roles(options, resolved, directory);
   const appVersion =
     options.stateMachine === undefined ? -1 : (instanceOf(options.stateMachine).commandVersions?.latest ?? 0);

@@ -1,0 +1,72 @@
+import { LeaseLostError } from '@raft/kv';
+import type { KvClient } from '@raft/kv';
+import { clientParts } from '@raft/kv/internal';
+import { toPortable } from './portable-errors.js';
+import type { LinkToApplication, WorkerMethods } from './protocol.js';
+import { clearTime, msUntil, setFromNow } from './shared-time.js';
+
+type Leases = NonNullable<ReturnType<typeof clientParts.get>>['leases'];
+type KeptLease = NonNullable<ReturnType<Leases['adopt']>>;
+
+/** Renews the application's leases, in the worker. */
+export class LeaseKeeper {
+  readonly #link: LinkToApplication;
+  readonly #connect: () => KvClient;
+  readonly #kept = new Map<number, KeptLease>();
+  #client: KvClient;
+
+  constructor(link: LinkToApplication, connect: () => KvClient) {
+    this.#link = link;
+    this.#connect = connect;
+    this.#client = connect();
+  }
+
+  get size(): number {
+    return this.#kept.size;
+  }
+
+  add(request: Parameters<WorkerMethods['renewLease']>[0]): void {
+    const { key, renewedAt } = request;
+    const grant = { ...request, ageMs: -msUntil(renewedAt) };
+    const observer = {
+      renewed: (ageMs: number): void => setFromNow(renewedAt, -ageMs),
+      ended: (reason: LeaseLostError): void => {
+        clearTime(renewedAt);
+        if (this.#kept.delete(key)) this.#link.notify('leaseLost', { key, reason: toPortable(reason) });
+      },
+    };
+    let lease = this.#leases.adopt(grant, observer);
+    if (lease === undefined) {
+      // The threads know different histories, so all leases so far belong to one that has ended.
+      this.endAll('the cluster was restored or restarted empty, or has healed');
+      this.#client.close();
+      this.#client = this.#connect();
+      lease = this.#leases.adopt(grant, observer)!;
+    }
+    this.#kept.set(key, lease);
+  }
+
+  locked(key: number): void {
+    const lease = this.#kept.get(key);
+    if (lease !== undefined) this.#leases.locked(lease);
+  }
+
+  remove(key: number): void {
+    const lease = this.#kept.get(key);
+    this.#kept.delete(key);
+    lease?.end(new LeaseLostError('the lease has ended'));
+  }
+
+  /** The leases are left to expire, because their holders may still be at work. */
+  endAll(cause: string): void {
+    for (const lease of this.#kept.values()) lease.end(new LeaseLostError(`lease ${lease.id} was lost: ${cause}`));
+  }
+
+  close(): void {
+    this.#client.close();
+  }
+
+  get #leases(): Leases {
+    return clientParts.get(this.#client)!.leases;
+  }
+}

@@ -1,0 +1,78 @@
+import type { Address, LogLevel, NodeId, RequestOptions } from '@raft/core';
+import type { DelegatedGrant } from '@raft/kv/internal';
+import type { JoinOptions, ResolvedOptions } from '../options.js';
+import type { Link } from './link.js';
+import type { Portable } from './portable-errors.js';
+import type { SharedTime } from './shared-time.js';
+
+// The worker runs the same `Backend` as an application without `thread` would, and so can be the host or a guest of
+// `shared`. These calls carry that interface, the callbacks among the options, and the leases across the threads.
+
+/** The options without their functions. */
+export interface Start {
+  readonly options: JoinOptions;
+  readonly resolved: Omit<ResolvedOptions, 'logger'>;
+  readonly hasDiscoverFunction: boolean;
+  readonly stateMachineUrl: string | undefined;
+  readonly owner: string;
+  readonly maxBlockedMs: number;
+}
+
+export interface ClientRequest extends Pick<RequestOptions, 'timeoutMs' | 'receivingTimeoutMs'> {
+  readonly channel: number;
+  readonly address: Address;
+  readonly payload: Uint8Array;
+  /** Set if the caller wants a response that arrives after the timeout. */
+  readonly lateId: number | undefined;
+}
+
+export interface WorkerMethods {
+  start(start: Start): Promise<{ readonly id: NodeId; readonly token: string }>;
+  request(request: ClientRequest, signal: AbortSignal | undefined): Promise<Uint8Array>;
+  closeChannel(channel: number): void;
+  ready(timeoutMs: number, signal: AbortSignal | undefined): Promise<void>;
+  inspect(request: unknown, signal: AbortSignal | undefined): Promise<unknown>;
+  /** `renewedAt` is when the grant, or the last acknowledged renewal, was sent. */
+  renewLease(lease: Omit<DelegatedGrant, 'ageMs'> & { readonly key: number; readonly renewedAt: SharedTime }): void;
+  leaseLocked(key: number): void;
+  stopRenewing(key: number): void;
+  addJob(job: number): void;
+  /** Resolves once the job's last run has returned. */
+  stopJob(job: number): Promise<void>;
+  /** The application has found that the run's lease has lapsed. */
+  runLapsed(run: number): void;
+  beginClose(nothing: undefined): Promise<void>;
+  beginHandOver(leave: boolean): void;
+  stop(leave: boolean): Promise<void>;
+}
+
+export interface JobRun {
+  readonly job: number;
+  readonly run: number;
+  readonly token: number;
+  /** Until when no other node can start the job. */
+  readonly heldUntil: SharedTime;
+}
+
+export interface ApplicationMethods {
+  ping(nothing: undefined): void;
+  log(line: {
+    readonly level: LogLevel;
+    readonly message: string;
+    readonly fields: Record<string, Portable> | undefined;
+  }): void;
+  fatal(error: Portable): void;
+  discover(nothing: undefined, signal: AbortSignal | undefined): Promise<readonly Address[]>;
+  lateResponse(late: { readonly id: number; readonly response: Uint8Array }): void;
+  leaseLost(lost: { readonly key: number; readonly reason: Portable }): void;
+  /** Settles when the task does. Its signal stays valid until `abortRun`. */
+  runJob(run: JobRun): Promise<void>;
+  abortRun(abort: { readonly run: number; readonly reason: Portable }): void;
+}
+
+export type LinkToWorker = Link<ApplicationMethods, WorkerMethods>;
+export type LinkToApplication = Link<WorkerMethods, ApplicationMethods>;
+
+/** Cloning a view would copy the whole buffer behind it. */
+export const compact = (bytes: Uint8Array): Uint8Array =>
+  bytes.length === bytes.buffer.byteLength ? bytes : new Uint8Array(bytes);

@@ -1,0 +1,36 @@
+import { realTime } from '@raft/core/internal';
+
+/** Each thread's `realTime.now()` counts from its own origin. Adding this offset gives a clock for the whole process. */
+const offsetMs = Number(process.hrtime.bigint()) / 1e6 - realTime.now();
+
+const nowMicros = (): number => (realTime.now() + offsetMs) * 1000;
+
+/** A point in time that one thread sets and another reads, without a message. It can be cloned with its memory. */
+export type SharedTime = BigInt64Array<SharedArrayBuffer>;
+
+/** Returns a time that is infinitely long ago. */
+export function newSharedTime(): SharedTime {
+  return new BigInt64Array(new SharedArrayBuffer(2 * BigInt64Array.BYTES_PER_ELEMENT));
+}
+
+/** Sets the time to `ms` from now. */
+export function setFromNow(time: SharedTime, ms: number): void {
+  Atomics.store(time, 1, BigInt(Math.ceil(realTime.wallNow() + ms)));
+  Atomics.store(time, 0, BigInt(Math.floor(nowMicros() + ms * 1000)));
+}
+
+/** Sets the time to infinitely long ago. */
+export function clearTime(time: SharedTime): void {
+  Atomics.store(time, 0, 0n);
+}
+
+/** Milliseconds from now until the time, by the monotonic clock. */
+export function msUntil(time: SharedTime): number {
+  const micros = Number(Atomics.load(time, 0));
+  return micros === 0 ? Number.NEGATIVE_INFINITY : (micros - nowMicros()) / 1000;
+}
+
+/** The same by the wall clock, which keeps running while the machine is suspended. */
+export function wallMsUntil(time: SharedTime): number {
+  return Number(Atomics.load(time, 1)) - realTime.wallNow();
+}

@@ -1,0 +1,199 @@
+import { existsSync } from 'node:fs';
+import { Worker } from 'node:worker_threads';
+import { InvalidArgumentError, NodeStoppedError } from '@raft/core';
+import type { JobContext, NodeId, RaftError } from '@raft/core';
+import { realTime } from '@raft/core/internal';
+import type { LeaseLostError } from '@raft/kv';
+import type { RenewalDelegate } from '@raft/kv/internal';
+import type { Backend } from '../backend.js';
+import type { JoinOptions, ResolvedOptions } from '../options.js';
+import { WorkerConnector } from './channel.js';
+import { JobRunner } from './job-runner.js';
+import { Link } from './link.js';
+import { fromPortable } from './portable-errors.js';
+import type { ApplicationMethods, LinkToWorker, Start } from './protocol.js';
+import { msUntil, newSharedTime, setFromNow } from './shared-time.js';
+
+export { loadStateMachine } from './load-state-machine.js';
+
+/** The name of this module in the package; see scripts/bundle-library.mjs. */
+const fileName = 'raft-member-thread.js';
+
+/** The entry point of the worker. Tools that trace an application's files find the worker's code through this import. */
+export async function runMember(): Promise<object> {
+  return new (await import('./worker.js')).MemberWorker();
+}
+
+/** Starts the member in a worker thread. Throws like `joinCluster`. */
+export async function joinInThread(
+  options: JoinOptions,
+  resolved: ResolvedOptions,
+  { owner, stateMachineUrl }: Pick<Start, 'owner' | 'stateMachineUrl'>,
+): Promise<Backend & { readonly renewLease: RenewalDelegate }> {
+  const { discover, stateMachine: _stateMachine, logger: _logger, onFatal: _onFatal, ...rest } = options;
+  const { logger: _guardedLogger, members, ...common } = resolved;
+  const { maxBlockedMs = 60_000 } = options;
+  const hasDiscoverFunction = typeof discover === 'function';
+  for (const [name, value] of Object.entries(rest)) checkPlain(name, value);
+  const backend = new ThreadBackend(options, resolved);
+  await backend.start({
+    options: rest,
+    resolved: { ...common, members: members && hasDiscoverFunction ? { ...members, discover: [] } : members },
+    hasDiscoverFunction,
+    stateMachineUrl,
+    owner,
+    maxBlockedMs,
+  });
+  return backend;
+}
+
+/** The worker gets a copy, which would silently lack a getter's later values and a class's methods. */
+function checkPlain(name: string, value: unknown): void {
+  if ((typeof value !== 'object' && typeof value !== 'function') || value === null || ArrayBuffer.isView(value)) return;
+  const descriptors = Object.entries(Object.getOwnPropertyDescriptors(value));
+  const prototype: unknown = Object.getPrototypeOf(value);
+  const isPlain = Array.isArray(value) || prototype === null || Object.getPrototypeOf(prototype) === null;
+  if (!isPlain || descriptors.some(([, descriptor]) => !('value' in descriptor)))
+    throw new InvalidArgumentError(
+      `cannot use ${name} with thread: it must be plain data, without functions or getters`,
+    );
+  for (const [key, descriptor] of descriptors) checkPlain(`${name}.${key}`, descriptor.value);
+}
+
+function startWorker(): Worker {
+  // Bundlers rewrite `new URL(name, import.meta.url)`, and leave `import.meta.url` undefined in CommonJS.
+  const url = (import.meta.url as string | undefined)?.replace(/[^/]*$/, fileName);
+  if (url?.startsWith('file:') !== true || !existsSync(new URL(url))) {
+    throw new InvalidArgumentError(
+      'cannot use thread in a bundle, because the worker loads its code from node_modules; mark the package that you import joinCluster from as external (esbuild: --external or --packages=external; Next.js: serverExternalPackages)',
+    );
+  }
+  // A file cannot be the main script if the process was started with --input-type.
+  return new Worker(`import(${JSON.stringify(url)}).then(({ runMember }) => runMember())`, {
+    eval: true,
+    name: 'raft',
+  });
+}
+
+/** The application's side of a member that runs in a worker thread. */
+class ThreadBackend implements Backend {
+  id: NodeId = '';
+  token = '';
+  readonly connector: WorkerConnector;
+  readonly #worker = startWorker();
+  readonly #link: LinkToWorker;
+  readonly #jobs: JobRunner;
+  readonly #onLeaseLost = new Map<number, (reason: LeaseLostError) => void>();
+  #lastLease = 0;
+  #onFatal: ((error: RaftError) => void) | undefined;
+  #failure: RaftError | undefined;
+  #hasExited = false;
+  #isStopping = false;
+
+  constructor(options: JoinOptions, resolved: ResolvedOptions) {
+    this.#link = new Link(this.#worker, this.#methods(options, resolved));
+    this.#jobs = new JobRunner(this.#link);
+    this.connector = new WorkerConnector(this.#link, options.shared !== true);
+    let cause: Error | undefined;
+    this.#worker.on('error', (error: Error) => (cause = error));
+    this.#worker.on('exit', (code) => {
+      this.#hasExited = true;
+      const error = new NodeStoppedError(`the member's thread stopped: ${cause?.message ?? `exit code ${code}`}`, {
+        cause,
+      });
+      if (!this.#isStopping && this.#failure === undefined && this.id !== '') {
+        resolved.logger('error', error.message, { event: 'node_failed', error });
+        this.#fail(error);
+      }
+      this.#link.end(error);
+    });
+  }
+
+  async start(start: Start): Promise<void> {
+    try {
+      ({ id: this.id, token: this.token } = await this.#link.call('start', start));
+    } catch (error) {
+      await this.#worker.terminate();
+      throw error;
+    }
+  }
+
+  readonly renewLease: RenewalDelegate = ({ ageMs, ...grant }, onLost) => {
+    const key = ++this.#lastLease;
+    const renewedAt = newSharedTime();
+    setFromNow(renewedAt, -ageMs);
+    this.#onLeaseLost.set(key, onLost);
+    this.#link.notify('renewLease', { ...grant, key, renewedAt });
+    return {
+      ageMs: () => -msUntil(renewedAt),
+      locked: () => this.#link.notify('leaseLocked', key),
+      stop: () => {
+        this.#onLeaseLost.delete(key);
+        this.#link.notify('stopRenewing', key);
+      },
+    };
+  };
+
+  whileLeader(task: (context: JobContext) => unknown, ...extra: unknown[]): () => Promise<void> {
+    if (this.#failure !== undefined) throw new NodeStoppedError(this.#failure.message, { cause: this.#failure.cause });
+    return this.#jobs.add(task, extra);
+  }
+
+  onFatal(listener: (error: RaftError) => void): void {
+    this.#onFatal = listener;
+    if (this.#failure !== undefined) realTime.setImmediate(() => listener(this.#failure!));
+  }
+
+  ready(timeoutMs: number, signal: AbortSignal | undefined): Promise<void> {
+    return this.#link.call('ready', timeoutMs, signal);
+  }
+
+  inspect(request: unknown, signal?: AbortSignal): Promise<unknown> {
+    return this.#link.call('inspect', request, signal);
+  }
+
+  async beginClose(): Promise<void> {
+    // A failure has let the process exit without waiting for the worker.
+    this.#worker.ref();
+    await Promise.allSettled([this.#link.call('beginClose', undefined)]);
+  }
+
+  beginHandOver(leave: boolean): void {
+    this.#link.notify('beginHandOver', leave);
+  }
+
+  async stop(leave: boolean): Promise<void> {
+    if (this.#hasExited) return;
+    try {
+      await this.#link.call('stop', leave);
+    } finally {
+      this.#isStopping = true;
+      // The module of the state machine may have opened something that keeps the thread alive.
+      await this.#worker.terminate();
+      this.#jobs.abortAll(new NodeStoppedError('the cluster was closed'));
+    }
+  }
+
+  #fail(error: RaftError): void {
+    this.#failure = error;
+    this.#worker.unref();
+    this.#jobs.abortAll(error);
+    this.#onFatal?.(error);
+  }
+
+  #methods({ discover }: JoinOptions, { logger }: ResolvedOptions): ApplicationMethods {
+    return {
+      ping() {},
+      log({ level, message, fields }) {
+        const entries = Object.entries(fields ?? {}).map(([name, value]) => [name, fromPortable(value)] as const);
+        logger(level, message, fields && Object.fromEntries(entries));
+      },
+      fatal: (error) => this.#fail(fromPortable(error) as RaftError),
+      discover: async (_, signal) => (typeof discover === 'function' ? discover({ signal: signal! }) : []),
+      lateResponse: ({ id, response }) => this.connector.lateResponse(id, response),
+      leaseLost: ({ key, reason }) => this.#onLeaseLost.get(key)?.(fromPortable(reason) as LeaseLostError),
+      runJob: (run) => this.#jobs.run(run),
+      abortRun: ({ run, reason }) => this.#jobs.abort(run, fromPortable(reason)),
+    };
+  }
+}

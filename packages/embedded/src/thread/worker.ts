@@ -1,0 +1,164 @@
+import { parentPort } from 'node:worker_threads';
+import type { Channel, Logger, Timer } from '@raft/core';
+import type { Backend } from '../backend.js';
+import { localKv } from '../local-clients.js';
+import { startBackend } from '../start-backend.js';
+import { JobRelay } from './job-relay.js';
+import { LeaseKeeper } from './lease-keeper.js';
+import { Link } from './link.js';
+import { loadStateMachine } from './load-state-machine.js';
+import { toPortable } from './portable-errors.js';
+import { compact } from './protocol.js';
+import type { ClientRequest, LinkToApplication, Start, WorkerMethods } from './protocol.js';
+import { startWatchdog } from './watchdog.js';
+
+/** Log lines wait in memory while the application's thread is blocked. Beyond this many, they are dropped. */
+const maxWaitingLines = 10_000;
+
+/** Runs the member in this worker thread, for the application's thread. */
+export class MemberWorker implements WorkerMethods {
+  readonly #link: LinkToApplication = new Link(parentPort!, this as WorkerMethods);
+  readonly #channels = new Map<number, Channel>();
+  // The application makes no other call before `start` has resolved.
+  #backend!: Backend;
+  #leases!: LeaseKeeper;
+  #jobs!: JobRelay;
+  #watchdog: Timer | undefined;
+  #waitingLines = 0;
+  #hasFailed = false;
+  #isTransferring = false;
+
+  async start(start: Start): ReturnType<WorkerMethods['start']> {
+    const { hasDiscoverFunction, stateMachineUrl, owner, maxBlockedMs } = start;
+    const discover = ({ signal }: { readonly signal: AbortSignal }): Promise<readonly string[]> =>
+      this.#link.call('discover', undefined, signal);
+    const { members } = start.resolved;
+    const logger = this.#logger;
+    const resolved = {
+      ...start.resolved,
+      logger,
+      members: members && hasDiscoverFunction ? { ...members, discover } : members,
+    };
+    const stateMachine = stateMachineUrl === undefined ? undefined : await loadStateMachine(stateMachineUrl);
+    const backend = (this.#backend = await startBackend({ ...start.options, stateMachine }, resolved));
+    const { id, connector, token } = backend;
+    this.#leases = new LeaseKeeper(this.#link, () => localKv(id, connector, token, logger, owner));
+    this.#jobs = new JobRelay(this.#link, backend);
+    this.#watchdog = startWatchdog(maxBlockedMs, {
+      ping: () => this.#link.call('ping', undefined),
+      hung: (isFirst) => this.#hung(maxBlockedMs, isFirst),
+      responded: () => this.#responded(),
+    });
+    backend.onFatal((error) => {
+      this.#hasFailed = true;
+      this.#link.notify('fatal', toPortable(error));
+      this.#endBackgroundWork();
+    });
+    return { id, token };
+  }
+
+  async request(request: ClientRequest, signal: AbortSignal | undefined): Promise<Uint8Array> {
+    const { address, payload, timeoutMs, receivingTimeoutMs, lateId: id } = request;
+    let channel = this.#channels.get(request.channel);
+    // With `shared`, a channel closes when the node moves to another process.
+    if (channel?.closed !== false) {
+      channel = this.#backend.connector.connect(address, { token: this.#backend.token });
+      this.#channels.set(request.channel, channel);
+    }
+    const onLateAnswer =
+      id === undefined
+        ? undefined
+        : (response: Uint8Array): void => this.#link.notify('lateResponse', { id, response: compact(response) });
+    return compact(await channel.request(payload, { timeoutMs, receivingTimeoutMs, onLateAnswer, signal }));
+  }
+
+  closeChannel(channel: number): void {
+    this.#channels.get(channel)?.close();
+    this.#channels.delete(channel);
+  }
+
+  ready(timeoutMs: number, signal: AbortSignal | undefined): Promise<void> {
+    return this.#backend.ready(timeoutMs, signal);
+  }
+
+  inspect(request: unknown, signal: AbortSignal | undefined): Promise<unknown> {
+    return (this.#backend as unknown as WorkerMethods).inspect(request, signal);
+  }
+
+  renewLease(lease: Parameters<WorkerMethods['renewLease']>[0]): void {
+    if (!this.#hasFailed) this.#leases.add(lease);
+  }
+
+  leaseLocked(key: number): void {
+    this.#leases.locked(key);
+  }
+
+  stopRenewing(key: number): void {
+    this.#leases.remove(key);
+  }
+
+  addJob(job: number): void {
+    if (!this.#hasFailed) this.#jobs.add(job);
+  }
+
+  stopJob(job: number): Promise<void> {
+    return this.#jobs.stop(job);
+  }
+
+  runLapsed(run: number): void {
+    this.#jobs.lapsed(run);
+  }
+
+  async beginClose(): Promise<void> {
+    await this.#backend.beginClose?.();
+  }
+
+  beginHandOver(leave: boolean): void {
+    this.#backend.beginHandOver(leave);
+  }
+
+  stop(leave: boolean): Promise<void> {
+    this.#endBackgroundWork();
+    return this.#backend.stop(leave);
+  }
+
+  #endBackgroundWork(): void {
+    this.#watchdog?.cancel();
+    this.#leases.close();
+  }
+
+  readonly #logger: Logger = (level, message, given) => {
+    if (++this.#waitingLines > maxWaitingLines) return;
+    const fields = given && Object.fromEntries(Object.entries(given).map(([name, value]) => [name, toPortable(value)]));
+    this.#link.notify('log', { level, message, fields });
+  };
+
+  #hung(maxBlockedMs: number, isFirst: boolean): void {
+    const cause = `the application's event loop was blocked for more than ${maxBlockedMs} ms (maxBlockedMs)`;
+    if (isFirst && this.#leases.size + this.#jobs.size > 0) {
+      const message = `${cause}, so its locks and leases are no longer renewed, and its jobs pass to other instances`;
+      this.#logger('warn', message, { event: 'application_hung' });
+    }
+    this.#leases.endAll(cause);
+    this.#jobs.suspend(cause);
+    const { node } = this.#backend;
+    if (this.#jobs.size === 0 || this.#isTransferring || node === undefined) return;
+    const { role, membership } = node.status();
+    if (role !== 'leader' || membership.voters.length < 2) return;
+    this.#isTransferring = true;
+    node
+      .transferLeadership()
+      .catch((error: unknown) => this.#logger('debug', 'leadership transfer failed; trying again', { error }))
+      .finally(() => (this.#isTransferring = false));
+  }
+
+  #responded(): void {
+    const dropped = this.#waitingLines - maxWaitingLines;
+    this.#waitingLines = 0;
+    if (dropped > 0) {
+      const message = `dropped ${dropped} log lines while the application's event loop was blocked`;
+      this.#logger('warn', message, { event: 'log_dropped' });
+    }
+    if (!this.#hasFailed) this.#jobs.resume();
+  }
+}
