@@ -1,0 +1,108 @@
+// The cases of thread.slow.test.ts, each in its own process:   node thread-cases.mjs TITLE FIXTURES-JSON
+// A worker cannot load the TypeScript sources, so they use the built package. The process must exit by itself.
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { StorageError } from '@raft/core';
+import { joinCluster } from '../dist/index.js';
+
+const { addresses, directory, tls, clusterToken } = JSON.parse(process.argv[3]);
+const stateMachine = new URL('thread-machine.mjs', import.meta.url);
+const started = [];
+
+const block = (ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+
+async function until(condition) {
+  while (!condition()) await sleep(20);
+}
+
+async function start(options) {
+  const events = [];
+  const logger = (_level, _message, fields) => events.push(fields?.event);
+  const cluster = await joinCluster({ logger, ...options, thread: true });
+  started.push(cluster);
+  const runs = [];
+  cluster.whileLeader((context) => void runs.push(context));
+  return { ...cluster, events, runs };
+}
+
+async function keepsLock(options) {
+  const { kv, events } = await start(options);
+  const lock = await kv.lock('report', { ttlMs: 1500 });
+  block(3000);
+  assert.equal(lock.isHeld(), true);
+  assert.deepEqual(await kv.tryWithLock('report', () => {}), { acquired: false });
+  await lock.release();
+  assert.equal(events.includes('lock_lost'), false);
+}
+
+const cases = {
+  'keeps a lock through a block of twice its TTL': () => keepsLock({ ephemeral: true }),
+
+  'keeps a lock through a block with shared': () => keepsLock({ directory, shared: true }),
+
+  async 'gives up locks and jobs after maxBlockedMs, knows it before any message, and starts the jobs again'() {
+    const { kv, events, runs } = await start({ ephemeral: true, maxBlockedMs: 500 });
+    const lock = await kv.lock('report', { ttlMs: 3_600_000 });
+    await until(() => runs.at(-1)?.isHeld());
+    const run = runs.at(-1);
+    while (lock.isHeld() || run.isHeld()) block(50);
+    assert.deepEqual([lock.signal.reason.code, run.signal.reason.code], ['RAFT_LEASE_LOST', 'RAFT_LEASE_LOST']);
+    await until(() => runs.at(-1).token > run.token && events.includes('application_hung'));
+    await lock.release();
+  },
+
+  async 'aborts the signal of a lease that someone else has revoked'() {
+    const { kv } = await start({ ephemeral: true });
+    const lease = await kv.lease({ ttlMs: 4000 });
+    await kv.revokeLease(lease.id);
+    await until(() => lease.signal.aborted);
+    assert.match(String(lease.signal.reason), /LeaseLostError: .*revoked/);
+  },
+
+  async 'forms a cluster with a discover function, TLS and a state machine, and hands it over'() {
+    const options = {
+      ephemeral: true,
+      discover: async () => addresses,
+      bootstrapExpect: 2,
+      tls,
+      clusterToken,
+      stateMachine,
+    };
+    const all = await Promise.all(addresses.map((listen) => start({ ...options, listen })));
+    await Promise.all(all.map(({ ready }) => ready()));
+    const leads = ({ runs }) => runs.at(-1)?.isHeld() === true;
+    let leader;
+    await until(() => (leader = all.find(leads)));
+    const follower = all.find((one) => one !== leader);
+    assert.equal(await follower.app.propose(['add']), 1);
+    assert.equal(await follower.app.read(['isInWorker']), true);
+    await leader.close();
+    assert.equal(leader.runs.at(-1).signal.aborted, true);
+    await until(() => leads(follower));
+    assert.equal(await follower.app.read(['count']), 1);
+  },
+
+  async 'reports a thread that dies as a fatal error, and ends the locks and jobs'() {
+    const failures = [];
+    const { app, kv, runs } = await start({ ephemeral: true, stateMachine, onFatal: (error) => failures.push(error) });
+    const lock = await kv.lock('report');
+    await until(() => runs.length > 0);
+    await Promise.allSettled([app.read(['crash'])]);
+    await until(() => failures.length > 0);
+    assert.equal(String(failures), "NodeStoppedError: the member's thread stopped: a bug in the state machine");
+    assert.deepEqual([lock.signal.aborted, runs.at(-1).signal.aborted], [true, true]);
+    await lock.release();
+  },
+
+  async 'rejects with the error of the member, and its class'() {
+    await start({ directory });
+    await assert.rejects(
+      start({ directory }),
+      (error) => error instanceof StorageError && error.code === 'RAFT_STORAGE_IN_USE',
+    );
+  },
+};
+
+await cases[process.argv[2]]();
+await Promise.all(started.map(({ close }) => close()));
+console.log('closed');
