@@ -255,6 +255,9 @@ importers:
       '@raft/member':
         specifier: workspace:^
         version: link:../member
+      '@raft/monitor':
+        specifier: workspace:^
+        version: link:../monitor
       '@raft/net':
         specifier: workspace:^
         version: link:../net

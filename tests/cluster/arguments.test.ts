@@ -440,7 +440,7 @@ const table: Record<string, Row[]> = {
     ['maxClients must be a positive number', node, { listen: '127.0.0.1:0', limits: { maxClients: 0 } }],
   ],
   monitor: [
-    ['cannot monitor this object', cluster],
+    ['cannot monitor this object', Promise.resolve(cluster)],
     ['invalid options', node, null],
     ['invalid tokens', node, { tokens: [secret] }],
     ['unknown option "token"', node, { token: secret }],

@@ -29,7 +29,7 @@ const allowed: readonly (readonly [folder: RegExp, imports: RegExp])[] = [
   [/^packages\/member$/, /^(packages\/(core|service|kv|net|storage-common)|proto)$/],
   [
     /^packages\/embedded$/,
-    /^(packages\/(core|member|net|service|kv|storage-(common|file|memory)|transport-tcp)|proto)$/,
+    /^(packages\/(core|member|monitor|net|service|kv|storage-(common|file|memory)|transport-tcp)|proto)$/,
   ],
   [/^packages\/testkit$/, /^(packages\/(core|member|service|kv)|proto)$/],
   [/^apps\/cluster$/, /^apps\/server$/],

@@ -16,6 +16,8 @@ export interface Backend {
   /** Called once the `whileLeader` jobs have stopped. The node keeps serving the clients. */
   beginHandOver(leave: boolean): void;
   ready(timeoutMs: number, signal: AbortSignal | undefined): Promise<void>;
+  /** Serves `monitor(cluster)`. The request and the response are JSON data that only `@raft/monitor` interprets. */
+  inspect(request: unknown, signal?: AbortSignal): Promise<unknown>;
   /** Call it once, after closing the clients. */
   stop(leave: boolean): Promise<void>;
 }
@@ -30,6 +32,7 @@ export function ownBackend(member: LocalMember): Backend {
     whileLeader: (...args) => node.whileLeader(...args),
     onFatal: (listener) => void node.on('fatal', ({ error }) => listener(error)),
     ready: (timeoutMs, signal) => member.ready({ timeoutMs, signal }),
+    inspect: member.inspect,
     beginHandOver: (leave) => member.handover.begin(leave),
     stop: (leave) => member.stop({ leave }),
   };

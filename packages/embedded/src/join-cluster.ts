@@ -13,6 +13,7 @@ import {
 } from '@raft/core/internal';
 import type { KvClient } from '@raft/kv';
 import { clientParts, resolveOwner } from '@raft/kv/internal';
+import type { ClusterMonitoring } from '@raft/monitor/internal';
 import type { App, AppStateMachine } from './app/types.js';
 import { type Cron, cronOf } from './cron.js';
 import { localKv } from './local-clients.js';
@@ -119,7 +120,9 @@ export async function joinCluster(given: JoinOptions): Promise<SharedCluster> {
   const kv = localKv(id, connector, token, logger, owner);
   clientParts.get(kv)!.leases.delegate = thread?.renewLease;
   const own = appClient?.(id, connector, token, logger);
+  let hasStopped = false;
   backend.onFatal((error) => {
+    hasStopped = true;
     // Call the handler after this listener, but before the application sees the client's calls fail.
     realTime.queueMicrotask(() => reportFatal(error, onFatal, logger));
     kv.close();
@@ -164,6 +167,7 @@ export async function joinCluster(given: JoinOptions): Promise<SharedCluster> {
       await Promise.all([kv[Symbol.asyncDispose](), own?.client[Symbol.asyncDispose]()]);
     } finally {
       await announced;
+      hasStopped = true;
       await backend.stop(leave);
     }
   };
@@ -178,8 +182,14 @@ export async function joinCluster(given: JoinOptions): Promise<SharedCluster> {
     }
     return (closing ??= shutDown(leave));
   };
+  const monitoring: ClusterMonitoring = {
+    inspect: (request, signal) => backend.inspect(request, signal),
+    hasStopped: () => hasStopped,
+    logger,
+  };
   return {
     kv,
+    [Symbol.for('raft.monitoring')]: monitoring,
     ...(own && { app: own.app }),
     ...(node && { node }),
     cron: cronOf(kv, closeGraceMs, () => closing !== undefined),

@@ -19,6 +19,8 @@ export type EmbeddedNode = RaftNode<Uint8Array, KvResult, KvQuery, KvAnswer>;
 export interface LocalMember extends Member {
   /** Makes a local client an administrator. */
   readonly localToken: string;
+  /** See `Backend.inspect`. */
+  readonly inspect: (request: unknown) => Promise<unknown>;
   /** Finishes the handover and stops the node. Call it once, after closing the clients. */
   stop(options: HandoverOptions): Promise<void>;
 }
@@ -71,7 +73,13 @@ export async function startLocalMember(options: LoadedOptions, resolved: Resolve
   if (node.status().lastIndex === 0) warnOfWaitingToJoin(resolved, member.logger);
   // Unlike a server, an application neither waits for its peers nor exits because of them.
   void member.otherCluster.then((message) => message && logger('error', message, { event: 'other_cluster' }));
-  return { ...member, localToken, stop: (how) => handover.finish(how).then(() => node.stop()) };
+  // The monitor's code is loaded by the first request, which may come from another process or thread.
+  let inspector: Promise<LocalMember['inspect']> | undefined;
+  const inspect: LocalMember['inspect'] = async (request) => {
+    inspector ??= import('./inspector.js').then(({ createInspector }) => createInspector(node));
+    return (await inspector)(request);
+  };
+  return { ...member, localToken, inspect, stop: (how) => handover.finish(how).then(() => node.stop()) };
 }
 
 const sharingAdvice =

@@ -1,4 +1,5 @@
 export { monitor } from './monitor.js';
-export type { MonitoredNode, MonitorHandler, MonitorOptions } from './monitor.js';
+export type { MonitoredCluster, MonitorHandler, MonitorOptions } from './monitor.js';
+export type { MonitoredNode } from './node-source.js';
 export type { MonitoredTls } from './readiness.js';
 export type { StatusReport } from './status.js';

@@ -1,5 +1,7 @@
 /** @internal Shared with `raft-server` and `raft-cluster`. Not covered by compatibility guarantees. */
 export { foreignOrigin, hostOf } from './access.js';
+export type { ClusterMonitoring } from './cluster-source.js';
+export { createInspector } from './inspector.js';
 export type { DroppedEntries, LocalReport } from './live/report.js';
 export { isViewer, LiveStream } from './live/stream.js';
 export { ClusterWatch } from './live/watch.js';

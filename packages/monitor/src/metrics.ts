@@ -1,9 +1,14 @@
 import type { NodeId, NodeStatus, Observer, RaftNode } from '@raft/core';
 import type { Instruments, MachineMetric, MemberReport } from '@raft/core/internal';
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
-import type { MonitoredTls } from './readiness.js';
 
 type ObservedNode = Pick<RaftNode<never, unknown, never, unknown>, 'status' | 'on'>;
+
+/** The values that come from the options of a monitor. Several monitors can share the metrics of one node. */
+export interface BuildInfo {
+  readonly version: string;
+  readonly tlsExpiresAt?: number | undefined;
+}
 
 /** Latency buckets in seconds, ranging from an in-memory write to a write that waits for an election. */
 const buckets = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
@@ -38,15 +43,15 @@ export class Metrics {
   readonly #lag: Gauge<'peer'>;
   readonly #inflight: Gauge<'peer'>;
   readonly #proposals: Histogram;
+  readonly #build: Gauge<'version'>;
   #proposed = 0;
 
-  constructor(instruments: Instruments, version: string, tls?: MonitoredTls) {
+  constructor(instruments: Instruments) {
     this.#instruments = instruments;
     this.#node = instruments.host.node;
     const registers = [this.#metrics];
     const gauge = (name: string, help: string, read: (status: NodeStatus) => number) =>
       [new Gauge({ name: `raft_${name}`, help, registers }), read] as const;
-    const expiry = 'Time at which the TLS certificate, or a CA that it relies on, first expires';
     this.#gauges = [
       gauge('term', 'Current term', ({ term }) => term),
       gauge('leader', '1 on the leader, otherwise 0', ({ role }) => Number(role === 'leader')),
@@ -83,7 +88,6 @@ export class Metrics {
         'Number of other clusters that discovery finds',
         ({ autopilot }) => autopilot?.otherClusters ?? 0,
       ),
-      ...(tls ? [gauge('tls_certificate_expiry_timestamp_seconds', expiry, () => tls.expiresAt / 1000)] : []),
     ];
     this.#members = new Gauge({ name: 'raft_members', help: 'Members by kind', labelNames: ['kind'], registers });
     const role = 'Always 1; the role is leader, voter or learner';
@@ -101,7 +105,7 @@ export class Metrics {
     this.#inflight = new Gauge({ name: 'raft_peer_inflight_bytes', help: inflight, ...ofPeer });
     const proposals = `Proposal latency from arrival to result, sampled 1 in ${sampling}`;
     this.#proposals = new Histogram({ name: 'raft_proposal_seconds', help: proposals, buckets, registers });
-    new Gauge({ name: 'raft_build_info', help: 'Always 1', labelNames: ['version'], registers }).set({ version }, 1);
+    this.#build = new Gauge({ name: 'raft_build_info', help: 'Always 1', labelNames: ['version'], registers });
     this.#countEvents(registers);
     this.#time(instruments.observer, registers);
     instruments.onProposal((result) => this.#timeProposal(result));
@@ -163,7 +167,9 @@ export class Metrics {
   }
 
   /** Resolves with the metrics in the Prometheus text format. */
-  async render(members: readonly MemberReport[] = []): Promise<string> {
+  async render(members: readonly MemberReport[], { version, tlsExpiresAt }: BuildInfo): Promise<string> {
+    this.#build.reset();
+    this.#build.set({ version }, 1);
     const status = this.#node.status();
     for (const [gauge, read] of this.#gauges) gauge.set(read(status));
     const { voters, learners } = status.membership;
@@ -181,8 +187,14 @@ export class Metrics {
     }
     const own = await Registry.merge([this.#metrics, processMetrics()]).metrics();
     // Read for each scrape, because the first one may come before the state machine is attached.
-    return [own, ...this.#instruments.machineMetrics.map(formatMetric)].join('\n');
+    const others = [...this.#instruments.machineMetrics, ...(tlsExpiresAt === undefined ? [] : [expiry(tlsExpiresAt)])];
+    return [own, ...others.map(formatMetric)].join('\n');
   }
+}
+
+function expiry(expiresAt: number): MachineMetric {
+  const help = 'Time at which the TLS certificate, or a CA that it relies on, first expires';
+  return { name: 'raft_tls_certificate_expiry_timestamp_seconds', help, type: 'gauge', read: () => expiresAt / 1000 };
 }
 
 /** prom-client cannot export a histogram whose counts are kept elsewhere. */

@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { InvalidArgumentError } from '@raft/core';
-import type { Logger, RaftNode } from '@raft/core';
+import type { Logger } from '@raft/core';
 import {
   checkInteger,
   checkOptional,
@@ -12,15 +12,20 @@ import {
   wrongType,
 } from '@raft/core/internal';
 import type { Tokens } from '@raft/service';
-import { memberSource } from './live/member.js';
-import { Members } from './members.js';
-import type { Metrics } from './metrics.js';
-import { Readiness } from './readiness.js';
+import { ClusterSource } from './cluster-source.js';
+import type { ClusterMonitoring } from './cluster-source.js';
+import { NodeSource } from './node-source.js';
+import type { MonitoredNode } from './node-source.js';
 import type { MonitoredTls } from './readiness.js';
 import { createHandler } from './routes.js';
+import type { RouteSource } from './routes.js';
 
-/** A node that `startNode` or `createNode` returned, with any state machine. */
-export type MonitoredNode = Pick<RaftNode<never, unknown, never, unknown>, 'status' | 'on' | 'barrier'>;
+/** Any result of `joinCluster`, including those without `node`. */
+export interface MonitoredCluster {
+  readonly kv: object;
+  readonly ready: () => Promise<void>;
+  readonly close: () => Promise<void>;
+}
 
 export interface MonitorOptions {
   /**
@@ -47,38 +52,26 @@ export interface MonitorOptions {
 export type MonitorHandler = (request: IncomingMessage, response: ServerResponse) => void;
 
 /**
- * Serves a node's dashboard, `/events`, `/status`, `/metrics`, `/healthz` and `/readyz`. All routes are read-only.
+ * Serves the dashboard of a node or a cluster, and its `/events`, `/status`, `/metrics`, `/healthz` and `/readyz`. All routes are read-only.
  * There is nothing to close: event streams end when the node stops or the server closes. Throws {@link InvalidArgumentError}.
  */
-export function monitor(node: MonitoredNode, options: MonitorOptions = {}): MonitorHandler {
-  const instruments = instrumentsOf(node ?? {});
-  if (instruments === undefined) {
-    throw new InvalidArgumentError(
-      'cannot monitor this object: expected a node from createNode() or startNode(); did you forget await?',
-    );
-  }
-  const { logger } = instruments.host;
+export function monitor(target: MonitoredNode | MonitoredCluster, options: MonitorOptions = {}): MonitorHandler {
+  const { source, logger } = sourceOf(target ?? {});
   // Ignoring `token` or `auth` would leave the routes open.
   checkOptions('monitor', options, optionNames, logger, (name) => /^(token|auth)/i.test(name));
   validateOptions(options);
-  const readiness = new Readiness(node, options.tls);
-  const members = new Members(instruments.host);
-  // prom-client is loaded, and measurements start, at the first scrape.
-  let metrics: Promise<Metrics> | undefined;
-  const loadMetrics = async (): Promise<Metrics> => {
-    const { Metrics } = await import('./metrics.js');
-    return new Metrics(instruments, options.version ?? '', options.tls);
-  };
-  return createHandler(
-    {
-      status: () => node.status(),
-      members: async (status) => members.describe(status),
-      hasStopped: () => instruments.host.hasStopped(),
-      notReady: async () => readiness.check(),
-      metrics: async () => (await (metrics ??= loadMetrics())).render(await members.describe(node.status())),
-      live: memberSource(instruments, options.showNames ?? false),
-    },
-    { ...options, tokens: options.tokens && logFailures(options.tokens, logger) },
+  return createHandler(source, { ...options, tokens: options.tokens && logFailures(options.tokens, logger) });
+}
+
+function sourceOf(target: object): { readonly source: RouteSource; readonly logger: Logger } {
+  const cluster = Reflect.get(Object(target) as object, Symbol.for('raft.monitoring')) as ClusterMonitoring | undefined;
+  const node = (cluster === undefined ? target : (target as { readonly node?: object }).node) ?? {};
+  const instruments = instrumentsOf(node);
+  if (instruments !== undefined)
+    return { source: new NodeSource(node as MonitoredNode, instruments), logger: instruments.host.logger };
+  if (cluster !== undefined) return { source: new ClusterSource(cluster), logger: cluster.logger };
+  throw new InvalidArgumentError(
+    'cannot monitor this object: expected the result of joinCluster(), createNode() or startNode(); did you forget await?',
   );
 }
 

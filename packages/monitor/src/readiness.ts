@@ -13,6 +13,12 @@ export interface MonitoredTls {
   readonly optional?: boolean | undefined;
 }
 
+/** Open connections outlive the certificate, so reads still succeed although no client can connect. */
+export function certificateProblem(tls: MonitoredTls | undefined): string | undefined {
+  if (tls === undefined || tls.optional === true || tls.expiresAt >= Date.now()) return undefined;
+  return `the TLS certificate or its CA expired on ${new Date(tls.expiresAt).toISOString()}`;
+}
+
 /**
  * Checks whether a node can serve linearizable reads. After a restart, it must first replay its log. After a loss of its
  * storage, its vote must also count again, because a rolling restart stops the next member as soon as this one is ready.
@@ -36,10 +42,8 @@ export class Readiness {
   async #read(): Promise<string | undefined> {
     const { state, leaderId, autopilot } = this.#node.status();
     if (state !== 'running') return 'the node is stopped';
-    // Open connections outlive the certificate, so reads still succeed here although no client can connect.
-    if (this.#tls !== undefined && this.#tls.optional !== true && this.#tls.expiresAt < Date.now()) {
-      return `the TLS certificate or its CA expired on ${new Date(this.#tls.expiresAt).toISOString()}`;
-    }
+    const expired = certificateProblem(this.#tls);
+    if (expired !== undefined) return expired;
     // A new member serves reads before it is promoted. If it were ready then, a deploy would stop the voter that it replaces.
     if (autopilot !== undefined && autopilot.phase !== 'member') {
       return `the node is ${autopilot.phase}${autopilot.waitingFor === undefined ? '' : `: waiting for ${autopilot.waitingFor}`}`;

@@ -1,4 +1,5 @@
 import type { AutopilotStatus, NodeStatus } from '@raft/core';
+import type { MemberReport } from '@raft/core/internal';
 
 /** The response of `/status`. */
 export interface StatusReport {
@@ -35,7 +36,7 @@ export interface StatusReport {
   readonly version: string;
 }
 
-export function describe(status: NodeStatus, version: string): StatusReport {
+export function describe(status: NodeStatus, members: readonly MemberReport[]): Omit<StatusReport, 'version'> {
   const { id, clusterId, clusterUuid = '', storeId, role, term, leaderId, membership } = status;
   const { commitIndex, appliedIndex, firstIndex, lastIndex, snapshotIndex, diskFull, healthy, removed } = status;
   return {
@@ -58,7 +59,7 @@ export function describe(status: NodeStatus, version: string): StatusReport {
     healthy,
     writeMs: status.writeMs ?? null,
     removed,
-    version,
+    members,
   };
 }
 

@@ -17,9 +17,9 @@ test('reports the leases, locks and expirations of a key-value store that has no
   const node = createNode({ id: '1', transport, storage: memoryStorage(), stateMachine, bootstrap: { 1: '1' } });
   onTestFinished(() => node.stop().then(() => transport.close()));
   // The first scrape may come before the node has started.
-  const metrics = new Metrics(instrumentsOf(node)!, '');
+  const metrics = new Metrics(instrumentsOf(node)!);
   const scrape = async (): Promise<Record<string, number>> => {
-    const lines = (await metrics.render()).matchAll(/^raft_kv_(\w+)(?<!_sum) (\d+)$/gm);
+    const lines = (await metrics.render([], { version: '' })).matchAll(/^raft_kv_(\w+)(?<!_sum) (\d+)$/gm);
     return Object.fromEntries([...lines].map(([, name, value]) => [name!, Number(value)]));
   };
   await scrape();

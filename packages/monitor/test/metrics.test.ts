@@ -32,10 +32,10 @@ beforeAll(async () => {
   await transport.start();
   await node.start();
   await node.read(undefined, { timeoutMs: 5000 });
-  metrics = new Metrics(instrumentsOf(node)!, '1.2.3');
+  metrics = new Metrics(instrumentsOf(node)!);
   for (let i = 0; i < 32; i++) await node.propose(new Uint8Array(1));
   await node.snapshot();
-  text = await metrics.render();
+  text = await metrics.render([], { version: '1.2.3' });
 });
 afterAll(async () => {
   await node.stop();
@@ -70,7 +70,9 @@ test('drops the round-trip series of a removed member', async () => {
     stateMachine: { ...stateMachine },
   });
   await node.changeMembership({ learners: [other.id], addresses: { 2: '2' } });
-  await expect.poll(async () => metrics.render()).toContain('raft_peer_round_trip_seconds_count{peer="2"}');
+  await expect
+    .poll(async () => metrics.render([], { version: '1.2.3' }))
+    .toContain('raft_peer_round_trip_seconds_count{peer="2"}');
   await node.changeMembership({ remove: [other.id] });
-  expect(await metrics.render()).not.toContain('raft_peer_round_trip_seconds_count');
+  expect(await metrics.render([], { version: '1.2.3' })).not.toContain('raft_peer_round_trip_seconds_count');
 });

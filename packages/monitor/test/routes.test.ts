@@ -3,6 +3,7 @@ import { describeMembers } from '@raft/core/internal';
 import { describe, expect, it } from 'vitest';
 import { createHandler } from '../src/routes.js';
 import type { RouteOptions } from '../src/routes.js';
+import { describe as describeStatus } from '../src/status.js';
 import { listen, request } from './support.js';
 
 const leading: NodeStatus = {
@@ -29,12 +30,14 @@ const leading: NodeStatus = {
 
 async function serve(status: NodeStatus, options: RouteOptions = {}, notReady?: string): Promise<string> {
   const source = {
-    status: () => status,
-    members: async () => describeMembers(status, status),
+    status: async () => describeStatus(status, describeMembers(status, status)),
+    address: async () => 'a:1',
+    isRunning: () => status.state === 'running',
     hasStopped: () => status.state === 'stopped',
     notReady: async () => notReady,
     metrics: async () => 'raft_term 3\n',
-    live: { report: () => ({ clusterId: 'c', nodes: [] }), release() {} },
+    report: () => ({ clusterId: 'c', nodes: [] }),
+    release() {},
   };
   return listen(createHandler(source, { version: '1.2.3', ...options }));
 }

@@ -74,6 +74,10 @@ export class Guest implements Role {
     throw error.code === 'RAFT_TIMEOUT' ? new TimeoutError(error.message) : new RaftError(error.code, error.message);
   }
 
+  async inspect(request: unknown, signal: AbortSignal | undefined): Promise<unknown> {
+    return (await this.#call({ type: 'inspect', request }, { signal })).result;
+  }
+
   async release(): Promise<void> {
     this.#control.close();
   }

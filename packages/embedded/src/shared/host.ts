@@ -112,6 +112,10 @@ export class Host implements Role {
     return this.#member.ready({ timeoutMs, signal });
   }
 
+  inspect(request: unknown): Promise<unknown> {
+    return this.#member.inspect(request);
+  }
+
   /** The handover begins only when no process is left to take over the node. */
   beginHandOver(leave: boolean): void {
     if (this.#isStopping) return;
@@ -223,6 +227,10 @@ export class Host implements Role {
         return;
       case 'ready':
         return void this.#respondWhenReady(call, request.timeoutMs);
+      case 'inspect':
+        return void this.inspect(request.request)
+          .then((result) => call.respond(encode({ result })))
+          .catch((error: unknown) => call.fail(String(error)));
       default:
         call.fail('unknown request type; the hosting process runs an older version');
     }

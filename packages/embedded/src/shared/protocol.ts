@@ -30,11 +30,14 @@ export type ControlRequest =
   /** Stays in flight while the guest is connected. The host responds once it has released the lock. */
   | { readonly type: 'attend' }
   | { readonly type: 'update'; readonly state: WorkerState }
-  | { readonly type: 'ready'; readonly timeoutMs: number };
+  | { readonly type: 'ready'; readonly timeoutMs: number }
+  | { readonly type: 'inspect'; readonly request: unknown };
 
 export interface ControlResponse {
   /** For `attend`: another guest was chosen as the next host. */
   readonly shouldDefer?: boolean;
+  /** For `inspect`. */
+  readonly result?: unknown;
   readonly error?: { readonly code: RaftErrorCode; readonly message: string };
 }
 

@@ -18,6 +18,7 @@ export interface Role {
   /** Resolves once the host knows the state, or is gone. */
   update(state: WorkerState): Promise<void>;
   ready(timeoutMs: number, signal: AbortSignal | undefined): Promise<void>;
+  inspect(request: unknown, signal: AbortSignal | undefined): Promise<unknown>;
   /** Gives up the role, while the member lives on. */
   release(): Promise<void>;
   /** Gives up the role because this process is closing. The last process stops the member. */

@@ -131,6 +131,12 @@ class SharedBackend implements Backend {
     throw new TimeoutError(`not ready after ${timeoutMs} ms: ${movingMessage}`);
   }
 
+  async inspect(request: unknown, signal?: AbortSignal): Promise<unknown> {
+    if (this.#failure !== undefined) throw this.#stoppedError();
+    if (this.#role === undefined) throw new ChannelError('RAFT_CHANNEL_LOST', movingMessage, 'no');
+    return this.#role.inspect(request, signal);
+  }
+
   /** Keeps the host from leaving the node to this process. */
   beginClose(): Promise<void> {
     return this.#update({ isClosing: true });

@@ -82,7 +82,7 @@ export class MemberWorker implements WorkerMethods {
   }
 
   inspect(request: unknown, signal: AbortSignal | undefined): Promise<unknown> {
-    return (this.#backend as unknown as WorkerMethods).inspect(request, signal);
+    return this.#backend.inspect(request, signal);
   }
 
   renewLease(lease: Parameters<WorkerMethods['renewLease']>[0]): void {

@@ -1,13 +1,13 @@
 import type { Instruments } from '@raft/core/internal';
-import type { LiveSource } from './stream.js';
+import type { LiveReport } from './report.js';
 import { ClusterWatch, pick } from './watch.js';
 
 /** Reports a cluster as one member sees it: its own status, and the statuses that it fetches from the others. */
-export function memberSource(instruments: Instruments, showNames: boolean): LiveSource {
+export function memberSource(instruments: Instruments): { report(showNames: boolean): LiveReport; release(): void } {
   const { host } = instruments;
   let watch: ClusterWatch | undefined;
   return {
-    report() {
+    report(showNames) {
       const own = { ...host.node.status(), writeP99Ms: instruments.writeP99Ms(), sent: instruments.sent() };
       const { [own.id]: _own, ...others } = own.membership.addresses;
       watch ??= new ClusterWatch(host.connector());

@@ -8,7 +8,8 @@ import type { LiveReport } from './report.js';
 const eventIntervalMs = 250;
 
 export interface LiveSource {
-  report(): LiveReport;
+  /** Returns undefined if there is nothing new to send. */
+  report(): LiveReport | undefined;
   /** Called when the last viewer has disconnected. */
   release(): void;
 }
@@ -49,11 +50,14 @@ export class LiveStream {
     viewerSockets.add(socket);
     response.writeHead(200, {
       ...privateHeaders,
+      // Compression middleware would hold back the events until its buffer is full.
+      'cache-control': 'no-store, no-transform',
       'content-type': 'text/event-stream; charset=utf-8',
       // By default, nginx holds back a proxied response until its buffer is full.
       'x-accel-buffering': 'no',
       connection: 'close',
     });
+    response.flushHeaders();
     const viewer = { response, mayRead };
     this.#viewers.set(socket, viewer);
     // A failed write also closes the socket, which is handled next.
@@ -76,7 +80,8 @@ export class LiveStream {
   }
 
   #nextEvent(): string {
-    return `data: ${JSON.stringify(this.#source.report())}\n\n`;
+    const report = this.#source.report();
+    return report === undefined ? '' : `data: ${JSON.stringify(report)}\n\n`;
   }
 
   #remove(socket: Socket): void {

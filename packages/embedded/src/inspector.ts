@@ -1,0 +1,1 @@
+export { createInspector } from '@raft/monitor/internal';

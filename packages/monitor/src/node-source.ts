@@ -1,0 +1,67 @@
+import type { RaftNode } from '@raft/core';
+import type { Instruments } from '@raft/core/internal';
+import { memberSource } from './live/member.js';
+import type { LiveReport } from './live/report.js';
+import { Members } from './members.js';
+import type { BuildInfo, Metrics } from './metrics.js';
+import { Readiness } from './readiness.js';
+import type { RouteSource } from './routes.js';
+import { describe } from './status.js';
+import type { StatusReport } from './status.js';
+
+/** A node that `startNode` or `createNode` returned, with any state machine. */
+export type MonitoredNode = Pick<RaftNode<never, unknown, never, unknown>, 'status' | 'on' | 'barrier'>;
+
+/** Reads a node in this thread. */
+export class NodeSource implements RouteSource {
+  readonly #node: MonitoredNode;
+  readonly #instruments: Instruments;
+  readonly #readiness: Readiness;
+  readonly #members: Members;
+  readonly #live: ReturnType<typeof memberSource>;
+  #metrics: Promise<Metrics> | undefined;
+
+  constructor(node: MonitoredNode, instruments: Instruments) {
+    this.#node = node;
+    this.#instruments = instruments;
+    this.#readiness = new Readiness(node);
+    this.#members = new Members(instruments.host);
+    this.#live = memberSource(instruments);
+  }
+
+  isRunning(): boolean {
+    return this.#node.status().state === 'running';
+  }
+
+  hasStopped(): boolean {
+    return this.#instruments.host.hasStopped();
+  }
+
+  async address(): Promise<string> {
+    const { id, membership } = this.#node.status();
+    return membership.addresses[id] ?? '';
+  }
+
+  async status(): Promise<Omit<StatusReport, 'version'>> {
+    const status = this.#node.status();
+    return describe(status, await this.#members.describe(status));
+  }
+
+  notReady(): Promise<string | undefined> {
+    return this.#readiness.check();
+  }
+
+  async metrics(info: BuildInfo): Promise<string> {
+    // prom-client is loaded, and measurements start, at the first scrape.
+    this.#metrics ??= import('./metrics.js').then(({ Metrics }) => new Metrics(this.#instruments));
+    return (await this.#metrics).render(await this.#members.describe(this.#node.status()), info);
+  }
+
+  report(showNames: boolean): LiveReport {
+    return this.#live.report(showNames);
+  }
+
+  release(): void {
+    this.#live.release();
+  }
+}
