@@ -46,8 +46,8 @@ export async function run(values, directory) {
         row.elections > 0 ||
         row.runs !== 1 ||
         row['longest pause, ms'] >= maxPauseMs ||
-        !row['lock passed on'] ||
-        row['isHeld afterward'],
+        row['lock passed on'] === 'no' ||
+        row['isHeld afterward'] === 'true',
     )
     .map((row) => `${row.scenario}: a target was missed`);
   return { results: [...blocks, ...costs], tables: [blocks, costs].filter((rows) => rows.length > 0), failures };
@@ -124,8 +124,8 @@ async function block(scenario, { seconds }, directory) {
     elections: Math.max(...states.map(({ roleChanges }) => roleChanges)),
     runs: states.reduce((total, { runs }) => total + runs, 0),
     'longest pause, ms': Math.round(Math.max(...states.map(({ longestPauseMs }) => longestPauseMs))),
-    'lock passed on': lockedAt < endedAt,
-    'isHeld afterward': isHeld,
+    'lock passed on': lockedAt < endedAt ? 'yes' : 'no',
+    'isHeld afterward': String(isHeld),
   };
 }
 

@@ -75,6 +75,7 @@ export class Link<Own extends Methods<Own>, Other extends Methods<Other>> {
   }
 
   #post(message: Message): void {
+    // oxlint-disable-next-line unicorn/require-post-message-target-origin -- The port is not a window.
     this.#port.postMessage(message);
   }
 
