@@ -2,6 +2,7 @@
 export { memberOptions, networkConnector } from './client/connector.js';
 export { createDiscovery } from './discovery/discovery.js';
 export { defaultListen, findOwnAddress } from './discovery/own-address.js';
+export { customServers } from './discovery/records.js';
 export { parseDiscover } from './discovery/source.js';
 export { tlsForDiscovery } from './discovery/tls.js';
 export { FramedTransport } from './framed-transport.js';

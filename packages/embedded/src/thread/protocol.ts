@@ -3,7 +3,7 @@ import type { DelegatedGrant } from '@raft/kv/internal';
 import type { JoinOptions, ResolvedOptions } from '../options.js';
 import type { Link } from './link.js';
 import type { Portable } from './portable-errors.js';
-import type { SharedTime } from './shared-time.js';
+import type { ClockReading, SharedTime } from './shared-time.js';
 
 // The worker runs the same `Backend` as an application without `thread` would, and so can be the host or a guest of
 // `shared`. These calls carry that interface, the callbacks among the options, and the leases across the threads.
@@ -16,6 +16,9 @@ export interface Start {
   readonly stateMachineUrl: string | undefined;
   readonly owner: string;
   readonly maxBlockedMs: number;
+  readonly clock: ClockReading;
+  /** `dns.setServers` affects only the thread that calls it. */
+  readonly nameServers: readonly string[] | undefined;
 }
 
 export interface ClientRequest extends Pick<RequestOptions, 'timeoutMs' | 'receivingTimeoutMs'> {
@@ -55,6 +58,8 @@ export interface JobRun {
 }
 
 export interface ApplicationMethods {
+  /** Bun and Deno drop the messages that arrive before the worker listens. */
+  listening(argument: undefined): void;
   ping(nothing: undefined): void;
   log(line: {
     readonly level: LogLevel;

@@ -1,9 +1,28 @@
 import { realTime } from '@raft/core/internal';
 
 /** Each thread's `realTime.now()` counts from its own origin. Adding this offset gives a clock for the whole process. */
-const offsetMs = Number(process.hrtime.bigint()) / 1e6 - realTime.now();
+let offsetMs = Number(process.hrtime.bigint()) / 1e6 - realTime.now();
 
 const nowMicros = (): number => (realTime.now() + offsetMs) * 1000;
+
+/** Both clocks at one moment. */
+export interface ClockReading {
+  readonly micros: number;
+  readonly wallMs: number;
+}
+
+export function readClock(): ClockReading {
+  return { micros: nowMicros(), wallMs: realTime.wallNow() };
+}
+
+/**
+ * Sets this thread's clock from a reading that another thread has just sent. In Bun and Deno, `process.hrtime` counts
+ * from the start of each thread, so only the wall clock can tell how old the reading is.
+ */
+export function alignClock({ micros, wallMs }: ClockReading): void {
+  if ('bun' in process.versions || 'deno' in process.versions)
+    offsetMs = micros / 1000 + (realTime.wallNow() - wallMs) - realTime.now();
+}
 
 /** A point in time that one thread sets and another reads, without a message. It can be cloned with its memory. */
 export type SharedTime = BigInt64Array<SharedArrayBuffer>;

@@ -5,6 +5,7 @@ import type { JobContext, NodeId, RaftError } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import type { LeaseLostError } from '@raft/kv';
 import type { RenewalDelegate } from '@raft/kv/internal';
+import { customServers } from '@raft/net/internal';
 import type { Backend } from '../backend.js';
 import type { JoinOptions, ResolvedOptions } from '../options.js';
 import { WorkerConnector } from './channel.js';
@@ -12,7 +13,7 @@ import { JobRunner } from './job-runner.js';
 import { Link } from './link.js';
 import { fromPortable } from './portable-errors.js';
 import type { ApplicationMethods, LinkToWorker, Start } from './protocol.js';
-import { msUntil, newSharedTime, setFromNow } from './shared-time.js';
+import { msUntil, newSharedTime, readClock, setFromNow } from './shared-time.js';
 
 export { loadStateMachine } from './load-state-machine.js';
 
@@ -43,6 +44,7 @@ export async function joinInThread(
     stateMachineUrl,
     owner,
     maxBlockedMs,
+    nameServers: customServers(),
   });
   return backend;
 }
@@ -65,7 +67,7 @@ function startWorker(): Worker {
   const url = (import.meta.url as string | undefined)?.replace(/[^/]*$/, fileName);
   if (url?.startsWith('file:') !== true || !existsSync(new URL(url))) {
     throw new InvalidArgumentError(
-      'cannot use thread in a bundle, because the worker loads its code from node_modules; mark the package that you import joinCluster from as external (esbuild: --external or --packages=external; Next.js: serverExternalPackages)',
+      'cannot use thread in a bundle, because the worker loads its code from node_modules; mark the package that you import joinCluster from, raft-for-typescript or @raft/embedded, as external (esbuild: --external:NAME; Next.js: serverExternalPackages), and deploy it with the bundle',
     );
   }
   // A file cannot be the main script if the process was started with --input-type.
@@ -84,6 +86,9 @@ class ThreadBackend implements Backend {
   readonly #link: LinkToWorker;
   readonly #jobs: JobRunner;
   readonly #onLeaseLost = new Map<number, (reason: LeaseLostError) => void>();
+  #stopWaiting!: () => void;
+  /** Resolves when the worker listens or has exited. */
+  readonly #loaded = new Promise<void>((resolve) => (this.#stopWaiting = resolve));
   #lastLease = 0;
   #onFatal: ((error: RaftError) => void) | undefined;
   #failure: RaftError | undefined;
@@ -106,12 +111,14 @@ class ThreadBackend implements Backend {
         this.#fail(error);
       }
       this.#link.end(error);
+      this.#stopWaiting();
     });
   }
 
-  async start(start: Start): Promise<void> {
+  async start(start: Omit<Start, 'clock'>): Promise<void> {
+    await this.#loaded;
     try {
-      ({ id: this.id, token: this.token } = await this.#link.call('start', start));
+      ({ id: this.id, token: this.token } = await this.#link.call('start', { ...start, clock: readClock() }));
     } catch (error) {
       await this.#worker.terminate();
       throw error;
@@ -183,6 +190,7 @@ class ThreadBackend implements Backend {
 
   #methods({ discover }: JoinOptions, { logger }: ResolvedOptions): ApplicationMethods {
     return {
+      listening: () => this.#stopWaiting(),
       ping() {},
       log({ level, message, fields }) {
         const entries = Object.entries(fields ?? {}).map(([name, value]) => [name, fromPortable(value)] as const);

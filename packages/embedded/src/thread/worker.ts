@@ -1,3 +1,4 @@
+import dns from 'node:dns';
 import { parentPort } from 'node:worker_threads';
 import type { Channel, Logger, Timer } from '@raft/core';
 import type { Backend } from '../backend.js';
@@ -10,6 +11,7 @@ import { loadStateMachine } from './load-state-machine.js';
 import { toPortable } from './portable-errors.js';
 import { compact } from './protocol.js';
 import type { ClientRequest, LinkToApplication, Start, WorkerMethods } from './protocol.js';
+import { alignClock } from './shared-time.js';
 import { startWatchdog } from './watchdog.js';
 
 /** Log lines wait in memory while the application's thread is blocked. Beyond this many, they are dropped. */
@@ -28,8 +30,14 @@ export class MemberWorker implements WorkerMethods {
   #hasFailed = false;
   #isTransferring = false;
 
+  constructor() {
+    this.#link.notify('listening', undefined);
+  }
+
   async start(start: Start): ReturnType<WorkerMethods['start']> {
-    const { hasDiscoverFunction, stateMachineUrl, owner, maxBlockedMs } = start;
+    const { hasDiscoverFunction, stateMachineUrl, owner, maxBlockedMs, nameServers } = start;
+    alignClock(start.clock);
+    if (nameServers !== undefined) dns.setServers(nameServers);
     const discover = ({ signal }: { readonly signal: AbortSignal }): Promise<readonly string[]> =>
       this.#link.call('discover', undefined, signal);
     const { members } = start.resolved;

@@ -52,10 +52,12 @@ function systemServers(): string {
 }
 
 /** Returns the name servers that the application has chosen with `dns.setServers`, if any. */
-function customServers(): string[] | undefined {
+export function customServers(): string[] | undefined {
   const system = new Set([initialServers, systemServers()]);
   // `setServers` replaces the functions of the module that it is called on.
-  return [dns.promises.getServers(), dns.getServers()].find((servers) => !system.has(servers.join()));
+  // Bun 1.3 lacks `dns.promises.getServers`.
+  const lists = [dns.promises, dns].filter((module) => 'getServers' in module).map((module) => module.getServers());
+  return lists.find((servers) => !system.has(servers.join()));
 }
 
 /** Returns no records only if all lookups agree that the name does not exist. */
