@@ -40,6 +40,8 @@ const monitored = `
     });
   });`;
 const application = read('tests/platforms/application.mjs');
+const blocking = read('tests/platforms/blocking.mjs');
+const external = `${plain} --external:@raft/embedded`;
 
 /** Installs a package in the npx cache, and returns the path of its command. */
 function commandOf(name: string, version: string): string {
@@ -81,6 +83,8 @@ test.each([
   ['@raft/monitor', monitored, documented, /^\/ 200\n\/metrics 200\n$/],
   ['@raft/embedded as ESM, without settings', embedded, plain, /^sent\n$/],
   ['@raft/embedded as CommonJS, without settings', embedded, asCommonJs(plain), /^sent\n$/],
+  ['thread: true as ESM', blocking, external, /^held\n$/],
+  ['thread: true as CommonJS', blocking, asCommonJs(external), /^held\n$/],
 ])('a bundle runs %s', async (_, source, command, output) => {
   expect(await bundleAndRun(source, command)).toMatch(output);
 });
@@ -91,6 +95,13 @@ test.each([
   ['--external:@raft/monitor', monitored, /^\/ 404\n/],
 ])('a bundle fails without %s', async (setting, source, output) => {
   expect(await bundleAndRun(source, documented.replace(setting, ''))).toMatch(output);
+});
+
+test.each([
+  ['ESM', plain],
+  ['CommonJS', asCommonJs(plain)],
+])('thread: true in a bundle as %s fails at startup, and names the package to keep external', async (_, command) => {
+  expect(await bundleAndRun(blocking, command)).toMatch(/^InvalidArgumentError.*@raft\/embedded, as external/m);
 });
 
 /** Bundles `source` into `dist/main.js`. Also returns the directory of webpack and its dependencies. */

@@ -65,6 +65,12 @@ describe.for(runtimes)('$name', ({ command: [file, ...flags], hidesProcesses = f
     return { start, run, nodes, expectStop, hasTls, ports: ['--base-port', String(basePort)] };
   }
 
+  it('keeps a lock through a blocked event loop with thread: true', async ({ skip }) => {
+    skip(hidesProcesses, 'the directory lock needs to know the real platform');
+    const { run } = await setUp(skip);
+    expect(await run('tests/platforms/blocking.mjs')).toBe('held');
+  });
+
   it('starts a cluster in the background, writes, reads and stops it gracefully', async ({ skip }) => {
     const { start, run, expectStop, ports, nodes, hasTls } = await setUp(skip);
     // The directory lock needs to know the real platform.

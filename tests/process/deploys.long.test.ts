@@ -1,6 +1,7 @@
 // Ephemeral instances run a job every second and a counter under a lock, while the platform replaces them.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
+import { modes } from '../support/modes.js';
 import { isLong } from '../support/tier.js';
 import { discover, expectNoDuplicateRun, expectNoLostIncrement, Platform, readCounter } from './support/platform.js';
 import type { Instance } from './support/platform.js';
@@ -8,11 +9,11 @@ import type { Instance } from './support/platform.js';
 const stop = (instances: readonly Instance[]) => Promise.all(instances.map((instance) => instance.stop()));
 const isVoter = ({ id, status }: Instance): boolean => status!.voters.includes(id!);
 
-test('jobs and locks survive deploys, scaling and crashes', { timeout: 900_000 }, async (context) => {
+test.for(modes)('jobs and locks survive deploys (thread: $thread)', { timeout: 900_000 }, async (mode, context) => {
   const platform = await Platform.create(context);
   const { instances } = platform;
   const start = (count: number) =>
-    Promise.all(Array.from({ length: count }, () => platform.start({ discover, ephemeral: true })));
+    Promise.all(Array.from({ length: count }, () => platform.start({ ...mode, discover, ephemeral: true })));
   const votersFirst = (): Instance[] => instances.toSorted((a, b) => Number(isVoter(b)) - Number(isVoter(a)));
   const killed: string[] = [];
   const report: string[] = [];
@@ -27,7 +28,11 @@ test('jobs and locks survive deploys, scaling and crashes', { timeout: 900_000 }
     // Let the job run in this state.
     if (isLong) await sleep(2000);
     report.push(`${name}: took ${seconds} s, longest write pause ${platform.longestPauseMs(from)} ms`);
-    const problems = platform.problems(checkedUntil).filter(({ level }) => level === 'error' || killed.length === 0);
+    const problems = platform
+      .problems(checkedUntil)
+      .filter(({ level }) => level === 'error' || killed.length === 0)
+      // An ephemeral cluster warns when it forms, which it must do only once.
+      .filter(({ event }) => event !== 'cluster_formed' || checkedUntil > 0);
     checkedUntil = Date.now();
     expect.soft(problems, name).toEqual([]);
   }

@@ -2,6 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { modes } from '../support/modes.js';
 import {
   discover,
   expectNoDuplicateRun,
@@ -23,10 +24,10 @@ async function nextIncrement(platform: Platform): Promise<number> {
   return next()!.value;
 }
 
-test('a cluster that is stopped as a whole starts again at new addresses', async (context) => {
+test.for(modes)('a stopped cluster starts again at new addresses (thread: $thread)', async ({ thread }, context) => {
   const platform = await Platform.create(context);
   const startAll = () =>
-    Promise.all(ids.map((id) => platform.start({ discover, directory: join(parent, 'moved', id) })));
+    Promise.all(ids.map((id) => platform.start({ thread, discover, directory: join(parent, `moved-${thread}`, id) })));
   const before = await startAll();
   await platform.settle();
   const kv = await platform.connect();

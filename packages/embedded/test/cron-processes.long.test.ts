@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { launch, type RunningProgram } from '../../../tests/process/support/programs.js';
+import { modes } from '../../../tests/support/modes.js';
 import { isLong } from '../../../tests/support/tier.js';
 import { freePeers, temporaryDirectory } from './support.js';
 
@@ -46,7 +47,7 @@ function attemptsOf(instances: readonly Instance[], name: JobEvent['name']) {
   return attempts.toSorted((a, b) => a.at - b.at);
 }
 
-it('three skewed processes complete their runs through restarts and kills', { timeout: 1_200_000 }, async () => {
+it.for(modes)('skewed processes finish runs despite kills (thread: $thread)', { timeout: 1_200_000 }, async (mode) => {
   const [peers, directory] = await Promise.all([freePeers(3), temporaryDirectory()]);
   const instances: Instance[] = [];
   onTestFinished(async () => {
@@ -54,7 +55,7 @@ it('three skewed processes complete their runs through restarts and kills', { ti
     await Promise.all(instances.map(({ program }) => program.ended));
   });
   async function start(id: string): Promise<void> {
-    const options = { ...settings, id, peers, directory: join(directory, id), skewMs: skewsMs[id] };
+    const options = { ...settings, ...mode, id, peers, directory: join(directory, id), skewMs: skewsMs[id] };
     const program = launch(
       process.execPath,
       [join(import.meta.dirname, 'cron-worker.mjs'), JSON.stringify(options)],

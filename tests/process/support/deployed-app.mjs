@@ -28,13 +28,12 @@ process.on('SIGTERM', () => void shutDown());
 process.stdin.on('end', () => process.exit(1)).resume();
 process.stdin.unref();
 
-setInterval(() => {
-  const { voters, outgoing } = node.status().membership;
-  report('status', { id: node.id, voters, outgoing });
-}, 100).unref();
-
 await cluster.ready();
-report('ready', { id: node.id });
+// With `thread`, there is no `node`.
+let id = node?.id;
+while (id === undefined)
+  id = Object.entries((await kv.members()).addresses).find(([, address]) => address === options.listen)?.[0];
+report('ready', { id });
 
 /** `close` rejects the calls that are still waiting for a lock. */
 const failed = (error) => isStopping || report('log', { level: 'error', message: `call failed: ${error.stack}` });
@@ -47,6 +46,14 @@ async function repeat(pauseMs, task) {
     await task()?.catch(failed);
   }
 }
+
+void repeat(
+  () => 100,
+  async () => {
+    const { voters, outgoing } = node?.status().membership ?? (await kv.members());
+    report('status', { id, voters, outgoing });
+  },
+);
 
 // Count the seconds instead of reading the clock, so that a late timer skips none.
 let nextSecond = Math.ceil(Date.now() / 1000);
@@ -76,7 +83,7 @@ void repeat(
   () => 50,
   () => {
     const startedAt = performance.now();
-    const write = kv.set(`alive/${node.id}`, 'yes').then(() => report('wrote', { ms: performance.now() - startedAt }));
+    const write = kv.set(`alive/${id}`, 'yes').then(() => report('wrote', { ms: performance.now() - startedAt }));
     writing = write.catch((error) => report('log', { level: 'error', message: `write failed: ${error.stack}` }));
     return writing;
   },

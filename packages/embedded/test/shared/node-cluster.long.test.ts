@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { launch } from '../../../../tests/process/support/programs.js';
+import { modes } from '../../../../tests/support/modes.js';
 import { temporaryDirectory } from '../support.js';
 import { Events, workerFile } from './events.js';
 
@@ -12,10 +13,10 @@ const primary = `
   for (let i = 0; i < 3; i++) fork();
   process.stdin.on('data', fork).on('end', () => process.exit());`;
 
-it('workers of node:cluster keep their locks while others are killed, reloaded and stopped', async () => {
+it.for(modes)('node:cluster workers keep their locks through kills and reloads (thread: $thread)', async (mode) => {
   const directory = await temporaryDirectory();
   const events = new Events(directory);
-  const env = { EVENTS: events.file, OPTIONS: JSON.stringify({ directory: join(directory, 'data') }) };
+  const env = { EVENTS: events.file, OPTIONS: JSON.stringify({ ...mode, directory: join(directory, 'data') }) };
   const program = launch(process.execPath, ['-e', primary], { env });
   onTestFinished(async () => {
     program.kill('SIGKILL');

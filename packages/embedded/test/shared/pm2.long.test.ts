@@ -4,16 +4,17 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
 import { launch } from '../../../../tests/process/support/programs.js';
+import { modes } from '../../../../tests/support/modes.js';
 import { isLong } from '../../../../tests/support/tier.js';
 import { temporaryDirectory } from '../support.js';
 import { Events, workerFile } from './events.js';
 
 const version = '7.0.4';
 
-it(
-  'four pm2 workers survive reload, scale, restart and kill -9 of the host',
+it.for(modes)(
+  'four pm2 workers survive reload, scale, restart and kill -9 of the host (thread: $thread)',
   { timeout: 900_000 },
-  async ({ skip }) => {
+  async (mode, { skip }) => {
     skip(!isLong, 'installs pm2 from npm, so only pnpm test:long runs it');
     const directory = await temporaryDirectory();
     const events = new Events(directory);
@@ -42,7 +43,7 @@ it(
       instances: 4,
       wait_ready: true,
       kill_timeout: 15_000,
-      env: { EVENTS: events.file, OPTIONS: JSON.stringify({ directory: join(directory, 'data') }) },
+      env: { EVENTS: events.file, OPTIONS: JSON.stringify({ ...mode, directory: join(directory, 'data') }) },
     };
     writeFileSync(join(directory, 'ecosystem.json'), JSON.stringify({ apps: [app] }));
 
