@@ -55,6 +55,7 @@ export async function startLocalMember(options: LoadedOptions, resolved: Resolve
       peers: { [id]: localAddress },
       join: false,
     },
+    label: options.owner,
     storage,
     directory,
     createTransport: (context) => createTransport(resolved, tokens, context),

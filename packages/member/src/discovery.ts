@@ -1,3 +1,4 @@
+import { hostname } from 'node:os';
 import { InvalidArgumentError } from '@raft/core';
 import type { Address, Connector, NodeId } from '@raft/core';
 import { createDiscovery, defaultListen, findOwnAddress, tlsForDiscovery } from '@raft/net/internal';
@@ -26,6 +27,7 @@ export async function prepareDiscovery(options: MemberOptions, members: Discover
         ...settings,
         node,
         connector,
+        label: options.label ?? hostname(),
         ephemeral: options.directory === undefined,
         get address(): Address {
           return own.address;

@@ -66,6 +66,8 @@ type SetByMember = 'id' | 'clusterId' | 'transport' | 'storage' | 'stateMachine'
 export interface MemberOptions {
   readonly clusterId: string;
   readonly members: FixedMembers | DiscoveredMembers;
+  /** With discovery, the name that dashboards show next to the generated id. Default: the host name. */
+  readonly label?: string | undefined;
   readonly storage: Storage;
   /** Where `storage` keeps its data. Undefined if the data ends with the process. */
   readonly directory: string | undefined;

@@ -21,6 +21,8 @@ export interface StatusReport {
   /** The voters, then the learners. Servers of earlier versions omit it. */
   readonly members?: readonly {
     readonly id: string;
+    /** With discovery, the member's `owner` or host name. Absent if unknown. */
+    readonly label?: string;
     readonly address: string;
     readonly role: 'leader' | 'voter' | 'learner';
     /** Milliseconds since the leader last heard from the member: 0 for the leader itself, and null if unknown. */

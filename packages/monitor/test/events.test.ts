@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
-import type { NodeStatus } from '@raft/core';
 import { expect, it } from 'vitest';
 import { LiveStream } from '../src/live/stream.js';
 import { createHandler } from '../src/routes.js';
+import type { StatusReport } from '../src/status.js';
 import { listen, request } from './support.js';
 
 let address = '';
@@ -14,12 +14,14 @@ let address = '';
 async function serve() {
   const seen = { reports: 0, releases: 0, isRevoked: false, isBroken: false };
   const source = {
-    status: () => ({ state: 'running', membership: { addresses: {} } }) as NodeStatus,
+    isRunning: () => true,
     hasStopped: () => false,
+    address: async () => '',
+    status: async () => ({}) as StatusReport,
     notReady: async () => undefined,
     metrics: async () => '',
-    members: async () => [],
-    live: { report: () => ({ clusterId: String(++seen.reports), nodes: [] }), release: () => void seen.releases++ },
+    report: () => ({ clusterId: String(++seen.reports), nodes: [] }),
+    release: () => void seen.releases++,
   };
   const tokens = (token: string) => {
     if (seen.isBroken) throw new Error('the token store is down');
@@ -112,4 +114,9 @@ it('ends the stream and reports the error when the tokens function throws', asyn
   await events.toArray();
   const retry = await follow({ authorization });
   expect([retry.statusCode, String(await retry.toArray())]).toEqual([500, '{"error":"the token store is down"}\n']);
+});
+
+it('tells compression middleware to leave the stream alone', async () => {
+  const { follow } = await serve();
+  expect((await follow({ authorization })).headers['cache-control']).toBe('no-store, no-transform');
 });

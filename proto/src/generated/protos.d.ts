@@ -8468,6 +8468,9 @@ export namespace kv {
             /** MemberStatus stopping. */
             stopping: boolean;
 
+            /** MemberStatus label. */
+            label: string;
+
             /**
              * Encodes the specified MemberStatus message. Does not implicitly {@link kv.v1.MemberStatus.verify|verify} messages.
              * @param message MemberStatus message or plain object to encode
@@ -8503,6 +8506,9 @@ export namespace kv {
 
                 /** MemberStatus stopping */
                 stopping?: (boolean|null);
+
+                /** MemberStatus label */
+                label?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -10735,6 +10741,9 @@ export namespace kv {
             /** InstanceReport predecessor. */
             predecessor: string;
 
+            /** InstanceReport label. */
+            label: string;
+
             /**
              * Encodes the specified InstanceReport message. Does not implicitly {@link kv.v1.InstanceReport.verify|verify} messages.
              * @param message InstanceReport message or plain object to encode
@@ -10833,6 +10842,9 @@ export namespace kv {
 
                 /** InstanceReport predecessor */
                 predecessor?: (string|null);
+
+                /** InstanceReport label */
+                label?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -11131,6 +11143,9 @@ export namespace kv {
             /** RosterEntry hasDirectory. */
             hasDirectory: boolean;
 
+            /** RosterEntry label. */
+            label: string;
+
             /**
              * Encodes the specified RosterEntry message. Does not implicitly {@link kv.v1.RosterEntry.verify|verify} messages.
              * @param message RosterEntry message or plain object to encode
@@ -11175,6 +11190,9 @@ export namespace kv {
 
                 /** RosterEntry hasDirectory */
                 hasDirectory?: (boolean|null);
+
+                /** RosterEntry label */
+                label?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -12884,6 +12884,7 @@ export const kv = $root.kv = (() => {
             MemberStatus.prototype.role = "";
             MemberStatus.prototype.lastContactMs = null;
             MemberStatus.prototype.stopping = false;
+            MemberStatus.prototype.label = "";
 
             let $oneOfFields;
 
@@ -12908,6 +12909,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(25).double(message.lastContactMs);
                 if (message.stopping != null && $Object.hasOwnProperty.call(message, "stopping") && message.stopping !== false)
                     writer.uint32(32).bool(message.stopping);
+                if (message.label != null && $Object.hasOwnProperty.call(message, "label") && message.label !== "")
+                    writer.uint32(42).string(message.label);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -12973,6 +12976,15 @@ export const kv = $root.kv = (() => {
                                 message.stopping = value;
                             else
                                 delete message.stopping;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.label = value;
+                            else
+                                delete message.label;
                             continue;
                         }
                     }
@@ -16277,6 +16289,7 @@ export const kv = $root.kv = (() => {
             InstanceReport.prototype.lastIndex = 0;
             InstanceReport.prototype.lastTerm = 0;
             InstanceReport.prototype.predecessor = "";
+            InstanceReport.prototype.label = "";
 
             InstanceReport.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -16338,6 +16351,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(192).uint64(message.lastTerm);
                 if (message.predecessor != null && $Object.hasOwnProperty.call(message, "predecessor") && message.predecessor !== "")
                     writer.uint32(202).string(message.predecessor);
+                if (message.label != null && $Object.hasOwnProperty.call(message, "label") && message.label !== "")
+                    writer.uint32(210).string(message.label);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -16585,6 +16600,15 @@ export const kv = $root.kv = (() => {
                                 message.predecessor = value;
                             else
                                 delete message.predecessor;
+                            continue;
+                        }
+                    case 26: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.label = value;
+                            else
+                                delete message.label;
                             continue;
                         }
                     }
@@ -17027,6 +17051,7 @@ export const kv = $root.kv = (() => {
             RosterEntry.prototype.isAutomatic = false;
             RosterEntry.prototype.lastContactMs = null;
             RosterEntry.prototype.hasDirectory = false;
+            RosterEntry.prototype.label = "";
 
             let $oneOfFields;
 
@@ -17057,6 +17082,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(48).uint64(message.lastContactMs);
                 if (message.hasDirectory != null && $Object.hasOwnProperty.call(message, "hasDirectory") && message.hasDirectory !== false)
                     writer.uint32(56).bool(message.hasDirectory);
+                if (message.label != null && $Object.hasOwnProperty.call(message, "label") && message.label !== "")
+                    writer.uint32(66).string(message.label);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -17149,6 +17176,15 @@ export const kv = $root.kv = (() => {
                                 message.hasDirectory = value;
                             else
                                 delete message.hasDirectory;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.label = value;
+                            else
+                                delete message.label;
                             continue;
                         }
                     }

@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import type { UiWords } from '../words/ui.en.js';
 import { membershipOf } from './report.js';
+import { routeUrl } from './feed.js';
 import type { LiveReport } from './report.js';
 import type { LiveWords } from './words.en.js';
 
@@ -57,5 +58,5 @@ export function Controls({ report, selected, ui, words }: ControlsProps): JSX.El
 
 /** Ignores failures: the next report shows the result, and the page already indicates an unreachable server. */
 function post(route: string): void {
-  fetch(route, { method: 'POST' }).catch(() => undefined);
+  fetch(routeUrl(route), { method: 'POST' }).catch(() => undefined);
 }

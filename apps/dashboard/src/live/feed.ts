@@ -12,6 +12,11 @@ const silenceMs = 5000;
 const retryMs = 1000;
 const tokenName = 'raft-token';
 
+/** A relative URL would miss the last segment of a mount path without a trailing slash, such as `/admin/raft`. */
+export function routeUrl(route: string): string {
+  return `${location.origin}${location.pathname.replace(/\/?$/, '/')}${route}`;
+}
+
 /** Subscribes to the server's `events` stream. It uses `fetch` because `EventSource` cannot send a bearer token. */
 export function useFeed(onReport: (report: LiveReport) => void): Feed {
   const [report, setReport] = useState<LiveReport>();
@@ -54,7 +59,7 @@ async function read(token: string, left: AbortSignal, onReport: (report: LiveRep
   const silent = new AbortController();
   let timer = setTimeout(() => silent.abort(), silenceMs);
   try {
-    const response = await fetch('events', {
+    const response = await fetch(routeUrl('events'), {
       signal: AbortSignal.any([left, silent.signal]),
       ...(token === '' ? {} : { headers: { authorization: `Bearer ${token}` } }),
     });

@@ -25,6 +25,8 @@ export interface LiveReport {
 
 export interface LiveNode {
   readonly id: string;
+  /** With discovery, the member's `owner` or host name. */
+  readonly label?: string | undefined;
   /** The node's most recent status. Absent until it first responds. */
   readonly status?: Omit<KvStatus, 'id' | 'clusterId' | 'storeId' | 'version'>;
   /** Whether the last status request timed out. */

@@ -20,7 +20,7 @@ export function Strips({ report, ui, words }: StripsProps): JSX.Element {
   const addresses = membershipOf(report)?.addresses;
   // The bars are colored by term, so the legend takes the color of their latest entries.
   const latestTerm = Math.max(0, ...known.map(({ terms }) => terms?.at(-1)?.term ?? 0));
-  const idLength = Math.max(...report.nodes.map(({ id }) => id.length));
+  const idLength = Math.max(...report.nodes.map(({ id, label = '' }) => Math.max(id.length, label.length)));
   return (
     <div class="strips" style={{ '--id-length': idLength, '--index-length': words.count(last).length }}>
       <p class="ends" aria-hidden="true">
@@ -64,7 +64,7 @@ interface StripProps {
 }
 
 function Strip({ member, address, last, span, words }: StripProps): JSX.Element {
-  const { id, status, isSilent } = member.node;
+  const { id, label: name, status, isSilent } = member.node;
   const { term = 0, firstIndex = 1, lastIndex = 0, commitIndex = 0, appliedIndex = 0 } = status ?? {};
   const start = last - span;
   /** The part of the strip after entry `from` and up to entry `to`. */
@@ -86,7 +86,16 @@ function Strip({ member, address, last, span, words }: StripProps): JSX.Element 
   ] as const;
   return (
     <div class={`strip-line ${isSilent ? 'down' : ''}`} style={colorOf(term)}>
-      <b title={`${id} ${address ?? ''}`.trim()}>{id}</b>
+      <b title={`${id} ${address ?? ''}`.trim()}>
+        {name === undefined ? (
+          id
+        ) : (
+          <>
+            <bdi>{name}</bdi>
+            <small>{id}</small>
+          </>
+        )}
+      </b>
       <span class="member">
         {words.roles[member.role]}
         {member.lastContactMs !== undefined && <small>{words.lastContact(member.lastContactMs)}</small>}

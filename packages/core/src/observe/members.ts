@@ -3,6 +3,8 @@ import type { NodeStatus } from '../node/api.js';
 /** One member of a cluster, as `/status` and `raft-client status` list it. */
 export interface MemberReport {
   readonly id: string;
+  /** See `MemberStatus.label`. */
+  readonly label?: string;
   readonly address: string;
   readonly role: 'leader' | 'voter' | 'learner';
   /** Milliseconds since the leader last heard from the member: 0 for the leader itself, and null if unknown. */
@@ -27,8 +29,10 @@ export function describeMembers(
   const contacts = new Map((leader?.peers ?? autopilot?.members)?.map(({ id, lastContactMs }) => [id, lastContactMs]));
   return [...new Set([...voters, ...membership.learners])].map((id) => {
     const contactMs = id === leader?.id ? 0 : contacts.get(id);
+    const label = autopilot?.members.find((member) => member.id === id)?.label;
     return {
       id,
+      ...(label !== undefined && { label }),
       address: membership.addresses[id] ?? '',
       role: id === leaderId ? 'leader' : voters.has(id) ? 'voter' : 'learner',
       lastContactMs: contactMs === undefined ? null : Math.round(contactMs),

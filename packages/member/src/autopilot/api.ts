@@ -29,6 +29,8 @@ export interface AutopilotOptions extends AutopilotSettings {
   readonly discover: () => Promise<readonly Address[]>;
   /** The data ends with the process, so this instance always gives up its membership when it stops. */
   readonly ephemeral: boolean;
+  /** A name that dashboards show next to the id, such as the host name. Truncated to 64 characters. Default: none. */
+  readonly label?: string | undefined;
   /** Default: the node's logger. */
   readonly logger?: Logger | undefined;
   /** Default `Math.random`. */

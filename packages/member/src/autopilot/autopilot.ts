@@ -15,6 +15,7 @@ import { Lookups } from './lookups.js';
 import { Members } from './members.js';
 import type { Parts } from './parts.js';
 import { reportToLeader, search } from './polling.js';
+import { truncateLabel } from './report.js';
 import { Seeker } from './seeker.js';
 import { Standing } from './standing.js';
 import { isAbsent, statusOf, waitingFor } from './status.js';
@@ -183,6 +184,7 @@ function contextOf(options: AutopilotOptions, wake: () => void): Context {
   const logger = options.logger === undefined ? control.logger : guardLogger(options.logger);
   return {
     id: control.options.id,
+    label: truncateLabel(options.label ?? ''),
     node: node as Context['node'],
     clock: control.clock,
     control,

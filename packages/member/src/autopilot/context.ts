@@ -7,6 +7,7 @@ import type { Timing } from './timing.js';
 export interface Context {
   readonly id: NodeId;
   readonly address: Address;
+  readonly label: string;
   readonly node: Pick<RaftNode<never, unknown, never, unknown>, 'barrier' | 'on' | 'transferLeadership'>;
   readonly control: MembershipControl;
   readonly settings: Readonly<Record<keyof AutopilotSettings, number>>;

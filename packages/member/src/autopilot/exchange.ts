@@ -19,7 +19,7 @@ export class Exchange {
 
   report(): Report {
     const { context, handover, lookups, seeker, standing, survey } = this.#parts;
-    const { address, control, ephemeral, id } = context;
+    const { address, control, ephemeral, id, label } = context;
     const { raft } = control;
     const { clusterUuid, hasLog } = seeker;
     const { leaderAddress = '' } = standing;
@@ -28,6 +28,7 @@ export class Exchange {
       ...handover.report(),
       id,
       address,
+      label,
       clusterUuid,
       hasLog,
       leaderAddress,

@@ -95,7 +95,8 @@ export class Leader {
       const lastContactMs = hasAnswered ? Math.max(0, Math.round(clock.now() - contactAt)) : null;
       const isVoter = configuration.voters.includes(id) || configuration.outgoing.includes(id);
       const role = isVoter ? 'voter' : 'learner';
-      const entry = { id, address, state, hasDirectory, isAutomatic: this.#members.isAutomatic(id) };
+      const label = this.#members.labelOf(id);
+      const entry = { id, address, label, state, hasDirectory, isAutomatic: this.#members.isAutomatic(id) };
       return id === self ? { ...entry, role: 'leader', lastContactMs: 0 } : { ...entry, role, lastContactMs };
     });
   }

@@ -5,6 +5,7 @@ import type { Report, Roster, RunState } from './report.js';
 
 export interface Acquaintance {
   readonly address: Address;
+  readonly label: string;
   readonly state: RunState;
   readonly isAutomatic: boolean;
   readonly hasDirectory: boolean;
@@ -34,6 +35,11 @@ export class Members {
 
   get(id: NodeId): Acquaintance | undefined {
     return this.#known.get(id);
+  }
+
+  /** Empty if it is unknown. */
+  labelOf(id: NodeId): string {
+    return id === this.#context.id ? this.#context.label : (this.#known.get(id)?.label ?? '');
   }
 
   isAutomatic(id: NodeId): boolean {
@@ -83,10 +89,11 @@ export class Members {
 
   /** Returns false for a report that has been overtaken by a later one. */
   record(report: Report): boolean {
-    const { id, address, state, hasDirectory, incarnation, sequence } = report;
+    const { id, address, label, state, hasDirectory, incarnation, sequence } = report;
     const before = this.#known.get(id)?.report;
     if (before?.incarnation === incarnation && before.sequence >= sequence) return false;
-    this.#known.set(id, { address, state, hasDirectory, isAutomatic: true, at: this.#context.clock.now(), report });
+    const at = this.#context.clock.now();
+    this.#known.set(id, { address, label, state, hasDirectory, isAutomatic: true, at, report });
     return true;
   }
 
@@ -94,11 +101,11 @@ export class Members {
     const { clock, timing } = this.#context;
     const at = clock.now();
     this.latest = { roster, at };
-    for (const { id, address, state, isAutomatic, hasDirectory } of roster.members) {
+    for (const { id, address, label, state, isAutomatic, hasDirectory } of roster.members) {
       const known = this.#known.get(id);
       // The roster may have been sent before the member's own report.
       if (known?.report === undefined || at - known.at > timing.deadMs)
-        this.#known.set(id, { address, state, isAutomatic, hasDirectory, at });
+        this.#known.set(id, { address, label: label || (known?.label ?? ''), state, isAutomatic, hasDirectory, at });
     }
   }
 

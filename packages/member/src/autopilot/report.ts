@@ -32,6 +32,7 @@ export interface Report {
   readonly lastIndex: LogIndex;
   readonly lastTerm: Term;
   readonly predecessor: string;
+  readonly label: string;
 }
 
 export interface Formation {
@@ -67,6 +68,19 @@ export interface RosterEntry {
   readonly isAutomatic: boolean;
   readonly lastContactMs: number | null;
   readonly hasDirectory: boolean;
+  readonly label: string;
+}
+
+/** Every roster repeats the labels of all members. */
+const maxLabelLength = 64;
+
+/** Counts code points, so that no surrogate pair is split. */
+export function truncateLabel(label: string): string {
+  return label.length <= maxLabelLength
+    ? label
+    : Array.from(label.slice(0, 2 * maxLabelLength))
+        .slice(0, maxLabelLength)
+        .join('');
 }
 
 /** Whether the instance has stopped, and its data has ended with it. */
@@ -96,5 +110,6 @@ export function decodeReportResponse(bytes: Uint8Array): Report {
 /** The generated classes supply a default for every missing field. */
 function checked(report: kvV1.InstanceReport.$Properties | null | undefined): Report {
   if (!report?.id || !report.address) throw new DecodeError('malformed instance report: missing id or address');
+  for (const one of [report, ...(report.roster?.members ?? [])]) one.label = truncateLabel(one.label ?? '');
   return report as Report;
 }

@@ -62,6 +62,7 @@ function memberStatuses({ context, handover, members, standing }: Parts): Member
     const { lastContactMs = null, state = 'running' } = entries.find((entry) => entry.id === id) ?? {};
     const role = id === leaderId ? 'leader' : configuration.learners.includes(id) ? 'learner' : 'voter';
     const contact = lastContactMs === null ? {} : { lastContactMs: lastContactMs + ageMs };
-    return { id, role, ...contact, stopping: state !== 'running' };
+    const label = members.labelOf(id);
+    return { id, ...(label !== '' && { label }), role, ...contact, stopping: state !== 'running' };
   });
 }

@@ -30,6 +30,7 @@ export function report(id: string, rest: Partial<Report> = {}): Report {
     lastIndex: 0,
     lastTerm: 0,
     predecessor: '',
+    label: '',
     ...rest,
   };
 }

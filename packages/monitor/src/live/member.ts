@@ -13,10 +13,11 @@ export function memberSource(instruments: Instruments): { report(showNames: bool
       watch ??= new ClusterWatch(host.connector());
       const nodes = [{ id: own.id, status: pick(own), isSilent: false }, ...watch.poll(others)];
       const otherClusters = own.autopilot?.otherClusters ?? 0;
+      const labels = new Map(own.autopilot?.members.map(({ id, label }) => [id, label]));
       return {
         clusterId: own.clusterId,
         self: own.id,
-        nodes: nodes.toSorted(byId),
+        nodes: nodes.toSorted(byId).map((node) => ({ ...node, label: labels.get(node.id) })),
         ...(otherClusters > 0 && { otherClusters }),
         store: instruments.machineOverview?.(showNames),
       };

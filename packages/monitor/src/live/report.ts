@@ -8,6 +8,8 @@ export type LiveStatus = Omit<
 
 export interface LiveNode {
   readonly id: string;
+  /** With discovery, the member's `owner` or host name. */
+  readonly label?: string | undefined;
   /** The last status received; undefined before the first. */
   readonly status?: LiveStatus | undefined;
   /** Whether the last request got no response in time. */

@@ -27,7 +27,7 @@ function autopilotToProto(status: AutopilotStatus): kvV1.AutopilotStatus.$Proper
     ...rest,
     waitingFor,
     dataLosses,
-    members: members.map((one) => ({ ...one, lastContactMs: one.lastContactMs ?? null })),
+    members: members.map((one) => ({ ...one, label: one.label ?? null, lastContactMs: one.lastContactMs ?? null })),
   };
 }
 
@@ -89,9 +89,10 @@ function autopilotFrom({
   };
 }
 
-function memberFrom({ id, role, lastContactMs, stopping }: kvV1.MemberStatus): MemberStatus {
+function memberFrom({ id, label, role, lastContactMs, stopping }: kvV1.MemberStatus): MemberStatus {
   return {
     id,
+    ...(label !== '' && { label }),
     role: role as MemberStatus['role'],
     stopping,
     ...(typeof lastContactMs === 'number' && { lastContactMs }),
