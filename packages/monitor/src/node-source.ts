@@ -44,7 +44,9 @@ export class NodeSource implements RouteSource {
 
   async status(): Promise<Omit<StatusReport, 'version'>> {
     const status = this.#node.status();
-    return describe(status, await this.#members.describe(status));
+    // The caller knows the application's version.
+    const { version: _version, ...report } = describe(status, '');
+    return { ...report, members: await this.#members.describe(status) };
   }
 
   notReady(): Promise<string | undefined> {

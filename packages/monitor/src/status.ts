@@ -1,5 +1,4 @@
 import type { AutopilotStatus, NodeStatus } from '@raft/core';
-import type { MemberReport } from '@raft/core/internal';
 
 /** The response of `/status`. */
 export interface StatusReport {
@@ -38,7 +37,7 @@ export interface StatusReport {
   readonly version: string;
 }
 
-export function describe(status: NodeStatus, members: readonly MemberReport[]): Omit<StatusReport, 'version'> {
+export function describe(status: NodeStatus, version: string): StatusReport {
   const { id, clusterId, clusterUuid = '', storeId, role, term, leaderId, membership } = status;
   const { commitIndex, appliedIndex, firstIndex, lastIndex, snapshotIndex, diskFull, healthy, removed } = status;
   return {
@@ -61,7 +60,7 @@ export function describe(status: NodeStatus, members: readonly MemberReport[]): 
     healthy,
     writeMs: status.writeMs ?? null,
     removed,
-    members,
+    version,
   };
 }
 

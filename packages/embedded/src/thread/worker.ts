@@ -19,7 +19,7 @@ const maxWaitingLines = 10_000;
 
 /** Runs the member in this worker thread, for the application's thread. */
 export class MemberWorker implements WorkerMethods {
-  readonly #link: LinkToApplication = new Link(parentPort!, this as WorkerMethods);
+  readonly #link: LinkToApplication = new Link(parentPort!, this);
   readonly #channels = new Map<number, Channel>();
   // The application makes no other call before `start` has resolved.
   #backend!: Backend;
