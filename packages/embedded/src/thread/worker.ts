@@ -10,7 +10,7 @@ import { Link } from './link.js';
 import { loadStateMachine } from './load-state-machine.js';
 import { toPortable } from './portable-errors.js';
 import { compact } from './protocol.js';
-import type { ClientRequest, LinkToApplication, Start, WorkerMethods } from './protocol.js';
+import type { ApplicationMethods, ClientRequest, LinkToApplication, Start, WorkerMethods } from './protocol.js';
 import { alignClock } from './shared-time.js';
 import { startWatchdog } from './watchdog.js';
 
@@ -19,7 +19,7 @@ const maxWaitingLines = 10_000;
 
 /** Runs the member in this worker thread, for the application's thread. */
 export class MemberWorker implements WorkerMethods {
-  readonly #link: LinkToApplication = new Link(parentPort!, this);
+  readonly #link: LinkToApplication = new Link<WorkerMethods, ApplicationMethods>(parentPort!, this);
   readonly #channels = new Map<number, Channel>();
   // The application makes no other call before `start` has resolved.
   #backend!: Backend;
