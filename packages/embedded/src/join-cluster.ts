@@ -60,11 +60,7 @@ interface WithNode {
   readonly shared?: false | undefined;
   readonly thread?: false | undefined;
 }
-type MaybeWithNode =
-  | { readonly shared: boolean | undefined }
-  | { readonly thread: boolean | undefined }
-  | { readonly shared?: true }
-  | { readonly thread?: true };
+type MaybeWithNode = { readonly shared: boolean | undefined } | { readonly thread: boolean | undefined };
 /** A URL says nothing about the machine's type, so pass that as the type argument. */
 interface WithMachine<Machine> {
   readonly stateMachine: Machine | URL;

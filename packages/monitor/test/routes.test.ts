@@ -30,7 +30,7 @@ const leading: NodeStatus = {
 
 async function serve(status: NodeStatus, options: RouteOptions = {}, notReady?: string): Promise<string> {
   const source = {
-    status: async () => describeStatus(status, describeMembers(status, status)),
+    status: async () => ({ ...describeStatus(status, ''), members: describeMembers(status, status) }),
     address: async () => 'a:1',
     isRunning: () => status.state === 'running',
     hasStopped: () => status.state === 'stopped',
