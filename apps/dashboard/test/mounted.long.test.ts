@@ -1,7 +1,7 @@
+import { readFileSync } from 'node:fs';
 import { joinCluster } from '@raft/embedded';
+import { monitor } from '@raft/monitor';
 import { expect, it, onTestFinished } from 'vitest';
-// Only the built package has the page.
-import { monitor } from '../../../packages/monitor/dist/index.js';
 import { listen } from '../../../packages/monitor/test/support.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { chromiumPath, openBrowser } from './browser.js';
@@ -20,10 +20,13 @@ it.skipIf(chromiumPath === undefined)('works under a mount path, and shows a lab
   onTestFinished(() => cluster.close());
   await cluster.ready();
   const handler = monitor(cluster);
+  // Only the built package has the page.
+  const page = readFileSync(new URL('../../../packages/monitor/dist/page.html.gz', import.meta.url));
   const address = await listen((request, response) => {
-    const mount = /^\/admin\/raft\/?/;
-    if (mount.test(request.url!)) handler(Object.assign(request, { url: request.url!.replace(mount, '/') }), response);
-    else response.writeHead(404).end();
+    const url = request.url!.replace(/^\/admin\/raft\/?/, '/');
+    if (url === request.url) response.writeHead(404).end();
+    else if (url === '/events') handler(Object.assign(request, { url }), response);
+    else response.writeHead(200, { 'content-type': 'text/html', 'content-encoding': 'gzip' }).end(page);
   });
   const browser = await openBrowser();
   onTestFinished(() => browser.close());

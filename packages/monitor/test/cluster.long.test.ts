@@ -101,7 +101,7 @@ it('fails its health check and ends its event streams after a fatal error', asyn
 });
 
 it("applies each monitor's own options to a shared node", async () => {
-  const { host, guest } = await startWorkers();
+  const { host, guest } = await startWorkers({ closeGraceMs: 0 });
   await guest.kv.lock('payroll');
   const named = await serve(host, { showNames: true, version: 'old', tls: { expiresAt: 5000 } });
   const plain = await serve(guest, { version: 'new' });
