@@ -44,7 +44,7 @@ async function stop(server: RunningProgram): Promise<void> {
   expect(await server.ended).toMatchObject({ code: 0 });
 }
 
-it('forms a cluster in memory over grpc, and hands over on SIGTERM without a warning', async () => {
+it('forms a cluster in memory over grpc, and hands over on SIGTERM without a further warning', async () => {
   const { address, client, get, readiness, ready, serve, status } = await fleet('grpc');
   const flags = ['--discover', [0, 1].map(address).join(), '--bootstrap-expect', '2'];
   const first = serve(0, ...flags);
@@ -67,7 +67,9 @@ it('forms a cluster in memory over grpc, and hands over on SIGTERM without a war
   expect(await client(follower, 'list')).toMatch(/kept.*written/s);
   expect((await status(follower)).members).toMatchObject([{ role: 'leader', address: address(follower) }]);
   const problems = (first.output() + second.output()).match(/^.*"level":"(warn|error)".*$/gm) ?? [];
-  expect(problems.filter((line) => !slowMachineEvents.has((JSON.parse(line) as { event: string }).event))).toEqual([]);
+  const events = problems.map((line) => (JSON.parse(line) as { event: string }).event);
+  // An ephemeral cluster cannot tell its first start from a loss of all data, so each founder warns.
+  expect(events.filter((event) => !slowMachineEvents.has(event))).toEqual(['cluster_formed', 'cluster_formed']);
 });
 
 it('switches from --peers over tcp with its id and data, and then admits a new node', async () => {

@@ -39,3 +39,5 @@ export { checkedChunk } from './node/snapshots/framing.js';
 export { STATE_TOKEN } from './node/start/machine-lease.js';
 export { firstVersion, MAX_SECOND_VERSION, secondVersion, versionPair } from './version-pairs.js';
 export { commonVersion } from './version-pairs.js';
+export { warnOfBlock } from './blocked-loop.js';
+export type { LoopBlock } from './blocked-loop.js';

@@ -26,6 +26,7 @@ export interface LeaseOwner {
   readonly clock: Clock;
   readonly history: KnownHistory;
   stopRenewing(lease: HeldLease): void;
+  explainLoss(lease: HeldLease): void;
   revoke(lease: HeldLease): Promise<unknown>;
   release(lease: HeldLease): Promise<unknown>;
 }
@@ -92,6 +93,8 @@ export class HeldLease implements Lease, Due {
         new LeaseLostError(`lease ${this.id} was lost: the cluster was restored or restarted empty, or has healed`),
       );
     } else if (this.#owner.clock.now() >= this.deadline) {
+      // Do this first: ending the last lease cancels the timer whose delay explains the loss.
+      this.#owner.explainLoss(this);
       const message = `lease ${this.id} was lost: it could not be renewed within its TTL of ${this.ttlMs} ms`;
       this.end(new LeaseLostError(message, { cause: this.renewalError }));
     }

@@ -78,6 +78,7 @@ export class Leases {
         this.#renewer.remove(lease);
         this.#probe.remove(lease);
       },
+      explainLoss: (lease) => this.#renewer.explainLoss(lease),
       revoke: (lease) => this.revoker.revoke(lease),
       release: (lease) => this.revoker.release(lease),
     };
@@ -166,6 +167,7 @@ export class Leases {
   /** Call this when a lease that is still held has acquired its lock. */
   locked(lease: HeldLease): void {
     lease.lockedAt = this.#dispatcher.options.clock.now();
+    this.#renewer.locked(lease);
     if (lease.renewal === undefined) this.#probe.add(lease);
     else lease.renewal.locked();
   }

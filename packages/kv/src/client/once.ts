@@ -1,8 +1,9 @@
 import { type CallOptions, InvalidArgumentError, type JobContext } from '@raft/core';
 import { checkInteger, checkOptions, checkType } from '@raft/core/internal';
-import { type Dispatcher, type PreparedRequest, protoRequest } from '@raft/service/internal';
-import { type Bytes, concat, toBytes } from '../bytes.js';
+import { type Dispatcher, type History, type PreparedRequest, protoRequest } from '@raft/service/internal';
+import { type Bytes, concat, toBinary, toBytes } from '../bytes.js';
 import { LeaseLostError } from '../errors.js';
+import { JobWatch } from '../runs/job-watch.js';
 import {
   decodeOnceRecord,
   encodeRecord,
@@ -14,7 +15,7 @@ import {
 import type { TransactionResult } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';
 import { checkName } from './arguments.js';
-import { attemptMsFor, callWhileHeld, idempotentWrite, isFull } from './lease-requests.js';
+import { attemptMsFor, callWhileHeld, idempotentWrite, isFull, maxOutageMs } from './lease-requests.js';
 import type { HeldLease } from './lease.js';
 import { type Job, type LockOptions, lockOptionNames, type Locks } from './locks.js';
 import { abortedError } from './signals.js';
@@ -22,6 +23,7 @@ import { abortedError } from './signals.js';
 export interface OnceOptions extends Omit<LockOptions, 'permits'> {
   /**
    * The policy for an interrupted run: its process dies, it throws, or its signal aborts before it returns.
+   * A lost lock does not interrupt a job that returns without noticing the loss.
    * - `retry` (default; at least once): the run is recorded after the job returns, so a waiting or later caller runs
    *   the job again. That also happens if the process dies between the end of the job and the record.
    * - `skip` (at most once): the run is recorded before the job starts, so nobody runs it again, even if the process
@@ -33,6 +35,16 @@ export interface OnceOptions extends Omit<LockOptions, 'permits'> {
 }
 
 export type OnceResult<Result> = { readonly ran: true; readonly result: Result } | { readonly ran: false };
+
+/** A run whose job has returned. */
+interface Finished {
+  readonly history: History;
+  /** Writes the record under a later lock, unless another run has one. Resolves with whether this run is recorded. */
+  recordUnder(lease: HeldLease): Promise<boolean>;
+}
+
+/** Each client's finished runs that may still need a record, by key. */
+const unrecordedRuns = new WeakMap<Locks, Map<string, Finished>>();
 
 const weekMs = 7 * 24 * 60 * 60 * 1000;
 
@@ -64,6 +76,10 @@ export async function once<Result>(
   const encode = protoRequest({ get: { key } });
   const read = { type: 'get', encode, kind: 'read', scope: key, attemptMs: attemptMsFor(request.ttlMs) } as const;
   let outcome: OnceResult<Result> | undefined;
+  let finished: (Finished & { readonly result: Result }) | undefined;
+  const unrecorded = unrecordedRuns.get(locks) ?? new Map<string, Finished>();
+  unrecordedRuns.set(locks, unrecorded);
+  const id = toBinary(key);
   // A full cluster can stay full, so the caller may stop waiting for the record. The attempts continue without it.
   let stopWaiting!: (error: unknown) => void;
   const abandoned = new Promise<never>((_, reject) => (stopWaiting = reject));
@@ -85,26 +101,28 @@ export async function once<Result>(
   }
 
   async function runUnlessMarked(context: JobContext, lease: HeldLease): Promise<OnceResult<Result>> {
-    const checkHeld = (): void => {
-      if (!context.isHeld()) throw abortedError(context.signal);
-    };
     const compare = [{ key, token: lease.id }];
     const write = (value: OnceRecord) => idempotentWrite('transaction', { compare, success: [mark(value)] }, lease);
     // Reading and writing the marker are separate steps, so that each is idempotent. The lock makes them atomic: earlier
     // holders can no longer write the marker, and the read is linearizable, so it sees what they wrote.
     const { found } = await callWhileHeld(dispatcher, lease, { ...read, history: lease.history }, context.signal);
     if (found !== undefined) return { ran: false };
+    // The lock may have passed from one call of this client to another.
+    const earlier = unrecorded.get(id);
+    if (earlier?.history === lease.history && (await earlier.recordUnder(lease))) return { ran: false };
     const run = { owner: locks.owner, startedAt: Math.floor(clock.wallNow?.() ?? clock.now()) };
+    const started: OnceRecord = { outcome: 'started', ...run };
     if (ifInterrupted === 'skip') {
-      const start = await callWhileHeld(dispatcher, lease, write({ outcome: 'started', ...run }), context.signal);
+      const start = await callWhileHeld(dispatcher, lease, write(started), context.signal);
       if (!start.succeeded) throw new LeaseLostError('the lock was lost before the job started');
     }
-    checkHeld();
+    if (!context.isHeld()) throw abortedError(context.signal);
+    const watch = new JobWatch(context);
     const startedAt = clock.now();
     const ended = () => ({ ...run, durationMs: Math.round(clock.now() - startedAt) });
     let result: Result;
     try {
-      result = await job(context);
+      result = await job(watch.context);
     } catch (error) {
       // A run that may be repeated must not leave a marker.
       const at = ifInterrupted === 'retry' ? concat([key, toBytes(failedSuffix)]) : key;
@@ -112,11 +130,52 @@ export async function once<Result>(
       if (lease.isHeld()) await recordFailure(idempotentWrite('transaction', { compare, success }, lease));
       throw error;
     }
-    // A job that returns after its signal has aborted may have stopped halfway.
-    checkHeld();
-    const end = await record(dispatcher, lease, write({ outcome: 'completed', ...ended() }), onFull);
+    if (watch.isInterrupted) throw abortedError(context.signal);
+    const completed: OnceRecord = { outcome: 'completed', ...ended() };
+    const before = ifInterrupted === 'skip' ? started : undefined;
+    finished = { result, history: lease.history, recordUnder: (next) => replace(before, completed, next) };
+    unrecorded.set(id, finished);
+    // Aborts the signal if the job blocked the event loop until the lease ended. The cluster may still have the lease.
+    lease.isHeld();
+    const end = await record(dispatcher, lease, write(completed), onFull);
     if (!end.succeeded) throw new LeaseLostError('the lock was lost before the run was recorded');
+    forget();
     return { ran: true, result };
+  }
+
+  function forget(): void {
+    if (unrecorded.get(id) === finished) unrecorded.delete(id);
+  }
+
+  /** Writes `after` if the marker is still `before`, and resolves with whether the marker is now `after`. */
+  async function replace(before: OnceRecord | undefined, after: OnceRecord, lease: HeldLease): Promise<boolean> {
+    const unchanged = before === undefined ? { key, absent: true } : { key, value: encodeRecord(before) };
+    const body = { compare: [{ key, token: lease.id }, unchanged], success: [mark(after)], failure: [{ get: key }] };
+    const { succeeded, results } = await record(dispatcher, lease, idempotentWrite('transaction', body, lease), onFull);
+    const found = results[0]?.type === 'get' ? results[0].found : undefined;
+    if (succeeded) return true;
+    if (found === undefined && before === undefined)
+      throw new LeaseLostError('the lock was lost before the run was recorded');
+    return found !== undefined && toBinary(found.value) === toBinary(encodeRecord(after));
+  }
+
+  /**
+   * Takes the lock again to record a run that finished without it. A successor writes nothing before it starts its job,
+   * so a write without the lock could let a run start after the job was recorded as done.
+   */
+  async function recordLate(run: Finished, lost: LeaseLostError): Promise<void> {
+    const timeoutMs = Math.min(Math.max(request.ttlMs, dispatcher.options.timeoutMs), maxOutageMs);
+    let isRecorded = false;
+    try {
+      await locks.runIf(
+        { ...request, timeoutMs, signal: undefined },
+        { unless: async () => !run.history.isCurrent },
+        async (_, lease) => (isRecorded = lease.history === run.history && (await run.recordUnder(lease))),
+      );
+    } catch (error) {
+      if (!isRecorded) throw new LeaseLostError(lost.message, { cause: error });
+    }
+    if (!isRecorded) throw lost;
   }
 
   try {
@@ -130,7 +189,11 @@ export async function once<Result>(
   } catch (error) {
     // Losing the lock no longer matters once the marker has decided the outcome.
     if (outcome !== undefined && error instanceof LeaseLostError) return outcome;
-    throw error;
+    if (finished === undefined || !(error instanceof LeaseLostError)) throw error;
+    await recordLate(finished, error);
+    return { ran: true, result: finished.result };
+  } finally {
+    forget();
   }
 }
 

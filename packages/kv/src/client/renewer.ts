@@ -1,5 +1,5 @@
 import type { LogIndex, Timer } from '@raft/core';
-import { MAX_TIMER_MS } from '@raft/core/internal';
+import { type LoopBlock, MAX_TIMER_MS, warnOfBlock } from '@raft/core/internal';
 import type { Dispatcher } from '@raft/service/internal';
 import { LeaseLostError } from '../errors.js';
 import type { KeyValueResponse } from '../wire/response.js';
@@ -9,6 +9,12 @@ import type { HeldLease } from './lease.js';
 
 /** Keeps a `RenewLeasesRequest`, with the ages of its leases, within the 16,000 bytes that all servers accept. */
 const maxBatchSize = 500;
+
+/** While a lock is held, the timer fires this often, so that its delay measures a blocked event loop to within this. */
+const lockTickMs = 500;
+
+/** A shorter delay of the timer is not remembered, so that it does not hide a long one. */
+const minBlockMs = 100;
 
 /**
  * Renews all leases of a client with one timer. A lease is queued for its next renewal, or while that is in flight, for
@@ -20,6 +26,8 @@ export class Renewer {
   readonly #owner: string;
   #timer: Timer | undefined;
   #timerAt = Number.POSITIVE_INFINITY;
+  /** The last time that the timer was late. */
+  #block: LoopBlock | undefined;
 
   constructor(dispatcher: Dispatcher<KeyValueResponse>, owner: string) {
     this.#owner = owner;
@@ -39,6 +47,22 @@ export class Renewer {
   remove(lease: HeldLease): void {
     this.#queue.remove(lease);
     if (this.#queue.first === undefined) this.#updateTimer();
+  }
+
+  /** Call this when a lease has acquired its lock. */
+  locked(lease: HeldLease): void {
+    this.#updateTimer(lease);
+  }
+
+  /** Call this when a lease has run out. Warns if a blocked event loop is the likely cause. */
+  explainLoss({ ttlMs, isLock, lockedAt, renewal }: HeldLease): void {
+    // A waiter only queues again, and a thread that renews leases reports a blocked application itself.
+    if ((isLock && lockedAt === undefined) || renewal !== undefined) return;
+    const { clock, logger } = this.#dispatcher.options;
+    const now = clock.now();
+    const block = now - this.#timerAt >= ttlMs / 4 ? { from: this.#timerAt, to: now } : this.#block;
+    if (block === undefined || block.to - block.from < ttlMs / 4 || now - block.to > ttlMs) return;
+    warnOfBlock(clock, logger, block, `${isLock ? 'a lock' : 'a lease'} with a TTL of ${ttlMs} ms`);
   }
 
   /** Call this when the history has changed. Checking a lease of an earlier history ends it and removes it from the queue. */
@@ -69,8 +93,8 @@ export class Renewer {
     this.#queue.schedule(lease, Math.floor((lease.sentAt + lease.ttlMs / 4) / gridMs) * gridMs);
   }
 
-  #updateTimer(): void {
-    const at = this.#queue.first?.dueAt;
+  #updateTimer(lease: HeldLease | undefined = this.#queue.first): void {
+    const at = lease && Math.min(lease.dueAt, this.#dispatcher.options.clock.now() + tickMsOf(lease));
     if (at !== undefined && at >= this.#timerAt) return;
     this.#timer?.cancel();
     this.#timerAt = at ?? Number.POSITIVE_INFINITY;
@@ -79,6 +103,7 @@ export class Renewer {
 
   #renewDue(): void {
     const now = Math.max(this.#dispatcher.options.clock.now(), this.#timerAt);
+    if (now - this.#timerAt >= minBlockMs) this.#block = { from: this.#timerAt, to: now };
     this.#timerAt = Number.POSITIVE_INFINITY;
     const due: HeldLease[] = [];
     for (let lease = this.#queue.first; lease !== undefined && lease.dueAt <= now; lease = this.#queue.first) {
@@ -118,4 +143,8 @@ export class Renewer {
     }
     this.#updateTimer();
   }
+}
+
+function tickMsOf({ ttlMs, lockedAt }: HeldLease): number {
+  return lockedAt === undefined ? Number.POSITIVE_INFINITY : Math.min(ttlMs / 4, lockTickMs);
 }

@@ -6,11 +6,13 @@ import { LinkedController } from '../client/signals.js';
 import { LeaseLostError } from '../errors.js';
 import type { KeyValueResponse } from '../wire/response.js';
 import type { CronStore } from './cron-store.js';
+import { JobWatch } from './job-watch.js';
 import { claim, patternStart, plan, type Viewpoint } from './plan.js';
 import { type CronAttempt, type CronRecord, type CronRun, errorText } from './records.js';
 
 /** One job as it is registered on one instance. */
 export interface CronSetup {
+  readonly name: string;
   readonly job: (context: JobContext & { readonly scheduledAt: Date; readonly attempt: number }) => unknown;
   readonly ifInterrupted: 'retry' | 'skip';
   readonly retries: number;
@@ -18,6 +20,8 @@ export interface CronSetup {
   readonly dispatcher: Dispatcher<KeyValueResponse>;
   readonly store: CronStore;
   readonly owner: string;
+  /** Outlives a lost lock, so that this instance never takes over an attempt that it has finished. */
+  readonly unrecorded: Set<Ending>;
   /** No attempt starts after this signal has aborted. */
   readonly stopping: AbortSignal;
   /** Aborts the attempts that are in progress. */
@@ -27,11 +31,12 @@ export interface CronSetup {
   report(what: string, error: unknown): void;
 }
 
-/** An attempt that returned or threw before its signal aborted. */
-interface Ending {
-  readonly scheduledAt: number;
+/** An attempt that returned or threw without being interrupted. */
+export interface Ending {
+  readonly run: CronRun;
   readonly durationMs: number;
   readonly thrown: { readonly error: unknown } | undefined;
+  isReported?: boolean;
 }
 
 const maxRecent = 20;
@@ -40,6 +45,8 @@ const maxOverlapping = 100;
 const maxCrashes = 5;
 /** Includes shutdowns. A rolling restart can interrupt a long run once per instance. */
 const maxInterruptions = 100;
+/** A write without the lock can lose to this instance's last save, and then to the next holder. */
+const maxLateWrites = 3;
 const backoffMs = { min: 1000, max: 60_000 };
 /** Timers follow the monotonic clock, so the wall clock is checked this often. */
 const maxWaitMs = 1000;
@@ -54,7 +61,6 @@ export class CronHolder {
   /** The source of each attempt's signal. */
   readonly #holding: LinkedController;
   readonly #attempts = new Set<Promise<void>>();
-  readonly #endings: Ending[] = [];
   /** When each failed run may be retried, on the monotonic clock, by its scheduled time. */
   readonly #retryAt = new Map<number, number>();
   #record!: CronRecord;
@@ -74,23 +80,49 @@ export class CronHolder {
       this.#holding.abort(error);
       throw error;
     } finally {
-      await Promise.all(this.#attempts);
+      while (this.#attempts.size > 0) {
+        const next = Promise.race(this.#attempts);
+        await this.#recordLate();
+        await next;
+      }
+      await this.#recordLate();
       this.#holding.unlink();
     }
   }
 
+  /** Records finished attempts after the lock was lost, unless another instance has taken them over. */
+  async #recordLate(): Promise<void> {
+    const { name, store, unrecorded, dispatcher } = this.#setup;
+    try {
+      for (let round = 0; round < maxLateWrites && unrecorded.size > 0; round++) {
+        const endings = [...unrecorded];
+        const isSettled = await store.amend((record) => {
+          this.#record = record;
+          for (const ending of endings) this.#finish(ending);
+          return this.#record;
+        });
+        if (isSettled) for (const ending of endings) unrecorded.delete(ending);
+      }
+    } catch (error) {
+      const message = `cron job "${name}" could not record a finished run, which may run again: ${errorText(error)}`;
+      dispatcher.options.logger('warn', message, { event: 'job_failed', error });
+    }
+  }
+
   async #work(): Promise<void> {
-    const { store, stopping, dispatcher } = this.#setup;
+    const { store, stopping, dispatcher, unrecorded } = this.#setup;
     let saved = await store.load(this.#lease);
     this.#record = saved ?? newRecord(this.#setup.view());
+    for (const ending of unrecorded) this.#finish(ending);
     for (const run of this.#record.running) if (run.state !== 'waiting') this.#takeOver(run);
     while (this.#lease.isHeld()) {
-      const endings = this.#endings.splice(0);
+      const endings = [...unrecorded];
       for (const ending of endings) this.#finish(ending);
       if (stopping.aborted) this.#markStopping();
       const starting = stopping.aborted ? [] : [...this.#resumeWaiting(), ...this.#claimDue()];
+      if (this.#record !== saved) await this.#save(endings.length > 0 || this.#attempts.size > 0);
+      for (const ending of endings) unrecorded.delete(ending);
       if (this.#record !== saved) {
-        await this.#save(endings.length > 0 || this.#attempts.size > 0);
         saved = this.#record;
         for (const run of starting) this.#launch(run);
         continue;
@@ -146,8 +178,12 @@ export class CronHolder {
     this.#setup.report('abandoned a run', new LeaseLostError(message));
   }
 
-  #finish({ scheduledAt, durationMs, thrown }: Ending): void {
-    const run = this.#record.running.find((one) => one.scheduledAt === scheduledAt)!;
+  /** Does nothing if the attempt is already recorded, or was taken over. */
+  #finish(ending: Ending): void {
+    const { durationMs, thrown } = ending;
+    const { scheduledAt } = ending.run;
+    const run = this.#record.running.find((one) => one.state !== 'waiting' && isSameAttempt(one, ending.run));
+    if (run === undefined) return;
     if (thrown === undefined) {
       this.#log(run, { outcome: 'completed', durationMs });
       return this.#replace(run, undefined);
@@ -157,6 +193,8 @@ export class CronHolder {
     this.#log(run, { outcome: 'failed', durationMs, error: errorText(thrown.error) });
     this.#replace(run, isRetried ? { ...run, state: 'waiting', failures: run.failures + 1 } : undefined);
     if (isRetried) this.#retryAt.set(scheduledAt, this.#setup.dispatcher.options.clock.now() + delayMs);
+    if (ending.isReported === true) return;
+    ending.isReported = true;
     const next = isRetried ? `retrying in ${delayMs} ms` : 'giving up';
     this.#setup.report(`failed (run at ${timeOf(run)}, attempt ${run.attempt}, ${next})`, thrown.error);
   }
@@ -206,16 +244,28 @@ export class CronHolder {
 
   #launch(run: CronRun): void {
     if (!this.#isHeld()) return;
+    this.#warnOfRepeat(run);
     const attempt = this.#attempt(run).then((ending) => {
       this.#attempts.delete(attempt);
-      if (ending !== undefined) this.#endings.push(ending);
+      if (ending !== undefined) this.#setup.unrecorded.add(ending);
       this.#wake?.abort(undefined);
     });
     this.#attempts.add(attempt);
   }
 
-  /** Resolves with undefined if the attempt was interrupted: a job that returns after an abort may have stopped halfway. */
-  async #attempt({ scheduledAt, attempt }: CronRun): Promise<Ending | undefined> {
+  /** The retry of an attempt that threw was announced with its error. */
+  #warnOfRepeat(run: CronRun): void {
+    const previous = this.#record.recent.findLast(({ scheduledAt }) => scheduledAt === run.scheduledAt);
+    if (run.attempt === run.failures + 1 || previous?.outcome === 'failed') return;
+    const { name, dispatcher } = this.#setup;
+    const cause = `attempt ${run.attempt - 1} was interrupted${previous === undefined ? '' : ` on ${previous.owner}`}`;
+    const message = `cron job "${name}" repeats the run at ${timeOf(run)}: ${cause}`;
+    dispatcher.options.logger('warn', message, { event: 'job_repeated' });
+  }
+
+  /** Resolves with undefined if the attempt was interrupted. */
+  async #attempt(run: CronRun): Promise<Ending | undefined> {
+    const { scheduledAt, attempt } = run;
     const { job, dispatcher } = this.#setup;
     const { clock } = dispatcher.options;
     // Each attempt has its own signal, so that whatever a failed attempt has started is stopped before the next one.
@@ -223,15 +273,19 @@ export class CronHolder {
     const { signal } = running;
     const isHeld = (): boolean => this.#lease.isHeld() && !signal.aborted;
     const startedAt = clock.now();
+    const watch = new JobWatch({ signal, token: this.#lease.id, isHeld, scheduledAt: new Date(scheduledAt), attempt });
     let thrown: Ending['thrown'];
     try {
-      await job({ signal, token: this.#lease.id, isHeld, scheduledAt: new Date(scheduledAt), attempt });
+      await job(watch.context);
     } catch (error) {
       thrown = { error };
-      running.abort(new AbortedError('the job failed', { cause: error }));
     }
+    const { isInterrupted } = watch;
+    // Aborts the signal if the job blocked the event loop until the lease ended.
+    this.#lease.isHeld();
+    if (thrown !== undefined) running.abort(new AbortedError('the job failed', { cause: thrown.error }));
     running.unlink();
-    return this.#isHeld() ? { scheduledAt, durationMs: Math.round(clock.now() - startedAt), thrown } : undefined;
+    return isInterrupted ? undefined : { run, durationMs: Math.round(clock.now() - startedAt), thrown };
   }
 
   #replace(run: CronRun, next: CronRun | undefined): void {
@@ -254,6 +308,11 @@ function newRecord({ schedule, registeredAt: since }: Viewpoint): CronRecord {
   const { pattern, timezone } = schedule;
   const totals = { completed: 0, failed: 0, interrupted: 0 };
   return { pattern, timezone, since, claimed: [], nextAt: schedule.next(since), running: [], recent: [], totals };
+}
+
+/** A new or healed cluster can reuse an attempt's number, so its owner and start time count too. */
+function isSameAttempt(one: CronRun, other: CronRun): boolean {
+  return (['scheduledAt', 'attempt', 'owner', 'startedAt'] as const).every((field) => one[field] === other[field]);
 }
 
 function timeOf({ scheduledAt }: CronRun): string {

@@ -14,6 +14,7 @@ export class CronStore {
   readonly #dispatcher: Dispatcher<KeyValueResponse>;
   readonly #key: Uint8Array;
   readonly #name: string;
+  readonly #ttlMs: number;
   readonly #read: PreparedRequest<'get'>;
   /** The revision that this instance last loaded or saved. */
   #revision: LogIndex = 0;
@@ -22,6 +23,7 @@ export class CronStore {
     this.#dispatcher = dispatcher;
     this.#key = key;
     this.#name = name;
+    this.#ttlMs = ttlMs;
     const encode = protoRequest({ get: { key } });
     this.#read = { type: 'get', encode, kind: 'read', scope: key, attemptMs: attemptMsFor(ttlMs) };
   }
@@ -55,6 +57,24 @@ export class CronStore {
     // An earlier attempt was applied, and its response was lost.
     else if (found !== undefined && toBinary(found.value) === toBinary(value)) this.#revision = found.revision;
     else throw new LeaseLostError(`the lock of cron job "${this.#name}" was lost, or its record was changed`);
+  }
+
+  /**
+   * Changes the record without the lock, unless `change` returns the record that it got. Resolves with false if someone
+   * else wrote first. A holder saves before it starts an attempt, so either that save fails or this write does.
+   */
+  async amend(change: (record: CronRecord) => CronRecord): Promise<boolean> {
+    const key = this.#key;
+    // The revision means nothing in another history.
+    const history = this.#dispatcher.history.current;
+    const { found } = await this.#dispatcher.call({ ...this.#read, history }, {}, 'own');
+    const record = this.#decode(found);
+    const changed = record && change(record);
+    if (changed === record) return true;
+    const compare = [{ key, revision: found!.revision }];
+    const body = { compare, success: [{ set: { key, value: encodeRecord(changed!) } }] };
+    const request = idempotentWrite('transaction', body, { history, ttlMs: this.#ttlMs });
+    return (await this.#dispatcher.call(request, {}, 'own')).succeeded;
   }
 
   #decode(found: KvValue | undefined): CronRecord | undefined {

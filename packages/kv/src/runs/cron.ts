@@ -102,7 +102,9 @@ export function startCron(kv: KvClient, { name, job, options, graceMs, ...defini
   }
 
   const setup: CronSetup = {
+    name,
     job,
+    unrecorded: new Set(),
     ifInterrupted,
     retries,
     overlap,
@@ -142,7 +144,7 @@ export function startCron(kv: KvClient, { name, job, options, graceMs, ...defini
         failures = 0;
       } catch (error) {
         if (stopping.signal.aborted && (error instanceof AbortedError || error instanceof LeaseLostError)) break;
-        // A lost lock is routine: the run learns of it through its signal, and the next holder records it.
+        // A lost lock is routine: the run learns of it through its signal, and the next holder logs the repeat.
         if (error instanceof LeaseLostError) {
           sleepMs = backoffMs.max;
         } else {

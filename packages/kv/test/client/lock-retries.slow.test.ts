@@ -40,11 +40,11 @@ describe('once', () => {
     expect(call.value).toEqual({ ran: true, result: 'finished' });
   });
 
-  it('stops trying to record a job when the lock is lost', async () => {
+  it('stops trying to record a job one TTL after the lock is lost', async () => {
     const { cluster, connection, manual, call } = await runningOnce({}, { ttlMs: 500 });
     connection.setConnected(false);
     manual.finish();
-    await cluster.advance(1000);
+    await cluster.advance(1500);
     expect(call.code).toBe('RAFT_LEASE_LOST');
   });
 

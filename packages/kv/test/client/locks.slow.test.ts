@@ -287,7 +287,11 @@ describe('once', () => {
         if (how === 'dies') first.close();
         if (how === 'throws') manual.fail(new Error('broken'));
         if (how === 'is aborted') controller.abort();
-        if (how === 'is revoked') await cluster.run(second.revokeLease(manual.runs[0]!.token));
+        if (how === 'is revoked') {
+          await cluster.run(second.revokeLease(manual.runs[0]!.token));
+          await cluster.advance(300);
+          expect(manual.runs[0]!.signal.aborted).toBe(true);
+        }
         manual.finish();
         await cluster.advance(10);
         expect(interrupted.error).toBeInstanceOf(Error);

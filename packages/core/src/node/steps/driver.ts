@@ -1,3 +1,4 @@
+import { type LoopBlock, warnOfBlock } from '../../blocked-loop.js';
 import type { Effects } from '../../consensus/effects.js';
 import { Raft } from '../../consensus/raft.js';
 import type { NotLeaderError, RaftError } from '../../errors.js';
@@ -74,6 +75,9 @@ export class Driver<Command, Result, Query, Answer> {
   #configuration: Configuration | undefined;
   /** The state last reported to listeners: the last `role` event, or the initial status. */
   #announced: Omit<NodeEvents['role'], 'reason'>;
+  #steppedAt = 0;
+  /** The last time that this node, as the leader, was late enough for a follower to campaign. */
+  #block: LoopBlock | undefined;
   #isStopped = false;
 
   constructor(host: DriverHost<Command, Result, Query, Answer>, { restored, initial, appliedIndex }: Startup) {
@@ -230,6 +234,7 @@ export class Driver<Command, Result, Query, Answer> {
     try {
       const now = clock.now();
       const { commitIndex } = raft;
+      this.#noteBlock(now);
       raft.wake(now, clock.wallNow?.());
       this.#deliver(now);
       this.#execute(raft.flush(now));
@@ -243,6 +248,14 @@ export class Driver<Command, Result, Query, Answer> {
     } catch (error) {
       this.#host.failed('the Raft core failed', error);
     }
+  }
+
+  #noteBlock(now: number): void {
+    const minMs = this.#host.options.raft.electionTimeoutMs.min / 2;
+    // Check the cheap condition first: a step can only be this late if the previous one was at least as long ago.
+    if (now - this.#steppedAt > minMs && this.raft.role === 'leader' && now - this.raft.deadline > minMs)
+      this.#block = { from: this.raft.deadline, to: now };
+    this.#steppedAt = now;
   }
 
   /** Passes the Raft core the messages and inputs received since the last step, followed by caller requests. */
@@ -342,6 +355,12 @@ export class Driver<Command, Result, Query, Answer> {
     // Log at debug level after prolonged failed elections, to avoid flooding the log.
     const level = this.raft.isLongUnelected ? 'debug' : 'info';
     options.logger(level, `${role} in term ${term}: ${reason}`, { event: 'role', leaderId, voters: membership.voters });
+    if (this.#block !== undefined && role !== 'leader') {
+      // After a short block, the node learns of its successor from a later message.
+      if (this.#steppedAt - this.#block.to <= options.raft.electionTimeoutMs.max)
+        warnOfBlock(options.clock, options.logger, this.#block, 'leadership');
+      this.#block = undefined;
+    }
     this.announceRole(reason);
   }
 
