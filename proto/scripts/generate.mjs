@@ -50,6 +50,23 @@ function $readUint64s(reader, values) {
 }
 `;
 
+// pbjs repeats the handling of unknown fields in every message. Sharing it shrinks the code that each process loads.
+const unknownFields = `
+function $readUnknown(reader, message, start, tag, wireType, depth) {
+    reader.skipType(wireType, depth, tag);
+    if (reader.discardUnknown)
+        return;
+    $util.makeProp(message, "$unknowns", false);
+    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+}
+
+function $writeUnknowns(writer, message) {
+    if ($Object.hasOwnProperty.call(message, "$unknowns"))
+        for (let i = 0; i < message.$unknowns.length; ++i)
+            writer.raw(message.$unknowns[i]);
+}
+`;
+
 function run(script, args) {
   const result = spawnSync(process.execPath, [join(cli, 'bin', script), ...args], { cwd: root, encoding: 'utf8' });
   if (result.status !== 0) throw new Error(`${script} failed: ${result.stderr || result.stdout}`);
@@ -79,6 +96,19 @@ function withNumbers(code) {
   return text;
 }
 
+function withSharedUnknowns(code) {
+  const text = code
+    .replaceAll(
+      /reader\.skipType\(([^,]+), _depth, (\w+)\);\s+if \(!reader\.discardUnknown\) \{[^}]+\}/g,
+      '$$readUnknown(reader, message, start, $2, $1, _depth);',
+    )
+    .replaceAll(
+      /(if \(message\.\$unknowns != null) && .+\n( +)for .+\n.+/g,
+      '$1)\n$2$$writeUnknowns(writer, message);',
+    );
+  return replaceAll(text, '\nconst $root =', `${unknownFields}\nconst $root =`);
+}
+
 // Exports a short alias for each package, such as kvV1, both as a value and as a type namespace.
 function shortNames(keyword) {
   return ['raft', 'kv'].map((name) => `export ${keyword} ${name}V1 = ${name}.v1;\n`).join('');
@@ -92,7 +122,10 @@ function generate(folder) {
   run('pbts', ['--out', types, code]);
   // The declarations are derived from the comments. Now that they exist, regenerate the code without comments.
   run('pbjs', [...pbjsOptions.split(' '), '--no-comments', '--out', code, ...sources]);
-  writeFileSync(code, `${withNumbers(readFileSync(code, 'utf8')).trimEnd()}\n\n${shortNames('const')}`);
+  writeFileSync(
+    code,
+    `${withSharedUnknowns(withNumbers(readFileSync(code, 'utf8'))).trimEnd()}\n\n${shortNames('const')}`,
+  );
   const typings = replaceAll(readFileSync(types, 'utf8'), 'import Long = require("long");\n', '');
   writeFileSync(types, `${typings.trimEnd()}\n\n${shortNames('import')}`);
   const descriptors = join(folder, 'descriptors.ts');

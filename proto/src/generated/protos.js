@@ -32,6 +32,20 @@ function $readUint64s(reader, values) {
         throw $RangeError("index out of range");
 }
 
+function $readUnknown(reader, message, start, tag, wireType, depth) {
+    reader.skipType(wireType, depth, tag);
+    if (reader.discardUnknown)
+        return;
+    $util.makeProp(message, "$unknowns", false);
+    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+}
+
+function $writeUnknowns(writer, message) {
+    if ($Object.hasOwnProperty.call(message, "$unknowns"))
+        for (let i = 0; i < message.$unknowns.length; ++i)
+            writer.raw(message.$unknowns[i]);
+}
+
 const $root = {};
 
 export const raft = $root.raft = (() => {
@@ -70,9 +84,8 @@ export const raft = $root.raft = (() => {
                 if (message.messages != null && message.messages.length)
                     for (let i = 0; i < message.messages.length; ++i)
                         $root.raft.v1.Message.encode(message.messages[i], writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -130,11 +143,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -224,9 +233,8 @@ export const raft = $root.raft = (() => {
                     $root.raft.v1.ProposeResponse.encode(message.proposeResponse, writer.uint32(114).fork(), _depth + 1).ldelim();
                 if (message.clusterUuid != null && $Object.hasOwnProperty.call(message, "clusterUuid"))
                     writer.uint32(122).string(message.clusterUuid);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -369,11 +377,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -425,9 +429,8 @@ export const raft = $root.raft = (() => {
                 if (message.memberVersions != null && message.memberVersions.length)
                     for (let i = 0; i < message.memberVersions.length; ++i)
                         $root.raft.v1.MemberVersion.encode(message.memberVersions[i], writer.uint32(50).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -512,11 +515,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -554,9 +553,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(10).string(message.id);
                 if (message.commandVersion != null && $Object.hasOwnProperty.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
                     writer.uint32(16).uint64(message.commandVersion);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -606,11 +604,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -659,9 +653,8 @@ export const raft = $root.raft = (() => {
                 if (message.memberVersions != null && message.memberVersions.length)
                     for (let i = 0; i < message.memberVersions.length; ++i)
                         $root.raft.v1.MemberVersion.encode(message.memberVersions[i], writer.uint32(42).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -737,11 +730,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -807,9 +796,8 @@ export const raft = $root.raft = (() => {
                 if (message.memberVersions != null && message.memberVersions.length)
                     for (let i = 0; i < message.memberVersions.length; ++i)
                         $root.raft.v1.MemberVersion.encode(message.memberVersions[i], writer.uint32(66).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -910,11 +898,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -981,9 +965,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(64).uint64(message.clockDriftPpm);
                 if (message.wantedVersion != null && $Object.hasOwnProperty.call(message, "wantedVersion") && (typeof message.wantedVersion === "object" ? message.wantedVersion.low || message.wantedVersion.high : message.wantedVersion !== 0))
                     writer.uint32(72).uint64(message.wantedVersion);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -1091,11 +1074,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -1136,9 +1115,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(16).uint64(message.hintIndex);
                 if (message.hintTerm != null && $Object.hasOwnProperty.call(message, "hintTerm") && (typeof message.hintTerm === "object" ? message.hintTerm.low || message.hintTerm.high : message.hintTerm !== 0))
                     writer.uint32(24).uint64(message.hintTerm);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -1197,11 +1175,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -1254,9 +1228,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(53).fixed32(message.checksum);
                 if (message.done != null && $Object.hasOwnProperty.call(message, "done") && message.done !== false)
                     writer.uint32(56).bool(message.done);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -1348,11 +1321,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -1402,9 +1371,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(40).uint32(message.outcome);
                 if (message.storeId != null && $Object.hasOwnProperty.call(message, "storeId") && message.storeId !== "")
                     writer.uint32(50).string(message.storeId);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -1490,11 +1458,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -1525,9 +1489,8 @@ export const raft = $root.raft = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -1556,11 +1519,7 @@ export const raft = $root.raft = (() => {
                         _end = $undefined;
                         break;
                     }
-                    reader.skipType(tag & 7, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, tag & 7, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -1609,9 +1568,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(16).bool(message.lease);
                 if (message.admin != null && $Object.hasOwnProperty.call(message, "admin"))
                     writer.uint32(26).string(message.admin);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -1668,11 +1626,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -1727,9 +1681,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(16).uint64(message.index);
                 if (message.admin != null && $Object.hasOwnProperty.call(message, "admin"))
                     writer.uint32(26).string(message.admin);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -1784,11 +1737,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -1826,9 +1775,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(8).uint64(message.id);
                 if (message.commands != null && $Object.hasOwnProperty.call(message, "commands") && message.commands.length)
                     writer.uint32(18).bytes(message.commands);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -1878,11 +1826,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -1929,9 +1873,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(32).uint64(message.count);
                 if (message.refusal != null && $Object.hasOwnProperty.call(message, "refusal") && message.refusal !== 0)
                     writer.uint32(40).uint32(message.refusal);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -2008,11 +1951,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -2053,9 +1992,8 @@ export const raft = $root.raft = (() => {
                     $root.raft.v1.Configuration.encode(message.configuration, writer.uint32(18).fork(), _depth + 1).ldelim();
                 if (message.configurationIndex != null && $Object.hasOwnProperty.call(message, "configurationIndex") && (typeof message.configurationIndex === "object" ? message.configurationIndex.low || message.configurationIndex.high : message.configurationIndex !== 0))
                     writer.uint32(24).uint64(message.configurationIndex);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -2108,11 +2046,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -2159,9 +2093,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(32).bool(message.hasLog);
                 if (message.commandVersion != null && $Object.hasOwnProperty.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
                     writer.uint32(40).uint64(message.commandVersion);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -2238,11 +2171,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -2315,9 +2244,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(98).bytes(message.proof);
                 if (message.bulk != null && $Object.hasOwnProperty.call(message, "bulk") && message.bulk !== false)
                     writer.uint32(120).bool(message.bulk);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -2465,11 +2393,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -2535,9 +2459,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(58).bytes(message.proof);
                 if (message.takesBulk != null && $Object.hasOwnProperty.call(message, "takesBulk") && message.takesBulk !== false)
                     writer.uint32(120).bool(message.takesBulk);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -2640,11 +2563,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -2681,9 +2600,8 @@ export const raft = $root.raft = (() => {
                 if (message.calls != null && message.calls.length)
                     for (let i = 0; i < message.calls.length; ++i)
                         $root.raft.v1.Call.encode(message.calls[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -2723,11 +2641,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -2768,9 +2682,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(18).bytes(message.payload);
                 if (message.cancel != null && $Object.hasOwnProperty.call(message, "cancel") && message.cancel !== false)
                     writer.uint32(24).bool(message.cancel);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -2829,11 +2742,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -2870,9 +2779,8 @@ export const raft = $root.raft = (() => {
                 if (message.replies != null && message.replies.length)
                     for (let i = 0; i < message.replies.length; ++i)
                         $root.raft.v1.Reply.encode(message.replies[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -2912,11 +2820,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -2964,9 +2868,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(18).bytes(message.payload);
                 if (message.error != null && $Object.hasOwnProperty.call(message, "error"))
                     writer.uint32(26).string(message.error);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -3021,11 +2924,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -3069,9 +2968,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(24).uint64(message.commitIndex);
                 if (message.promiseMs != null && $Object.hasOwnProperty.call(message, "promiseMs") && (typeof message.promiseMs === "object" ? message.promiseMs.low || message.promiseMs.high : message.promiseMs !== 0))
                     writer.uint32(32).uint64(message.promiseMs);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -3139,11 +3037,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -3181,9 +3075,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(8).uint64(message.index);
                 if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
                     writer.uint32(16).uint64(message.term);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -3233,11 +3126,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -3281,9 +3170,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(26).string(message.groupId);
                 if (message.storeId != null && $Object.hasOwnProperty.call(message, "storeId") && message.storeId !== "")
                     writer.uint32(34).string(message.storeId);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -3351,11 +3239,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -3408,9 +3292,8 @@ export const raft = $root.raft = (() => {
                     $root.raft.v1.HardState.encode(message.hardState, writer.uint32(50).fork(), _depth + 1).ldelim();
                 if (message.frameKey != null && $Object.hasOwnProperty.call(message, "frameKey") && message.frameKey !== "")
                     writer.uint32(58).string(message.frameKey);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -3496,11 +3379,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -3538,9 +3417,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(8).uint32(message.id);
                 if (message.last != null && $Object.hasOwnProperty.call(message, "last"))
                     $root.raft.v1.LogPosition.encode(message.last, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -3587,11 +3465,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -3644,9 +3518,8 @@ export const raft = $root.raft = (() => {
                     $root.raft.v1.LogPosition.encode(message.last, writer.uint32(50).fork(), _depth + 1).ldelim();
                 if (message.frameKey != null && $Object.hasOwnProperty.call(message, "frameKey") && message.frameKey !== "")
                     writer.uint32(58).string(message.frameKey);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -3729,11 +3602,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -3777,9 +3646,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(24).uint64(message.truncateFrom);
                 if (message.compactTo != null && $Object.hasOwnProperty.call(message, "compactTo"))
                     $root.raft.v1.LogPosition.encode(message.compactTo, writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -3838,11 +3706,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -3892,9 +3756,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(40).uint64(message.configurationIndex);
                 if (message.frameKey != null && $Object.hasOwnProperty.call(message, "frameKey") && message.frameKey !== "")
                     writer.uint32(50).string(message.frameKey);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -3971,11 +3834,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -4015,9 +3874,8 @@ export const raft = $root.raft = (() => {
                 if (message.files != null && message.files.length)
                     for (let i = 0; i < message.files.length; ++i)
                         $root.raft.v1.FileChange.encode(message.files[i], writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -4066,11 +3924,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -4116,9 +3970,8 @@ export const raft = $root.raft = (() => {
                 if (message.writes != null && message.writes.length)
                     for (let i = 0; i < message.writes.length; ++i)
                         $root.raft.v1.FileWrite.encode(message.writes[i], writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -4185,11 +4038,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -4230,9 +4079,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(18).bytes(message.data);
                 if (message.zeros != null && $Object.hasOwnProperty.call(message, "zeros") && message.zeros !== 0)
                     writer.uint32(24).uint32(message.zeros);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -4291,11 +4139,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -4363,9 +4207,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(58).string(message.clusterUuid);
                 if (message.commandVersion != null && $Object.hasOwnProperty.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
                     writer.uint32(64).uint64(message.commandVersion);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -4463,11 +4306,7 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -4502,9 +4341,8 @@ export const raft = $root.raft = (() => {
                         writer.uint32(10).string(message.nodeId);
                     if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
                         writer.uint32(18).string(message.address);
-                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                        for (let i = 0; i < message.$unknowns.length; ++i)
-                            writer.raw(message.$unknowns[i]);
+                    if (message.$unknowns != null)
+                        $writeUnknowns(writer, message);
                     return writer;
                 };
 
@@ -4554,11 +4392,7 @@ export const raft = $root.raft = (() => {
                                 continue;
                             }
                         }
-                        reader.skipType(wireType, _depth, tag);
-                        if (!reader.discardUnknown) {
-                            $util.makeProp(message, "$unknowns", false);
-                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                        }
+                        $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
                     if (length !== $undefined) {
                         if (reader.pos !== end)
@@ -4596,9 +4430,8 @@ export const raft = $root.raft = (() => {
                         writer.uint32(10).string(message.nodeId);
                     if (message.storeId != null && $Object.hasOwnProperty.call(message, "storeId") && message.storeId !== "")
                         writer.uint32(18).string(message.storeId);
-                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                        for (let i = 0; i < message.$unknowns.length; ++i)
-                            writer.raw(message.$unknowns[i]);
+                    if (message.$unknowns != null)
+                        $writeUnknowns(writer, message);
                     return writer;
                 };
 
@@ -4648,11 +4481,7 @@ export const raft = $root.raft = (() => {
                                 continue;
                             }
                         }
-                        reader.skipType(wireType, _depth, tag);
-                        if (!reader.discardUnknown) {
-                            $util.makeProp(message, "$unknowns", false);
-                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                        }
+                        $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
                     if (length !== $undefined) {
                         if (reader.pos !== end)
@@ -4706,9 +4535,8 @@ export const kv = $root.kv = (() => {
                 if (message.calls != null && message.calls.length)
                     for (let i = 0; i < message.calls.length; ++i)
                         $root.kv.v1.Call.encode(message.calls[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -4748,11 +4576,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -4793,9 +4617,8 @@ export const kv = $root.kv = (() => {
                     $root.kv.v1.Request.encode(message.payload, writer.uint32(18).fork(), _depth + 1).ldelim();
                 if (message.cancel != null && $Object.hasOwnProperty.call(message, "cancel") && message.cancel !== false)
                     writer.uint32(24).bool(message.cancel);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -4851,11 +4674,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -4892,9 +4711,8 @@ export const kv = $root.kv = (() => {
                 if (message.replies != null && message.replies.length)
                     for (let i = 0; i < message.replies.length; ++i)
                         $root.kv.v1.Reply.encode(message.replies[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -4934,11 +4752,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -4986,9 +4800,8 @@ export const kv = $root.kv = (() => {
                     $root.kv.v1.Response.encode(message.payload, writer.uint32(18).fork(), _depth + 1).ldelim();
                 if (message.error != null && $Object.hasOwnProperty.call(message, "error"))
                     writer.uint32(26).string(message.error);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -5043,11 +4856,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -5194,9 +5003,8 @@ export const kv = $root.kv = (() => {
                     $root.kv.v1.ListLocksRequest.encode(message.listLocks, writer.uint32(282).fork(), _depth + 1).ldelim();
                 if (message.autopilot != null && $Object.hasOwnProperty.call(message, "autopilot"))
                     $root.kv.v1.InstanceReport.encode(message.autopilot, writer.uint32(322).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -5469,11 +5277,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -5602,9 +5406,8 @@ export const kv = $root.kv = (() => {
                     $root.kv.v1.ListLocksResponse.encode(message.listLocks, writer.uint32(282).fork(), _depth + 1).ldelim();
                 if (message.autopilot != null && $Object.hasOwnProperty.call(message, "autopilot"))
                     $root.kv.v1.InstanceReport.encode(message.autopilot, writer.uint32(322).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -5846,11 +5649,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -5887,9 +5686,8 @@ export const kv = $root.kv = (() => {
                 if (message.requests != null && message.requests.length)
                     for (let i = 0; i < message.requests.length; ++i)
                         writer.uint32(10).bytes(message.requests[i]);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -5929,11 +5727,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -5973,9 +5767,8 @@ export const kv = $root.kv = (() => {
                         writer.uint32(10).bytes(message.responses[i]);
                 if (message.firstRevision != null && $Object.hasOwnProperty.call(message, "firstRevision") && (typeof message.firstRevision === "object" ? message.firstRevision.low || message.firstRevision.high : message.firstRevision !== 0))
                     writer.uint32(16).uint64(message.firstRevision);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -6024,11 +5817,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -6072,9 +5861,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(24).uint64(message.firstUnacknowledged);
                 if (message.ordered != null && $Object.hasOwnProperty.call(message, "ordered") && message.ordered !== false)
                     writer.uint32(32).bool(message.ordered);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -6142,11 +5930,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -6202,9 +5986,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(56).uint64(message.historyId);
                 if (message.outOfOrder != null && $Object.hasOwnProperty.call(message, "outOfOrder") && message.outOfOrder !== false)
                     writer.uint32(64).bool(message.outOfOrder);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -6308,11 +6091,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -6387,9 +6166,8 @@ export const kv = $root.kv = (() => {
                     $root.kv.v1.EtcdOperation.encode(message.etcd, writer.uint32(290).fork(), _depth + 1).ldelim();
                 if (message.etcdCompact != null && $Object.hasOwnProperty.call(message, "etcdCompact"))
                     $root.kv.v1.EtcdCompaction.encode(message.etcdCompact, writer.uint32(298).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -6505,11 +6283,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -6560,9 +6334,8 @@ export const kv = $root.kv = (() => {
                     $root.kv.v1.EtcdOperation.DeleteRange.encode(message.deleteRange, writer.uint32(26).fork(), _depth + 1).ldelim();
                 if (message.txn != null && $Object.hasOwnProperty.call(message, "txn"))
                     $root.kv.v1.EtcdOperation.Txn.encode(message.txn, writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -6622,11 +6395,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -6691,9 +6460,8 @@ export const kv = $root.kv = (() => {
                         writer.uint32(89).double(message.minCreateRevision);
                     if (message.maxCreateRevision != null && $Object.hasOwnProperty.call(message, "maxCreateRevision") && !$Object.is(message.maxCreateRevision, 0))
                         writer.uint32(97).double(message.maxCreateRevision);
-                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                        for (let i = 0; i < message.$unknowns.length; ++i)
-                            writer.raw(message.$unknowns[i]);
+                    if (message.$unknowns != null)
+                        $writeUnknowns(writer, message);
                     return writer;
                 };
 
@@ -6833,11 +6601,7 @@ export const kv = $root.kv = (() => {
                                 continue;
                             }
                         }
-                        reader.skipType(wireType, _depth, tag);
-                        if (!reader.discardUnknown) {
-                            $util.makeProp(message, "$unknowns", false);
-                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                        }
+                        $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
                     if (length !== $undefined) {
                         if (reader.pos !== end)
@@ -6887,9 +6651,8 @@ export const kv = $root.kv = (() => {
                         writer.uint32(40).bool(message.ignoreValue);
                     if (message.ignoreLease != null && $Object.hasOwnProperty.call(message, "ignoreLease") && message.ignoreLease !== false)
                         writer.uint32(48).bool(message.ignoreLease);
-                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                        for (let i = 0; i < message.$unknowns.length; ++i)
-                            writer.raw(message.$unknowns[i]);
+                    if (message.$unknowns != null)
+                        $writeUnknowns(writer, message);
                     return writer;
                 };
 
@@ -6975,11 +6738,7 @@ export const kv = $root.kv = (() => {
                                 continue;
                             }
                         }
-                        reader.skipType(wireType, _depth, tag);
-                        if (!reader.discardUnknown) {
-                            $util.makeProp(message, "$unknowns", false);
-                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                        }
+                        $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
                     if (length !== $undefined) {
                         if (reader.pos !== end)
@@ -7020,9 +6779,8 @@ export const kv = $root.kv = (() => {
                         writer.uint32(18).bytes(message.rangeEnd);
                     if (message.prevKv != null && $Object.hasOwnProperty.call(message, "prevKv") && message.prevKv !== false)
                         writer.uint32(24).bool(message.prevKv);
-                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                        for (let i = 0; i < message.$unknowns.length; ++i)
-                            writer.raw(message.$unknowns[i]);
+                    if (message.$unknowns != null)
+                        $writeUnknowns(writer, message);
                     return writer;
                 };
 
@@ -7081,11 +6839,7 @@ export const kv = $root.kv = (() => {
                                 continue;
                             }
                         }
-                        reader.skipType(wireType, _depth, tag);
-                        if (!reader.discardUnknown) {
-                            $util.makeProp(message, "$unknowns", false);
-                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                        }
+                        $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
                     if (length !== $undefined) {
                         if (reader.pos !== end)
@@ -7135,9 +6889,8 @@ export const kv = $root.kv = (() => {
                         writer.uint32(42).bytes(message.value);
                     if (message.number != null && $Object.hasOwnProperty.call(message, "number") && !$Object.is(message.number, 0))
                         writer.uint32(49).double(message.number);
-                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                        for (let i = 0; i < message.$unknowns.length; ++i)
-                            writer.raw(message.$unknowns[i]);
+                    if (message.$unknowns != null)
+                        $writeUnknowns(writer, message);
                     return writer;
                 };
 
@@ -7223,11 +6976,7 @@ export const kv = $root.kv = (() => {
                                 continue;
                             }
                         }
-                        reader.skipType(wireType, _depth, tag);
-                        if (!reader.discardUnknown) {
-                            $util.makeProp(message, "$unknowns", false);
-                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                        }
+                        $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
                     if (length !== $undefined) {
                         if (reader.pos !== end)
@@ -7274,9 +7023,8 @@ export const kv = $root.kv = (() => {
                     if (message.failure != null && message.failure.length)
                         for (let i = 0; i < message.failure.length; ++i)
                             $root.kv.v1.EtcdOperation.encode(message.failure[i], writer.uint32(26).fork(), _depth + 1).ldelim();
-                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                        for (let i = 0; i < message.$unknowns.length; ++i)
-                            writer.raw(message.$unknowns[i]);
+                    if (message.$unknowns != null)
+                        $writeUnknowns(writer, message);
                     return writer;
                 };
 
@@ -7332,11 +7080,7 @@ export const kv = $root.kv = (() => {
                                 continue;
                             }
                         }
-                        reader.skipType(wireType, _depth, tag);
-                        if (!reader.discardUnknown) {
-                            $util.makeProp(message, "$unknowns", false);
-                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                        }
+                        $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
                     if (length !== $undefined) {
                         if (reader.pos !== end)
@@ -7374,9 +7118,8 @@ export const kv = $root.kv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(8).uint64(message.revision);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -7417,11 +7160,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -7463,9 +7202,8 @@ export const kv = $root.kv = (() => {
                 if (message.keys != null && message.keys.length)
                     for (let i = 0; i < message.keys.length; ++i)
                         $root.kv.v1.ExpireCommand.Key.encode(message.keys[i], writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -7513,11 +7251,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -7552,9 +7286,8 @@ export const kv = $root.kv = (() => {
                         writer.uint32(8).uint64(message.id);
                     if (message.renewedIndex != null && $Object.hasOwnProperty.call(message, "renewedIndex") && (typeof message.renewedIndex === "object" ? message.renewedIndex.low || message.renewedIndex.high : message.renewedIndex !== 0))
                         writer.uint32(16).uint64(message.renewedIndex);
-                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                        for (let i = 0; i < message.$unknowns.length; ++i)
-                            writer.raw(message.$unknowns[i]);
+                    if (message.$unknowns != null)
+                        $writeUnknowns(writer, message);
                     return writer;
                 };
 
@@ -7604,11 +7337,7 @@ export const kv = $root.kv = (() => {
                                 continue;
                             }
                         }
-                        reader.skipType(wireType, _depth, tag);
-                        if (!reader.discardUnknown) {
-                            $util.makeProp(message, "$unknowns", false);
-                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                        }
+                        $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
                     if (length !== $undefined) {
                         if (reader.pos !== end)
@@ -7646,9 +7375,8 @@ export const kv = $root.kv = (() => {
                         writer.uint32(10).bytes(message.key);
                     if (message.ttlIndex != null && $Object.hasOwnProperty.call(message, "ttlIndex") && (typeof message.ttlIndex === "object" ? message.ttlIndex.low || message.ttlIndex.high : message.ttlIndex !== 0))
                         writer.uint32(16).uint64(message.ttlIndex);
-                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                        for (let i = 0; i < message.$unknowns.length; ++i)
-                            writer.raw(message.$unknowns[i]);
+                    if (message.$unknowns != null)
+                        $writeUnknowns(writer, message);
                     return writer;
                 };
 
@@ -7698,11 +7426,7 @@ export const kv = $root.kv = (() => {
                                 continue;
                             }
                         }
-                        reader.skipType(wireType, _depth, tag);
-                        if (!reader.discardUnknown) {
-                            $util.makeProp(message, "$unknowns", false);
-                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                        }
+                        $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
                     if (length !== $undefined) {
                         if (reader.pos !== end)
@@ -7743,9 +7467,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(8).uint64(message.previousIndex);
                 if (message.elapsedMs != null && $Object.hasOwnProperty.call(message, "elapsedMs") && (typeof message.elapsedMs === "object" ? message.elapsedMs.low || message.elapsedMs.high : message.elapsedMs !== 0))
                     writer.uint32(16).uint64(message.elapsedMs);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -7795,11 +7518,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -7850,9 +7569,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(24).uint64(message.atLeast);
                 if (message.boundedStalenessMs != null && $Object.hasOwnProperty.call(message, "boundedStalenessMs"))
                     writer.uint32(32).uint32(message.boundedStalenessMs);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -7912,11 +7630,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -7954,9 +7668,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(10).bytes(message.key);
                 if (message.level != null && $Object.hasOwnProperty.call(message, "level"))
                     $root.kv.v1.ReadLevel.encode(message.level, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -8003,11 +7716,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -8057,9 +7766,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(40).uint64(message.version);
                 if (message.lease != null && $Object.hasOwnProperty.call(message, "lease") && (typeof message.lease === "object" ? message.lease.low || message.lease.high : message.lease !== 0))
                     writer.uint32(48).uint64(message.lease);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -8145,11 +7853,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -8190,9 +7894,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(18).bytes(message.value);
                 if (message.session != null && $Object.hasOwnProperty.call(message, "session"))
                     $root.kv.v1.Session.encode(message.session, writer.uint32(122).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -8248,11 +7951,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -8287,9 +7986,8 @@ export const kv = $root.kv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(8).uint64(message.revision);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -8330,11 +8028,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -8372,9 +8066,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(10).bytes(message.key);
                 if (message.session != null && $Object.hasOwnProperty.call(message, "session"))
                     $root.kv.v1.Session.encode(message.session, writer.uint32(122).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -8421,11 +8114,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -8463,9 +8152,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(8).bool(message.existed);
                 if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(16).uint64(message.revision);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -8515,11 +8203,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -8576,9 +8260,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(42).bytes(message.value);
                 if (message.session != null && $Object.hasOwnProperty.call(message, "session"))
                     $root.kv.v1.Session.encode(message.session, writer.uint32(122).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -8655,11 +8338,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -8697,9 +8376,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(8).bool(message.swapped);
                 if (message.current != null && $Object.hasOwnProperty.call(message, "current"))
                     $root.kv.v1.GetResponse.encode(message.current, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -8746,11 +8424,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -8794,9 +8468,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(26).bytes(message.after);
                 if (message.level != null && $Object.hasOwnProperty.call(message, "level"))
                     $root.kv.v1.ReadLevel.encode(message.level, writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -8861,11 +8534,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -8908,9 +8577,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(16).bool(message.more);
                 if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(24).uint64(message.revision);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -8968,11 +8636,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -9028,9 +8692,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(56).bool(message.ephemeral);
                 if (message.ttlMs != null && $Object.hasOwnProperty.call(message, "ttlMs") && (typeof message.ttlMs === "object" ? message.ttlMs.low || message.ttlMs.high : message.ttlMs !== 0))
                     writer.uint32(64).uint64(message.ttlMs);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -9134,11 +8797,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -9178,9 +8837,8 @@ export const kv = $root.kv = (() => {
                         writer.uint32(10).bytes(message.keys[i]);
                 if (message.level != null && $Object.hasOwnProperty.call(message, "level"))
                     $root.kv.v1.ReadLevel.encode(message.level, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -9226,11 +8884,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -9270,9 +8924,8 @@ export const kv = $root.kv = (() => {
                         $root.kv.v1.GetResponse.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(16).uint64(message.revision);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -9321,11 +8974,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -9375,9 +9024,8 @@ export const kv = $root.kv = (() => {
                         $root.kv.v1.Operation.encode(message.failure[i], writer.uint32(26).fork(), _depth + 1).ldelim();
                 if (message.session != null && $Object.hasOwnProperty.call(message, "session"))
                     $root.kv.v1.Session.encode(message.session, writer.uint32(122).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -9439,11 +9087,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -9503,9 +9147,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(48).uint64(message.version);
                 if (message.token != null && $Object.hasOwnProperty.call(message, "token"))
                     writer.uint32(56).uint64(message.token);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -9588,11 +9231,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -9646,9 +9285,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(34).bytes(message.deletePrefix);
                 if (message.increment != null && $Object.hasOwnProperty.call(message, "increment"))
                     $root.kv.v1.Operation.Increment.encode(message.increment, writer.uint32(42).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -9715,11 +9353,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -9760,9 +9394,8 @@ export const kv = $root.kv = (() => {
                         writer.uint32(24).uint64(message.ttlMs);
                     if (message.lease != null && $Object.hasOwnProperty.call(message, "lease") && (typeof message.lease === "object" ? message.lease.low || message.lease.high : message.lease !== 0))
                         writer.uint32(32).uint64(message.lease);
-                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                        for (let i = 0; i < message.$unknowns.length; ++i)
-                            writer.raw(message.$unknowns[i]);
+                    if (message.$unknowns != null)
+                        $writeUnknowns(writer, message);
                     return writer;
                 };
 
@@ -9830,11 +9463,7 @@ export const kv = $root.kv = (() => {
                                 continue;
                             }
                         }
-                        reader.skipType(wireType, _depth, tag);
-                        if (!reader.discardUnknown) {
-                            $util.makeProp(message, "$unknowns", false);
-                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                        }
+                        $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
                     if (length !== $undefined) {
                         if (reader.pos !== end)
@@ -9872,9 +9501,8 @@ export const kv = $root.kv = (() => {
                         writer.uint32(10).bytes(message.key);
                     if (message.by != null && $Object.hasOwnProperty.call(message, "by") && !$Object.is(message.by, 0))
                         writer.uint32(17).double(message.by);
-                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                        for (let i = 0; i < message.$unknowns.length; ++i)
-                            writer.raw(message.$unknowns[i]);
+                    if (message.$unknowns != null)
+                        $writeUnknowns(writer, message);
                     return writer;
                 };
 
@@ -9924,11 +9552,7 @@ export const kv = $root.kv = (() => {
                                 continue;
                             }
                         }
-                        reader.skipType(wireType, _depth, tag);
-                        if (!reader.discardUnknown) {
-                            $util.makeProp(message, "$unknowns", false);
-                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                        }
+                        $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
                     if (length !== $undefined) {
                         if (reader.pos !== end)
@@ -9974,9 +9598,8 @@ export const kv = $root.kv = (() => {
                 if (message.results != null && message.results.length)
                     for (let i = 0; i < message.results.length; ++i)
                         $root.kv.v1.OperationResult.encode(message.results[i], writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -10034,11 +9657,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -10092,9 +9711,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(32).uint64(message.deletePrefix);
                 if (message.increment != null && $Object.hasOwnProperty.call(message, "increment"))
                     writer.uint32(41).double(message.increment);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -10161,11 +9779,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -10215,9 +9829,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(40).bool(message.standby);
                 if (message.session != null && $Object.hasOwnProperty.call(message, "session"))
                     $root.kv.v1.Session.encode(message.session, writer.uint32(122).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -10300,11 +9913,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -10354,9 +9963,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(40).uint32(message.permits);
                 if (message.session != null && $Object.hasOwnProperty.call(message, "session"))
                     $root.kv.v1.Session.encode(message.session, writer.uint32(122).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -10439,11 +10047,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -10484,9 +10088,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(16).bool(message.holdsLock);
                 if (message.delayMs != null && $Object.hasOwnProperty.call(message, "delayMs") && (typeof message.delayMs === "object" ? message.delayMs.low || message.delayMs.high : message.delayMs !== 0))
                     writer.uint32(24).uint64(message.delayMs);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -10545,11 +10148,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -10600,9 +10199,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(34).uint64s(message.heldMs);
                 if (message.standby != null && message.standby.length)
                     writer.uint32(42).bools(message.standby);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -10699,11 +10297,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -10739,9 +10333,8 @@ export const kv = $root.kv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.missing != null && message.missing.length)
                     writer.uint32(10).uint64s(message.missing);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -10787,11 +10380,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -10829,9 +10418,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(8).uint64(message.id);
                 if (message.session != null && $Object.hasOwnProperty.call(message, "session"))
                     $root.kv.v1.Session.encode(message.session, writer.uint32(122).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -10878,11 +10466,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -10920,9 +10504,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(8).bool(message.existed);
                 if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(16).uint64(message.revision);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -10972,11 +10555,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -11011,9 +10590,8 @@ export const kv = $root.kv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.after != null && $Object.hasOwnProperty.call(message, "after") && (typeof message.after === "object" ? message.after.low || message.after.high : message.after !== 0))
                     writer.uint32(8).uint64(message.after);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -11054,11 +10632,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -11098,9 +10672,8 @@ export const kv = $root.kv = (() => {
                         $root.kv.v1.ListLeasesResponse.Lease.encode(message.leases[i], writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message.more != null && $Object.hasOwnProperty.call(message, "more") && message.more !== false)
                     writer.uint32(16).bool(message.more);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -11149,11 +10722,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -11220,9 +10789,8 @@ export const kv = $root.kv = (() => {
                         writer.uint32(56).uint64(message.ageMs);
                     if (message.heldMs != null && $Object.hasOwnProperty.call(message, "heldMs"))
                         writer.uint32(64).uint64(message.heldMs);
-                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                        for (let i = 0; i < message.$unknowns.length; ++i)
-                            writer.raw(message.$unknowns[i]);
+                    if (message.$unknowns != null)
+                        $writeUnknowns(writer, message);
                     return writer;
                 };
 
@@ -11322,11 +10890,7 @@ export const kv = $root.kv = (() => {
                                 continue;
                             }
                         }
-                        reader.skipType(wireType, _depth, tag);
-                        if (!reader.discardUnknown) {
-                            $util.makeProp(message, "$unknowns", false);
-                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                        }
+                        $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
                     if (length !== $undefined) {
                         if (reader.pos !== end)
@@ -11367,9 +10931,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(10).bytes(message.prefix);
                 if (message.after != null && $Object.hasOwnProperty.call(message, "after") && message.after.length)
                     writer.uint32(18).bytes(message.after);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -11419,11 +10982,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -11463,9 +11022,8 @@ export const kv = $root.kv = (() => {
                         $root.kv.v1.ListLocksResponse.Lock.encode(message.locks[i], writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message.more != null && $Object.hasOwnProperty.call(message, "more") && message.more !== false)
                     writer.uint32(16).bool(message.more);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -11514,11 +11072,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -11556,9 +11110,8 @@ export const kv = $root.kv = (() => {
                         writer.uint32(18).string(message.owner);
                     if (message.heldMs != null && $Object.hasOwnProperty.call(message, "heldMs") && (typeof message.heldMs === "object" ? message.heldMs.low || message.heldMs.high : message.heldMs !== 0))
                         writer.uint32(24).uint64(message.heldMs);
-                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                        for (let i = 0; i < message.$unknowns.length; ++i)
-                            writer.raw(message.$unknowns[i]);
+                    if (message.$unknowns != null)
+                        $writeUnknowns(writer, message);
                     return writer;
                 };
 
@@ -11617,11 +11170,7 @@ export const kv = $root.kv = (() => {
                                 continue;
                             }
                         }
-                        reader.skipType(wireType, _depth, tag);
-                        if (!reader.discardUnknown) {
-                            $util.makeProp(message, "$unknowns", false);
-                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                        }
+                        $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
                     if (length !== $undefined) {
                         if (reader.pos !== end)
@@ -11664,9 +11213,8 @@ export const kv = $root.kv = (() => {
                             $root.kv.v1.ListLocksResponse.Holder.encode(message.holders[i], writer.uint32(18).fork(), _depth + 1).ldelim();
                     if (message.waiters != null && $Object.hasOwnProperty.call(message, "waiters") && (typeof message.waiters === "object" ? message.waiters.low || message.waiters.high : message.waiters !== 0))
                         writer.uint32(24).uint64(message.waiters);
-                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                        for (let i = 0; i < message.$unknowns.length; ++i)
-                            writer.raw(message.$unknowns[i]);
+                    if (message.$unknowns != null)
+                        $writeUnknowns(writer, message);
                     return writer;
                 };
 
@@ -11724,11 +11272,7 @@ export const kv = $root.kv = (() => {
                                 continue;
                             }
                         }
-                        reader.skipType(wireType, _depth, tag);
-                        if (!reader.discardUnknown) {
-                            $util.makeProp(message, "$unknowns", false);
-                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                        }
+                        $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
                     if (length !== $undefined) {
                         if (reader.pos !== end)
@@ -11769,9 +11313,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(8).uint64(message.lease);
                 if (message.waitMs != null && $Object.hasOwnProperty.call(message, "waitMs") && message.waitMs !== 0)
                     writer.uint32(16).uint32(message.waitMs);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -11821,11 +11364,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -11860,9 +11399,8 @@ export const kv = $root.kv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.holdsLock != null && $Object.hasOwnProperty.call(message, "holdsLock") && message.holdsLock !== false)
                     writer.uint32(8).bool(message.holdsLock);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -11903,11 +11441,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -11950,9 +11484,8 @@ export const kv = $root.kv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.command != null && $Object.hasOwnProperty.call(message, "command"))
                     writer.uint32(10).bytes(message.command);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -11991,11 +11524,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -12041,9 +11570,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(10).bytes(message.result);
                 if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
                     writer.uint32(16).uint64(message.index);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -12091,11 +11619,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -12141,9 +11665,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(10).bytes(message.query);
                 if (message.level != null && $Object.hasOwnProperty.call(message, "level"))
                     $root.kv.v1.ReadLevel.encode(message.level, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -12188,11 +11711,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -12235,9 +11754,8 @@ export const kv = $root.kv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.answer != null && $Object.hasOwnProperty.call(message, "answer"))
                     writer.uint32(10).bytes(message.answer);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -12276,11 +11794,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -12311,9 +11825,8 @@ export const kv = $root.kv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -12342,11 +11855,7 @@ export const kv = $root.kv = (() => {
                         _end = $undefined;
                         break;
                     }
-                    reader.skipType(tag & 7, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, tag & 7, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -12459,9 +11968,8 @@ export const kv = $root.kv = (() => {
                     $root.kv.v1.AutopilotStatus.encode(message.autopilot, writer.uint32(194).fork(), _depth + 1).ldelim();
                 if (message.etcdUrl != null && $Object.hasOwnProperty.call(message, "etcdUrl") && message.etcdUrl !== "")
                     writer.uint32(202).string(message.etcdUrl);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -12709,11 +12217,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -12765,9 +12269,8 @@ export const kv = $root.kv = (() => {
                         $root.kv.v1.MemberStatus.encode(message.members[i], writer.uint32(42).fork(), _depth + 1).ldelim();
                 if (message.dataLosses != null && $Object.hasOwnProperty.call(message, "dataLosses") && message.dataLosses !== 0)
                     writer.uint32(48).uint32(message.dataLosses);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -12852,11 +12355,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -12911,9 +12410,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(32).bool(message.stopping);
                 if (message.label != null && $Object.hasOwnProperty.call(message, "label") && message.label !== "")
                     writer.uint32(42).string(message.label);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -12988,11 +12486,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -13030,9 +12524,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(8).uint64(message.index);
                 if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
                     writer.uint32(16).uint64(message.term);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -13082,11 +12575,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -13127,9 +12616,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(18).string(message.kind);
                 if (message.count != null && $Object.hasOwnProperty.call(message, "count") && (typeof message.count === "object" ? message.count.low || message.count.high : message.count !== 0))
                     writer.uint32(24).uint64(message.count);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -13188,11 +12676,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -13243,9 +12727,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(24).uint64(message.fromRevision);
                 if (message.waitMs != null && $Object.hasOwnProperty.call(message, "waitMs") && message.waitMs !== 0)
                     writer.uint32(32).uint32(message.waitMs);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -13309,11 +12792,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -13353,9 +12832,8 @@ export const kv = $root.kv = (() => {
                         $root.kv.v1.Change.encode(message.changes[i], writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message.nextRevision != null && $Object.hasOwnProperty.call(message, "nextRevision") && (typeof message.nextRevision === "object" ? message.nextRevision.low || message.nextRevision.high : message.nextRevision !== 0))
                     writer.uint32(16).uint64(message.nextRevision);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -13404,11 +12882,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -13455,9 +12929,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(32).bool(message.deleted);
                 if (message.ephemeral != null && $Object.hasOwnProperty.call(message, "ephemeral") && message.ephemeral !== false)
                     writer.uint32(40).bool(message.ephemeral);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -13534,11 +13007,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -13569,9 +13038,8 @@ export const kv = $root.kv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -13600,11 +13068,7 @@ export const kv = $root.kv = (() => {
                         _end = $undefined;
                         break;
                     }
-                    reader.skipType(tag & 7, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, tag & 7, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -13639,9 +13103,8 @@ export const kv = $root.kv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
                     writer.uint32(8).uint64(message.id);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -13682,11 +13145,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -13721,9 +13180,8 @@ export const kv = $root.kv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
                     writer.uint32(8).uint64(message.id);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -13764,11 +13222,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -13799,9 +13253,8 @@ export const kv = $root.kv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -13830,11 +13283,7 @@ export const kv = $root.kv = (() => {
                         _end = $undefined;
                         break;
                     }
-                    reader.skipType(tag & 7, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, tag & 7, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -13869,9 +13318,8 @@ export const kv = $root.kv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
                     writer.uint32(8).uint64(message.id);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -13912,11 +13360,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -13947,9 +13391,8 @@ export const kv = $root.kv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -13978,11 +13421,7 @@ export const kv = $root.kv = (() => {
                         _end = $undefined;
                         break;
                     }
-                    reader.skipType(tag & 7, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, tag & 7, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -14013,9 +13452,8 @@ export const kv = $root.kv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -14044,11 +13482,7 @@ export const kv = $root.kv = (() => {
                         _end = $undefined;
                         break;
                     }
-                    reader.skipType(tag & 7, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, tag & 7, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -14083,9 +13517,8 @@ export const kv = $root.kv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.membership != null && $Object.hasOwnProperty.call(message, "membership"))
                     $root.kv.v1.Membership.encode(message.membership, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -14123,11 +13556,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -14179,9 +13608,8 @@ export const kv = $root.kv = (() => {
                 if (message.addresses != null && $Object.hasOwnProperty.call(message, "addresses"))
                     for (let keys = $Object.keys(message.addresses), i = 0; i < keys.length; ++i)
                         writer.uint32(34).fork().uint32(10).string(keys[i]).uint32(18).string(message.addresses[keys[i]]).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -14273,11 +13701,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -14323,9 +13747,8 @@ export const kv = $root.kv = (() => {
                     $root.kv.v1.MembershipChange.encode(message.change, writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message.expectedIndex != null && $Object.hasOwnProperty.call(message, "expectedIndex"))
                     writer.uint32(16).uint64(message.expectedIndex);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -14370,11 +13793,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -14420,9 +13839,8 @@ export const kv = $root.kv = (() => {
                 if (message.behind != null && message.behind.length)
                     for (let i = 0; i < message.behind.length; ++i)
                         $root.kv.v1.PreviewMembersResponse.Behind.encode(message.behind[i], writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -14483,11 +13901,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -14529,9 +13943,8 @@ export const kv = $root.kv = (() => {
                             writer.uint32(18).string(message.learners[i]);
                     if (message.quorum != null && $Object.hasOwnProperty.call(message, "quorum") && message.quorum !== 0)
                         writer.uint32(24).uint32(message.quorum);
-                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                        for (let i = 0; i < message.$unknowns.length; ++i)
-                            writer.raw(message.$unknowns[i]);
+                    if (message.$unknowns != null)
+                        $writeUnknowns(writer, message);
                     return writer;
                 };
 
@@ -14588,11 +14001,7 @@ export const kv = $root.kv = (() => {
                                 continue;
                             }
                         }
-                        reader.skipType(wireType, _depth, tag);
-                        if (!reader.discardUnknown) {
-                            $util.makeProp(message, "$unknowns", false);
-                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                        }
+                        $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
                     if (length !== $undefined) {
                         if (reader.pos !== end)
@@ -14638,9 +14047,8 @@ export const kv = $root.kv = (() => {
                         writer.uint32(10).string(message.id);
                     if (message.lag != null && $Object.hasOwnProperty.call(message, "lag"))
                         writer.uint32(16).uint64(message.lag);
-                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                        for (let i = 0; i < message.$unknowns.length; ++i)
-                            writer.raw(message.$unknowns[i]);
+                    if (message.$unknowns != null)
+                        $writeUnknowns(writer, message);
                     return writer;
                 };
 
@@ -14688,11 +14096,7 @@ export const kv = $root.kv = (() => {
                                 continue;
                             }
                         }
-                        reader.skipType(wireType, _depth, tag);
-                        if (!reader.discardUnknown) {
-                            $util.makeProp(message, "$unknowns", false);
-                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                        }
+                        $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
                     if (length !== $undefined) {
                         if (reader.pos !== end)
@@ -14747,9 +14151,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(24).bool(message.failIfBehind);
                 if (message.allowUnreachable != null && $Object.hasOwnProperty.call(message, "allowUnreachable") && message.allowUnreachable !== false)
                     writer.uint32(32).bool(message.allowUnreachable);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -14812,11 +14215,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -14851,9 +14250,8 @@ export const kv = $root.kv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.membership != null && $Object.hasOwnProperty.call(message, "membership"))
                     $root.kv.v1.Membership.encode(message.membership, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -14891,11 +14289,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -14930,9 +14324,8 @@ export const kv = $root.kv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.target != null && $Object.hasOwnProperty.call(message, "target") && message.target !== "")
                     writer.uint32(10).string(message.target);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -14973,11 +14366,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -15008,9 +14397,8 @@ export const kv = $root.kv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -15039,11 +14427,7 @@ export const kv = $root.kv = (() => {
                         _end = $undefined;
                         break;
                     }
-                    reader.skipType(tag & 7, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, tag & 7, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -15074,9 +14458,8 @@ export const kv = $root.kv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -15105,11 +14488,7 @@ export const kv = $root.kv = (() => {
                         _end = $undefined;
                         break;
                     }
-                    reader.skipType(tag & 7, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, tag & 7, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -15147,9 +14526,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(8).uint64(message.index);
                 if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
                     writer.uint32(16).uint64(message.term);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -15199,11 +14577,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -15234,9 +14608,8 @@ export const kv = $root.kv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -15265,11 +14638,7 @@ export const kv = $root.kv = (() => {
                         _end = $undefined;
                         break;
                     }
-                    reader.skipType(tag & 7, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, tag & 7, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -15312,9 +14681,8 @@ export const kv = $root.kv = (() => {
                 if (message.members != null && message.members.length)
                     for (let i = 0; i < message.members.length; ++i)
                         $root.kv.v1.CheckResponse.Member.encode(message.members[i], writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -15372,11 +14740,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -15417,9 +14781,8 @@ export const kv = $root.kv = (() => {
                         writer.uint32(26).string(message.digest);
                     if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
                         writer.uint32(34).string(message.reason);
-                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                        for (let i = 0; i < message.$unknowns.length; ++i)
-                            writer.raw(message.$unknowns[i]);
+                    if (message.$unknowns != null)
+                        $writeUnknowns(writer, message);
                     return writer;
                 };
 
@@ -15487,11 +14850,7 @@ export const kv = $root.kv = (() => {
                                 continue;
                             }
                         }
-                        reader.skipType(wireType, _depth, tag);
-                        if (!reader.discardUnknown) {
-                            $util.makeProp(message, "$unknowns", false);
-                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                        }
+                        $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
                     if (length !== $undefined) {
                         if (reader.pos !== end)
@@ -15529,9 +14888,8 @@ export const kv = $root.kv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.changes != null && $Object.hasOwnProperty.call(message, "changes"))
                     $root.kv.v1.Settings.encode(message.changes, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -15569,11 +14927,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -15608,9 +14962,8 @@ export const kv = $root.kv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.settings != null && $Object.hasOwnProperty.call(message, "settings"))
                     $root.kv.v1.Settings.encode(message.settings, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -15648,11 +15001,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -15752,9 +15101,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(56).uint64(message.snapshotThresholdBytes);
                 if (message.retainedEntries != null && $Object.hasOwnProperty.call(message, "retainedEntries"))
                     writer.uint32(64).uint64(message.retainedEntries);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -15841,11 +15189,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -15883,9 +15227,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(9).double(message.min);
                 if (message.max != null && $Object.hasOwnProperty.call(message, "max") && !$Object.is(message.max, 0))
                     writer.uint32(17).double(message.max);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -15935,11 +15278,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -15994,9 +15333,8 @@ export const kv = $root.kv = (() => {
                         writer.uint32(34).fork().uint32(10).string(keys[i]).uint32(18).string(message.addresses[keys[i]]).ldelim();
                 if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
                     writer.uint32(40).uint64(message.index);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -16097,11 +15435,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -16156,9 +15490,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(34).string(message.state);
                 if (message.lastContactMs != null && $Object.hasOwnProperty.call(message, "lastContactMs"))
                     writer.uint32(41).double(message.lastContactMs);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -16233,11 +15566,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -16353,9 +15682,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(202).string(message.predecessor);
                 if (message.label != null && $Object.hasOwnProperty.call(message, "label") && message.label !== "")
                     writer.uint32(210).string(message.label);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -16612,11 +15940,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -16668,9 +15992,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(42).string(message.predecessor);
                 if (message.heals != null && $Object.hasOwnProperty.call(message, "heals") && message.heals !== false)
                     writer.uint32(48).bool(message.heals);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -16755,11 +16078,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -16803,9 +16122,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(24).uint64(message.viewId);
                 if (message.isVoter != null && $Object.hasOwnProperty.call(message, "isVoter") && message.isVoter !== false)
                     writer.uint32(32).bool(message.isVoter);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -16873,11 +16191,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -16929,9 +16243,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(40).bool(message.mayStop);
                 if (message.refusal != null && $Object.hasOwnProperty.call(message, "refusal") && message.refusal !== "")
                     writer.uint32(50).string(message.refusal);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -17016,11 +16329,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
@@ -17084,9 +16393,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(56).bool(message.hasDirectory);
                 if (message.label != null && $Object.hasOwnProperty.call(message, "label") && message.label !== "")
                     writer.uint32(66).string(message.label);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
                 return writer;
             };
 
@@ -17188,11 +16496,7 @@ export const kv = $root.kv = (() => {
                             continue;
                         }
                     }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)
