@@ -1,6 +1,7 @@
 import { ChannelError } from '@raft/core';
 import type { Address, CallHandler, Channel, Clock, Connector } from '@raft/core';
 import { kvV1 } from '@raft/proto';
+import type { SingleServerConnector } from '@raft/service/internal';
 import { LocalChannel } from '@raft/service/internal';
 
 /** The address of the node in this process. */
@@ -18,8 +19,9 @@ export function localConnector(handler: CallHandler, clock?: Clock): Connector {
 }
 
 /** Like {@link localConnector}, for any channel to this instance's node. */
-export function forwardingConnector(open: (token: string | undefined) => Channel): Connector {
+export function forwardingConnector(open: (token: string | undefined) => Channel): SingleServerConnector {
   return {
+    isSingleServer: true,
     connect(address, { token } = {}) {
       const channel = open(token);
       return {

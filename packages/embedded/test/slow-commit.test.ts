@@ -2,7 +2,7 @@ import { type CallHandler, type Clock, seededRandom, startNode } from '@raft/cor
 import { KvClient, kvService, KvStateMachine } from '@raft/kv';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { virtualClock } from '../../kv/test/support/clock.js';
 import { watch } from '../../kv/test/support/outcome.js';
 import { localAddress, localConnector } from '../src/local-connector.js';
@@ -35,7 +35,7 @@ async function start() {
     kv.close();
     await Promise.all([time.advance(1000), ...nodes.map((node) => node.stop())]);
   });
-  return { time, clock, network, nodes, id, kv };
+  return { time, clock, network, nodes, id, kv, connector };
 }
 
 it('appends a write once while the follower is slow to learn of its commit', async () => {
@@ -62,6 +62,18 @@ it('reports that a write was not applied if no leader was known', async () => {
   const write = watch(kv.set('k', 'second'));
   await time.advance(5000);
   expect(write.error).toMatchObject({ code: 'RAFT_TIMEOUT', message: expect.stringContaining('leader') });
+});
+
+it('retries only its own node after it has listed the members', async () => {
+  const { time, network, id, kv, connector } = await start();
+  const members = watch(kv.members());
+  await time.advance(3000);
+  expect(Object.keys(members.value!.addresses)).toHaveLength(3);
+  const connect = vi.spyOn(connector, 'connect');
+  network.isolate(id);
+  const write = watch(kv.set('k', 'v'));
+  await time.advance(5000);
+  expect([write.code, connect.mock.calls]).toEqual(['RAFT_TIMEOUT', []]);
 });
 
 it('gets and keeps a lock on a follower when a commit takes longer than a tenth of the TTL', async () => {

@@ -27,4 +27,4 @@ export type { EncodeRequest } from './wire/request.js';
 export { clusterResponseFrom, encodeError, encodeResponse } from './wire/response.js';
 export type { ClusterResponse, ErrorResponse, ResponseBody } from './wire/response.js';
 export { valueFormats } from './wire/values.js';
-export type { SeedingConnector } from './client/servers.js';
+export type { SeedingConnector, SingleServerConnector } from './client/servers.js';

@@ -6,6 +6,7 @@ import type { LinkToWorker } from './protocol.js';
 
 /** Connects the application's clients to the member in the worker, which also times their requests. */
 export class WorkerConnector implements Connector {
+  readonly isSingleServer = true;
   readonly #link: LinkToWorker;
   readonly #isInProcess: boolean;
   /** The callers that want a response even after their timeout. */

@@ -10,6 +10,11 @@ export interface SeedingConnector extends Connector {
   seeds(): readonly Address[];
 }
 
+/** A connector that reaches a single server, such as the node in this process. */
+export interface SingleServerConnector extends Connector {
+  readonly isSingleServer: true;
+}
+
 /** A channel that may lead to a node in the same process, and then cannot lose a request. */
 export interface ServerChannel extends Channel {
   readonly isInProcess?: boolean | undefined;
@@ -35,7 +40,7 @@ const maxSilenceMs = 2400;
  * use.
  */
 export class Servers {
-  readonly #connector: Connector & Partial<SeedingConnector>;
+  readonly #connector: Connector & Partial<SeedingConnector & SingleServerConnector>;
   readonly #token: string | undefined;
   readonly #configuredById: ReadonlyMap<NodeId, Address>;
   #configured: readonly Address[];
@@ -102,10 +107,12 @@ export class Servers {
   learn({ index, addresses }: Pick<Membership, 'index' | 'addresses'>): void {
     if (index <= this.#learnedIndex) return;
     this.#learnedIndex = index;
+    this.#byId = new Map([...Object.entries(addresses), ...this.#configuredById]);
+    // Failing over to members that the connector refuses would only delay the retry.
+    if (this.#connector.isSingleServer) return;
     const members = (this.#members = Object.values(addresses));
     for (const address of this.#reached) if (!members.includes(address)) this.#reached.delete(address);
     const current = this.#addresses[this.#position];
-    this.#byId = new Map([...Object.entries(addresses), ...this.#configuredById]);
     const given = [...this.#configured, ...this.#seeds];
     this.#addresses = [...new Set([...given.filter((address) => members.includes(address)), ...members, ...given])];
     this.#position = Math.max(0, this.#addresses.indexOf(current ?? ''));
