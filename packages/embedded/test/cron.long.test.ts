@@ -83,9 +83,9 @@ describe('cron', () => {
     await advance(20_000);
     expect(times()).toEqual(Array.from({ length: 25 }, (_, at) => at + 1));
     const sent = all.flatMap(({ connection }) => connection.sent);
-    expect(
-      sent.filter(({ body }) => body !== 'renewLeases' && body !== 'waitForLock' && body !== 'status'),
-    ).toHaveLength(40);
+    const others = new Set(['renewLeases', 'waitForLock', 'status']);
+    // The holder of a lock checks the cluster's history with local reads.
+    expect(sent.filter(({ body, get }) => !others.has(body!) && get?.level?.local !== true)).toHaveLength(40);
     const { recent, claimed, totals, nextAt } = await record();
     expect([recent.length, claimed.length, totals.completed, nextAt]).toEqual([20, 1, 25, noon + 26_000]);
   });
