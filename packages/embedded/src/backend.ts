@@ -7,6 +7,8 @@ export interface Backend {
   readonly id: NodeId;
   /** Undefined with `shared`. */
   readonly node?: EmbeddedNode;
+  /** With `shared`, returns the node while this process hosts it. */
+  hostedNode?(): EmbeddedNode | undefined;
   readonly connector: Connector;
   readonly token: string;
   readonly whileLeader: EmbeddedNode['whileLeader'];

@@ -21,8 +21,8 @@ async function start(options) {
   const cluster = await joinCluster({ logger, ...options, thread: true });
   started.push(cluster);
   const runs = [];
-  cluster.whileLeader((context) => void runs.push(context));
-  return { ...cluster, events, runs };
+  const stopJob = cluster.whileLeader((context) => void runs.push(context));
+  return { ...cluster, events, runs, stopJob };
 }
 
 async function keepsLock(options) {
@@ -49,6 +49,17 @@ const cases = {
     assert.deepEqual([lock.signal.reason.code, run.signal.reason.code], ['RAFT_LEASE_LOST', 'RAFT_LEASE_LOST']);
     await until(() => runs.at(-1).token > run.token && events.includes('application_hung'));
     await lock.release();
+  },
+
+  async 'moves the jobs of a hung leader to another instance with shared'() {
+    const options = { peers: `1=${addresses[0]},2=${addresses[1]}`, shared: true, maxBlockedMs: 500 };
+    const all = await Promise.all(['1', '2'].map((id) => start({ ...options, id, directory: `${directory}/${id}` })));
+    await until(() => all.some(({ runs }) => runs.length > 0));
+    const follower = all.find(({ runs }) => runs.length === 0);
+    // The block hangs both instances, and one that has a job would pass leadership back.
+    await follower.stopJob();
+    block(3000);
+    await new Promise((resolve) => follower.whileLeader(resolve));
   },
 
   async 'aborts the signal of a lease that someone else has revoked'() {

@@ -18,6 +18,7 @@ describe('thread: true', () => {
     ...(isLong
       ? [
           'keeps a lock through a block with shared',
+          'moves the jobs of a hung leader to another instance with shared',
           'aborts the signal of a lease that someone else has revoked',
           'rejects with the error of the member, and its class',
         ]

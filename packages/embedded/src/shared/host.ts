@@ -6,7 +6,7 @@ import type { HandoverOptions } from '@raft/member/internal';
 import { hashToken, LocalChannel } from '@raft/service/internal';
 import { serveSocket } from '@raft/transport-tcp/internal';
 import type { SocketServer } from '@raft/transport-tcp/internal';
-import type { LocalMember } from '../member.js';
+import type { EmbeddedNode, LocalMember } from '../member.js';
 import { GuestList } from './guest-list.js';
 import type { MeetingPoint } from './meeting-point.js';
 import { controlToken, decode, encode } from './protocol.js';
@@ -93,6 +93,10 @@ export class Host implements Role {
       this.#hasFailed = true;
       this.#end({ shouldDefer: true, error });
     });
+  }
+
+  get node(): EmbeddedNode {
+    return this.#member.node;
   }
 
   connect(): Channel {

@@ -11,6 +11,7 @@ import { checkType, realTime } from '@raft/core/internal';
 import { instanceOf } from '../app/instance.js';
 import type { Backend } from '../backend.js';
 import { forwardingConnector } from '../local-connector.js';
+import type { EmbeddedNode } from '../member.js';
 import type { LoadedOptions, ResolvedOptions } from '../options.js';
 import { Host } from './host.js';
 import type { WorkerState } from './protocol.js';
@@ -92,6 +93,10 @@ class SharedBackend implements Backend {
     this.#state = state;
     this.#logger = logger;
     this.#running = this.#run(role);
+  }
+
+  hostedNode(): EmbeddedNode | undefined {
+    return this.#role instanceof Host ? this.#role.node : undefined;
   }
 
   onFatal(listener: (error: RaftError) => void): void {

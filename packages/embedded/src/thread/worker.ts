@@ -149,7 +149,7 @@ export class MemberWorker implements WorkerMethods {
     }
     this.#leases.endAll(cause);
     this.#jobs.suspend(cause);
-    const { node } = this.#backend;
+    const node = this.#backend.node ?? this.#backend.hostedNode?.();
     if (this.#jobs.size === 0 || this.#isTransferring || node === undefined) return;
     const { role, membership } = node.status();
     if (role !== 'leader' || membership.voters.length < 2) return;
