@@ -10,7 +10,7 @@ import {
 import { virtualClock } from '../../kv/test/support/clock.js';
 import { watch } from '../../kv/test/support/outcome.js';
 import { type VirtualCluster, virtualCluster } from '../../kv/test/support/virtual-cluster.js';
-import { parseSchedule } from '../src/cron.js';
+import { parseSchedule } from '../src/schedule.js';
 import { connectCluster, joinCluster } from '../src/index.js';
 import { aborted, clusterToken, freePeers, start, temporaryDirectory } from './support.js';
 
