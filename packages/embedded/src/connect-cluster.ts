@@ -91,7 +91,7 @@ export async function connectCluster(options: ConnectOptions): Promise<ClusterCo
   };
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => (closing ??= shutDown());
-  const cron = cronOf(kv, closeGraceMs, () => closing !== undefined);
+  const cron = cronOf(kv, closeGraceMs, logger, () => closing !== undefined);
   return { kv, cron, close, [Symbol.asyncDispose]: close };
 }
 

@@ -188,7 +188,7 @@ export async function joinCluster(given: JoinOptions): Promise<SharedCluster> {
     [Symbol.for('raft.monitoring')]: monitoring,
     ...(own && { app: own.app }),
     ...(node && { node }),
-    cron: cronOf(kv, closeGraceMs, () => closing !== undefined),
+    cron: cronOf(kv, closeGraceMs, logger, () => closing !== undefined),
     whileLeader,
     ready,
     close,
