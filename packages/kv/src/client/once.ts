@@ -30,7 +30,10 @@ export interface OnceOptions extends Omit<LockOptions, 'permits'> {
    *   dies before the job has done anything.
    */
   readonly ifInterrupted?: 'retry' | 'skip' | undefined;
-  /** Milliseconds for which a run is remembered. After that, the job can run again. Default: 7 days. */
+  /**
+   * Milliseconds for which a run is remembered. After that, the job can run again. Pass `Infinity` for a job that must
+   * never run again, such as a migration. Default: 7 days.
+   */
   readonly rememberMs?: number | undefined;
 }
 
@@ -68,11 +71,13 @@ export async function once<Result>(
   checkOptions('once', options, [...lockOptionNames, 'ifInterrupted', 'rememberMs']);
   const { ifInterrupted = 'retry', rememberMs = weekMs } = options;
   checkIfInterrupted(ifInterrupted);
-  checkInteger('rememberMs', rememberMs, 1);
+  if (rememberMs !== Infinity) checkInteger('rememberMs', rememberMs, 1);
   const request = locks.prepare(concat([toBytes(oncePrefix), toBytes(checkName('name', name))]), job, options);
   const key = request.lock;
   const { clock, logger } = dispatcher.options;
-  const mark = (value: OnceRecord, at = key) => ({ set: { key: at, value: encodeRecord(value), ttlMs: rememberMs } });
+  // Nothing deletes the separate record of a failure that will be retried, so that one always expires.
+  const ttlOf = (at: Uint8Array) => (rememberMs !== Infinity ? rememberMs : at === key ? null : weekMs);
+  const mark = (value: OnceRecord, at = key) => ({ set: { key: at, value: encodeRecord(value), ttlMs: ttlOf(at) } });
   const encode = protoRequest({ get: { key } });
   const read = { type: 'get', encode, kind: 'read', scope: key, attemptMs: attemptMsFor(request.ttlMs) } as const;
   let outcome: OnceResult<Result> | undefined;

@@ -269,6 +269,19 @@ describe('once', () => {
     expect(await cluster.run(call())).toEqual({ ran: true, result: 2 });
   });
 
+  it.each(['retry', 'skip'] as const)('writes a permanent record with rememberMs: Infinity (%s)', async (mode) => {
+    const cluster = await virtualCluster();
+    const { client } = cluster.connect();
+    const call = (job: () => unknown) =>
+      cluster.run(client.once('job', job, { rememberMs: Infinity, ifInterrupted: mode }));
+    await expect(call(() => Promise.reject(new Error('failed')))).rejects.toThrow('failed');
+    expect((await call(() => {})).ran).toBe(mode === 'retry');
+    expect(await call(() => {})).toEqual({ ran: false });
+    const { items } = await cluster.run(client.listPage('__once/'));
+    // The second record is that of the failure, which was retried.
+    expect(items.map(({ ephemeral }) => ephemeral)).toEqual(mode === 'retry' ? [undefined, true] : [undefined]);
+  });
+
   describe.each([
     ['retry', true],
     ['skip', false],
