@@ -156,7 +156,8 @@ export type StoreResult =
   | ({ readonly type: 'set' } & SetResult)
   | ({ readonly type: 'delete' } & DeleteResult)
   | ({ readonly type: 'compareAndSet' } & CompareAndSetResult)
-  | ({ readonly type: 'transaction' } & TransactionResult)
+  /** Only a server adds `remainingMs` (see `counter-times.ts`). It is Infinity for a permanent key. */
+  | ({ readonly type: 'transaction'; readonly remainingMs?: number } & TransactionResult)
   /** `id` is 0 if the lock was held and the request had `ifFree`. */
   /** Only a server adds `delayMs` (see `LockDelays`). */
   | { readonly type: 'grantLease'; readonly id: LogIndex; readonly holdsLock: boolean; readonly delayMs?: number }
@@ -189,6 +190,7 @@ export type StoreQuery =
   | { readonly type: 'leaseTime'; readonly id: LogIndex; readonly withKeys: boolean }
   /** `hasPredecessor` is set if the server has seen a sign of an earlier cluster that the store may not know of. */
   | { readonly type: 'lockDelay'; readonly id: LogIndex; readonly hasPredecessor: boolean }
+  | { readonly type: 'keyTime'; readonly key: Uint8Array }
   | { readonly type: 'historyBounds' }
   /** Like `changes`, but `visit` gets a {@link DetailedChange} for each key that `needsValue` accepts. */
   | {
@@ -267,6 +269,8 @@ export type StoreAnswer =
       readonly type: 'leaseTime';
       readonly lease: { ttlMs: number; remainingMs: number; keyCount: number; keys: Uint8Array[] } | undefined;
     }
+  /** `remainingMs` is Infinity for a permanent key, and 0 for an absent one. */
+  | { readonly type: 'keyTime'; readonly remainingMs: number }
   /** `delayMs` is undefined for a lease of an earlier history. `markerTtlMs` is the TTL of a marker to create, or 0. */
   | { readonly type: 'lockDelay'; readonly delayMs: number | undefined; readonly markerTtlMs: number }
   /** `leases` is undefined if the changes are no longer known, so any lease may be affected. */

@@ -201,7 +201,7 @@ describe('update', () => {
 });
 
 describe('increment with ttlMs', () => {
-  it('sets the TTL only when it creates the key', async () => {
+  it('sets the TTL only if the key has none', async () => {
     const kv = (await startCluster(['1'])).connect();
     await kv.set('old', '5');
     const results = await Promise.all([
@@ -210,7 +210,7 @@ describe('increment with ttlMs', () => {
       kv.increment('old', 1, { ttlMs: 60_000 }),
     ]);
     expect(results.map(({ value }) => value)).toEqual([-2, 3, 6]);
-    expect((await kv.listPage('')).items.map(({ ttlMs }) => ttlMs)).toEqual([60_000, undefined]);
+    expect((await kv.listPage('')).items.map(({ ttlMs }) => ttlMs)).toEqual([60_000, 60_000]);
     await expect(kv.increment('old', 1, { ttlMs: 0 })).rejects.toMatchObject(invalid);
     await expect(kv.increment('k', 1.5, { ttlMs: 1 })).rejects.toMatchObject(invalid);
   });

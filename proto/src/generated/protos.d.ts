@@ -6602,6 +6602,12 @@ export namespace kv {
             /** TransactionResponse results. */
             results: kv.v1.OperationResult.$Properties[];
 
+            /** TransactionResponse remainingMs. */
+            remainingMs?: (number|null);
+
+            /** TransactionResponse permanent. */
+            permanent: boolean;
+
             /**
              * Encodes the specified TransactionResponse message. Does not implicitly {@link kv.v1.TransactionResponse.verify|verify} messages.
              * @param message TransactionResponse message or plain object to encode
@@ -6635,6 +6641,12 @@ export namespace kv {
                 /** TransactionResponse results */
                 results?: (kv.v1.OperationResult.$Properties[]|null);
 
+                /** TransactionResponse remainingMs */
+                remainingMs?: (number|null);
+
+                /** TransactionResponse permanent */
+                permanent?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -6644,6 +6656,8 @@ export namespace kv {
               succeeded?: boolean|null;
               revision?: number|null;
               results?: kv.v1.OperationResult.$Shape[]|null;
+              remainingMs?: number|null;
+              permanent?: boolean|null;
               $unknowns?: Uint8Array[];
             };
         }

@@ -9583,6 +9583,16 @@ export const kv = $root.kv = (() => {
             TransactionResponse.prototype.succeeded = false;
             TransactionResponse.prototype.revision = 0;
             TransactionResponse.prototype.results = $util.emptyArray;
+            TransactionResponse.prototype.remainingMs = null;
+            TransactionResponse.prototype.permanent = false;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(TransactionResponse.prototype, "_remainingMs", {
+                get: $util.oneOfGetter($oneOfFields = ["remainingMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             TransactionResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -9598,6 +9608,10 @@ export const kv = $root.kv = (() => {
                 if (message.results != null && message.results.length)
                     for (let i = 0; i < message.results.length; ++i)
                         $root.kv.v1.OperationResult.encode(message.results[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.remainingMs != null && $Object.hasOwnProperty.call(message, "remainingMs"))
+                    writer.uint32(32).uint64(message.remainingMs);
+                if (message.permanent != null && $Object.hasOwnProperty.call(message, "permanent") && message.permanent !== false)
+                    writer.uint32(40).bool(message.permanent);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -9654,6 +9668,22 @@ export const kv = $root.kv = (() => {
                             if (!(message.results && message.results.length))
                                 message.results = [];
                             message.results.push($root.kv.v1.OperationResult.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            message.remainingMs = $readUint64(reader);
+                            message._remainingMs = "remainingMs";
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.permanent = value;
+                            else
+                                delete message.permanent;
                             continue;
                         }
                     }

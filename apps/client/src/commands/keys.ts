@@ -63,8 +63,8 @@ export async function increment(
   client: KvClient,
   options: CommonOptions,
 ): Promise<Result> {
-  const { value, revision } = await client.increment(key, by, { ttlMs });
-  return result(options, `${value}\n`, { done: true, value, revision });
+  const counter = await client.increment(key, by, { ttlMs });
+  return result(options, `${counter.value}\n`, { done: true, ...counter });
 }
 
 function done(revision: number, options: CommonOptions): Result {

@@ -49,7 +49,7 @@ const consistency = custom('consistency', levels, parseConsistency, {
   },
 });
 const ttl = duration('ttl', 'Delete the key after this long, such as 30s, unless it is set again', ttlBounds);
-const counterTtl = duration('ttl', 'If this creates the key, delete it after this long, such as 1m', ttlBounds);
+const counterTtl = duration('ttl', 'If the key has no TTL, delete it after this long, such as 1m', ttlBounds);
 const ifRevision = integer('if-revision', 'Only if this is the current revision of the key', positive);
 const ifAbsent = toggle('if-absent', 'Only if the key does not exist');
 const by = custom('by', 'The integer to add, which may be negative', parseAmount, { default: 1 });

@@ -229,7 +229,7 @@ export class KvClient extends ClusterClient {
     rejectLease(options);
     options = checkCall('increment', options, incrementOptionNames);
     checkBytes('key', key);
-    return increment(this.#transactions, key, by, options);
+    return increment(this.#dispatcher, this.#transactions, key, by, options);
   }
 
   /**

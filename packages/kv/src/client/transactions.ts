@@ -59,6 +59,18 @@ export class Transactions {
   }
 
   async run(transaction: Transaction, options: CallOptions): Promise<TransactionResult> {
+    const { succeeded, revision, results } = await this.submit(transaction, options);
+    return {
+      succeeded,
+      revision,
+      results: results.map((result) =>
+        result.type === 'get' ? { type: 'get', found: detachedValue(result.found) } : result,
+      ),
+    };
+  }
+
+  /** Resolves with the whole response, whose values are views of the receive buffer. Throws for invalid arguments. */
+  submit(transaction: Transaction, options: CallOptions): Promise<KeyValueResponse & { readonly type: 'transaction' }> {
     checkObject('transaction', transaction);
     checkOptions('a transaction', transaction, ['compare', 'success', 'failure']);
     const { compare = [], success = [], failure = [] } = transaction;
@@ -73,14 +85,7 @@ export class Transactions {
     const result = (answer: Answer) => answer as KeyValueResponse & { readonly type: 'transaction' };
     const hasSmallResult = !body.success.some(isGet) && !body.failure.some(isGet);
     const command = { type: 'transaction', length, hasSmallResult, write, result, scopes, history, needsUpgrade: true };
-    const { succeeded, revision, results } = await this.#dispatcher.submit(command, options);
-    return {
-      succeeded,
-      revision,
-      results: results.map((result) =>
-        result.type === 'get' ? { type: 'get', found: detachedValue(result.found) } : result,
-      ),
-    };
+    return this.#dispatcher.submit(command, options);
   }
 }
 

@@ -2,8 +2,10 @@
 // a new field of a set or delete request.
 import { type CallOptions, InvalidArgumentError, type LogIndex, RaftError } from '@raft/core';
 import { checkInteger, checkType } from '@raft/core/internal';
+import type { Dispatcher } from '@raft/service/internal';
 import type { Bytes } from '../bytes.js';
 import type { DeleteResult, KvValue, OperationResult, SetResult } from '../types.js';
+import type { KeyValueResponse } from '../wire/response.js';
 import type { Comparison, KeyLifetime, Transactions } from './transactions.js';
 
 export interface SetOptions extends CallOptions, KeyLifetime {
@@ -40,7 +42,7 @@ export interface DeletePrefixResult {
 }
 
 export interface IncrementOptions extends CallOptions {
-  /** If this call creates the key, deletes it after this many milliseconds. An existing key keeps its lifetime. */
+  /** Deletes the key after this many milliseconds, unless it already has a TTL or a lease, which it then keeps. */
   readonly ttlMs?: number | undefined;
 }
 
@@ -48,6 +50,11 @@ export interface IncrementResult {
   /** The new value of the counter. */
   readonly value: number;
   readonly revision: LogIndex;
+  /**
+   * With `ttlMs`: the milliseconds until the key expires. Absent if the server is of an earlier release, or if the TTL
+   * could not be read or set, which is logged.
+   */
+  readonly remainingMs?: number;
 }
 
 /** A lease has a `ttlMs` and a `signal`, so it would pass for options that set a TTL. */
@@ -83,21 +90,45 @@ export async function setInTransaction(
 }
 
 export async function increment(
+  dispatcher: Dispatcher<KeyValueResponse>,
   transactions: Transactions,
   key: Bytes,
   by: number,
   options: IncrementOptions,
 ): Promise<IncrementResult> {
-  const { ttlMs } = options;
+  const { clock, logger } = dispatcher.options;
+  const { ttlMs, signal, timeoutMs = dispatcher.options.timeoutMs } = options;
   checkInteger('increment', by, Number.MIN_SAFE_INTEGER);
   const add = [{ increment: key, by }];
-  const create = [{ set: key, value: String(by), ttlMs }];
-  const { succeeded, results, revision } = await transactions.run(
-    ttlMs === undefined ? { success: add } : { compare: [{ key, absent: false }], success: add, failure: create },
+  if (ttlMs === undefined) {
+    const { results, revision } = await transactions.submit({ success: add }, options);
+    return { value: onlyResult(results, 'increment').value, revision };
+  }
+  const startedAt = clock.now();
+  const setWithTtl = (value: number) => [{ set: key, value: String(value), ttlMs }];
+  const { succeeded, results, revision, remainingMs } = await transactions.submit(
+    { compare: [{ key, absent: false }], success: add, failure: setWithTtl(by) },
     options,
   );
   // Adding 0 turns -0 into 0.
-  return { value: succeeded ? onlyResult(results, 'increment').value : by + 0, revision };
+  if (!succeeded) return { value: by + 0, revision, remainingMs: ttlMs };
+  const { value } = onlyResult(results, 'increment');
+  if (remainingMs !== Infinity) return { value, revision, ...(remainingMs !== undefined && { remainingMs }) };
+
+  // No comparison can test for a TTL, and a new one would need a command version. So a permanent key takes a second
+  // write. It yields to any write in between: of several concurrent increments, the last one sets the TTL.
+  try {
+    const second = await transactions.submit(
+      { compare: [{ key, revision }], success: setWithTtl(value) },
+      { signal, timeoutMs: Math.max(1, Math.ceil(timeoutMs - (clock.now() - startedAt))) },
+    );
+    return { value, revision: second.succeeded ? second.revision : revision, remainingMs: ttlMs };
+  } catch (error) {
+    // The increment was applied, so a caller that retried after an error would count twice.
+    const message = `could not set the TTL of a counter; its next increment will try again: ${String(error)}`;
+    logger('warn', message, { event: 'counter_ttl_failed', error });
+    return { value, revision };
+  }
 }
 
 export async function deleteIfRevision(

@@ -16,6 +16,7 @@ import {
   checkRevokeLease,
   checkTransaction,
 } from './commands.js';
+import { addCounterTimes } from './counter-times.js';
 import type { EncodedResult, KvExtension } from './extension.js';
 import type { LockDelays } from './lock-delays.js';
 import type { StoreNode } from './node.js';
@@ -66,7 +67,11 @@ export function writeRoutes(
     // The commands of an extension are not bytes.
     detach: (command) => (command instanceof Uint8Array ? detached(command) : command),
     repliesOf: (results) => results,
-    review: (replies) => delays.review(replies),
+    review(replies, commands) {
+      const locks = delays.review(replies);
+      const counters = addCounterTimes(node, context, replies, commands);
+      return locks && counters ? Promise.all([locks, counters]) : (locks ?? counters);
+    },
     encode: encodeAccepted,
     bytesOf: resultBytes,
     compactIndexOf: (result) => (result.type === 'set' ? result.revision : 0),

@@ -1,4 +1,5 @@
 import type { StoreAnswer, StoreQuery } from '../types.js';
+import { noLease, ownTtl } from './arena/record.js';
 import { cloneSpan } from './arena/spans.js';
 import type { KvStore } from './store.js';
 
@@ -14,4 +15,15 @@ export function leaseTime(store: KvStore, { id, withKeys }: StoreQuery & { type:
     return cloneSpan(bytes, keyStart, keyEnd);
   });
   return { type: 'leaseTime', lease: { ttlMs: record.ttlMs, remainingMs, keyCount: lease.keys, keys } };
+}
+
+/** The time that a key's TTL or lease has left on this node's clock. */
+export function keyTime({ expirations, map }: KvStore, { key }: StoreQuery & { type: 'keyTime' }): StoreAnswer {
+  const stored = map.find(key, 0, key.length);
+  if (stored === undefined) return { type: 'keyTime', remainingMs: 0 };
+  if (stored.lease === noLease) return { type: 'keyTime', remainingMs: Infinity };
+  const record = expirations.get(stored.lease === ownTtl ? stored.key : stored.lease)!;
+  const remainingMs = Math.ceil(expirations.listener?.remainingMs?.(record) ?? record.ttlMs);
+  // Rounding must not exceed the TTL, which may be the largest integer that a response can hold.
+  return { type: 'keyTime', remainingMs: Math.min(remainingMs, record.ttlMs) };
 }

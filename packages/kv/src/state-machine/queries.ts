@@ -15,7 +15,7 @@ import { noLease, ownTtl } from './arena/record.js';
 import { cloneSpan, compareSpans } from './arena/spans.js';
 import { queryEtcd } from './etcd/evaluation.js';
 import { changeOf, type History } from './history.js';
-import { leaseTime } from './lease-time.js';
+import { keyTime, leaseTime } from './lease-time.js';
 import type { Lease } from './leases.js';
 import { lockDelay } from './lock-delay.js';
 import { metadataOf, valueOf } from './map.js';
@@ -54,6 +54,8 @@ export function runQuery(store: KvStore, query: StoreQuery): StoreAnswer {
       return store.lockChanges.since(query.from);
     case 'lockDelay':
       return lockDelay(store, query);
+    case 'keyTime':
+      return keyTime(store, query);
     case 'leaseTime':
       return leaseTime(store, query);
     case 'lease': {

@@ -67,8 +67,9 @@ export function resultBody(result: AppliedResult): Body {
     case 'compareAndSet':
       return { compareAndSet: { swapped: result.swapped, current: currentBody(result) } };
     case 'transaction': {
-      const { succeeded, revision, results } = result;
-      return { transaction: { succeeded, revision, results: results.map(operationBody) } };
+      const { succeeded, revision, results, remainingMs = null } = result;
+      const lifetime = remainingMs === Infinity ? { permanent: true } : { remainingMs };
+      return { transaction: { succeeded, revision, results: results.map(operationBody), ...lifetime } };
     }
     case 'grantLease':
       return { grantLease: { id: result.id, holdsLock: result.holdsLock, delayMs: result.delayMs ?? null } };
@@ -300,8 +301,9 @@ function coordinationFrom(response: ResponseBody): KeyValueResponse | undefined 
   const { getMany, transaction, grantLease, renewLeases, revokeLease, listLeases, listLocks, waitForLock } = response;
   if (getMany) return { type: 'getMany', items: (getMany.items ?? []).map(foundFrom), revision: getMany.revision ?? 0 };
   if (transaction) {
-    const { succeeded, revision, results } = new kvV1.TransactionResponse(transaction);
-    return { type: 'transaction', succeeded, revision, results: results.map(operationFrom) };
+    const { succeeded, revision, results, remainingMs, permanent } = new kvV1.TransactionResponse(transaction);
+    const lifetime = permanent ? { remainingMs: Infinity } : typeof remainingMs === 'number' && { remainingMs };
+    return { type: 'transaction', succeeded, revision, results: results.map(operationFrom), ...lifetime };
   }
   if (grantLease) {
     const { id, holdsLock, delayMs } = grantLease;

@@ -17,7 +17,7 @@ export interface CommandTarget<Command, Result, Reply> {
   /** Converts results as soon as they are known, before the state machine can modify them. */
   repliesOf(results: Result[]): Reply[];
   /** May replace replies before they are sent. Failed commands have none. A returned promise must not reject. */
-  review?(replies: (Reply | undefined)[]): Promise<unknown> | undefined;
+  review?(replies: (Reply | undefined)[], commands: readonly Command[]): Promise<unknown> | undefined;
 }
 
 /**
@@ -101,7 +101,7 @@ export class CommandBatch<Command, Result, Reply> {
   }
 
   #reviewed(): this | Promise<this> {
-    return this.#target.review?.(this.replies)?.then(() => this) ?? this;
+    return this.#target.review?.(this.replies, this.#commands)?.then(() => this) ?? this;
   }
 
   #admit(): void {

@@ -1,0 +1,66 @@
+import { describe, expect, it } from 'vitest';
+import { resultCodec } from '../../src/state-machine/result-codec.js';
+import { virtualCluster } from '../support/virtual-cluster.js';
+
+const ttl = { ttlMs: 1000 };
+
+describe('increment with ttlMs', () => {
+  it('reports the rest of the window in one request, without extending it', async () => {
+    const { connect, run, advance } = await virtualCluster();
+    const { client, sent } = connect();
+    expect(await run(client.increment('k', 1, ttl))).toMatchObject({ value: 1, remainingMs: 1000 });
+    await advance(600);
+    sent.length = 0;
+    const { value, remainingMs } = await run(client.increment('k', 1, ttl));
+    expect([value, Math.round(remainingMs! / 100), sent.length]).toEqual([2, 4, 1]);
+    await advance(600);
+    expect(await run(client.get('k'))).toBeUndefined();
+  });
+
+  it('gives a TTL to a permanent key, and loses none of the concurrent increments', async () => {
+    const { connect, run, advance } = await virtualCluster();
+    const clients = [connect().client, connect().client];
+    await run(clients[0]!.increment('k', -1));
+    const results = await run(Promise.all([...clients, ...clients].map((client) => client.increment('k', 1, ttl))));
+    expect(results.map(({ value }) => value).toSorted((a, b) => a - b)).toEqual([0, 1, 2, 3]);
+    const { revision } = results.find(({ value }) => value === 3)!;
+    const { items } = await run(clients[0]!.listPage('k'));
+    expect(items).toMatchObject([{ value: Buffer.from('3'), revision, ttlMs: 1000 }]);
+    await advance(1200);
+    expect(await run(clients[0]!.get('k'))).toBeUndefined();
+  });
+
+  it('does not overwrite a later write when it sets the TTL', async () => {
+    const { connect, run } = await virtualCluster();
+    const { client } = connect();
+    await run(client.set('k', '1'));
+    const [, { revision }] = await run(Promise.all([client.increment('k', 1, ttl), client.set('k', '7')]));
+    const [item] = (await run(client.listPage('k'))).items;
+    expect([item!.revision, item!.ephemeral]).toEqual([revision, undefined]);
+  });
+
+  it('keeps a key attached to its lease', async () => {
+    const { connect, run } = await virtualCluster();
+    const { client } = connect();
+    const lease = await run(client.lease({ ttlMs: 60_000 }));
+    await run(client.set('k', '1', { lease }));
+    expect((await run(client.increment('k', 1, ttl))).remainingMs).toBeGreaterThan(59_000);
+    expect(await run(client.get('k'))).toMatchObject({ lease: lease.id });
+  });
+
+  it('resolves and warns if the increment was applied but the TTL could not be set', async () => {
+    const { connect, run } = await virtualCluster();
+    const caller = connect();
+    await run(caller.client.set('k', '1'));
+    caller.onSend = ({ transaction }) => void (transaction?.success?.[0]?.set && caller.setConnected(false));
+    const result = await run(caller.client.increment('k', 1, { ...ttl, timeoutMs: 500 }));
+    expect(result).toEqual({ value: 2, revision: expect.any(Number) });
+    expect(caller.warnings).toContainEqual(expect.stringContaining('could not set the TTL'));
+  });
+
+  it('adds nothing to the result in the session table, which earlier releases must agree on', () => {
+    const results = [{ type: 'increment', value: 2 }] as const;
+    const bytes = resultCodec.encode({ type: 'transaction', succeeded: true, revision: 7, results });
+    expect(Buffer.from(bytes).toString('hex')).toBe('ca010f080110071a09290000000000000040');
+  });
+});
