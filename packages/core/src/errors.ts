@@ -163,8 +163,12 @@ export class CommandRejectedError extends RaftError {
  * node cannot be a member because it does not support the cluster's command version.
  */
 export class CommandVersionError extends RaftError {
-  constructor(message: string) {
+  /** No member is known to lack the version, but some have not reported theirs. A retry can succeed once they do. */
+  readonly awaitsMember: boolean;
+
+  constructor(message: string, options?: { awaitsMember?: boolean }) {
     super('RAFT_COMMAND_VERSION', message);
+    this.awaitsMember = options?.awaitsMember ?? false;
   }
 }
 

@@ -4070,6 +4070,9 @@ export namespace kv {
             /** Error outOfOrder. */
             outOfOrder: boolean;
 
+            /** Error awaitsMember. */
+            awaitsMember: boolean;
+
             /**
              * Encodes the specified Error message. Does not implicitly {@link kv.v1.Error.verify|verify} messages.
              * @param message Error message or plain object to encode
@@ -4117,6 +4120,9 @@ export namespace kv {
 
                 /** Error outOfOrder */
                 outOfOrder?: (boolean|null);
+
+                /** Error awaitsMember */
+                awaitsMember?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -5962,6 +5962,7 @@ export const kv = $root.kv = (() => {
             Error.prototype.oldestRevision = 0;
             Error.prototype.historyId = 0;
             Error.prototype.outOfOrder = false;
+            Error.prototype.awaitsMember = false;
 
             Error.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -5986,6 +5987,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(56).uint64(message.historyId);
                 if (message.outOfOrder != null && $Object.hasOwnProperty.call(message, "outOfOrder") && message.outOfOrder !== false)
                     writer.uint32(64).bool(message.outOfOrder);
+                if (message.awaitsMember != null && $Object.hasOwnProperty.call(message, "awaitsMember") && message.awaitsMember !== false)
+                    writer.uint32(72).bool(message.awaitsMember);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -6088,6 +6091,15 @@ export const kv = $root.kv = (() => {
                                 message.outOfOrder = value;
                             else
                                 delete message.outOfOrder;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.awaitsMember = value;
+                            else
+                                delete message.awaitsMember;
                             continue;
                         }
                     }

@@ -76,6 +76,40 @@ test('a command fails if the leader has never heard from a member', async () => 
   for (const id of ['2', '3']) expect(await propose(id, 2)).toBe('RAFT_COMMAND_VERSION');
 });
 
+test('a follower with a higher automatic version has it enabled once every member supports it', async () => {
+  cluster = testCluster({ options: upTo(3, 1) });
+  await cluster.elect();
+  await restart('3', 1);
+  await restart('2', 3, 2);
+  expect(versions()).toEqual([1, 1, 1]);
+  await restart('3', 3, 1);
+  expect(cluster.member('1').node.status().role).toBe('leader');
+  expect(versions()).toEqual([2, 2, 2]);
+});
+
+test('the first call succeeds on a follower that has just started with a higher automatic version', async () => {
+  cluster = testCluster({ options: upTo(2, 1) });
+  await cluster.elect();
+  const { node } = await cluster.recreate('3', upTo(2, 2));
+  const started = watch(node.start().then(() => node.propose('2')));
+  await cluster.clock.advance(1000);
+  expect(started.end).toBe('done');
+});
+
+test('an error does not await a member that is down if another one lacks the version', async () => {
+  cluster = testCluster({ options: upTo(2, 1) });
+  await cluster.elect();
+  await restart('3', 1);
+  await cluster.recreate('1', upTo(2, 1));
+  await cluster.clock.advance(2000);
+  const error = cluster
+    .member('2')
+    .node.propose('2')
+    .catch((thrown: unknown) => thrown);
+  await cluster.clock.advance(100);
+  expect(await error).toMatchObject({ code: 'RAFT_COMMAND_VERSION', awaitsMember: false });
+});
+
 test('each half of a version pair is enabled on its own', async () => {
   cluster = testCluster({ options: upTo(versionPair(2, 5), versionPair(1, 4)) });
   await cluster.elect();

@@ -1,4 +1,4 @@
-import { type CallOptions, RaftError, TimeoutError } from '@raft/core';
+import { type CallOptions, CommandVersionError, RaftError, TimeoutError } from '@raft/core';
 import { type Dispatcher, protoRequest } from '@raft/service/internal';
 import type { KeyValueResponse } from '../wire/response.js';
 import { LockBatcher } from './lock-batcher.js';
@@ -40,6 +40,10 @@ const transientCodes: ReadonlySet<string> = new Set([
   'RAFT_HISTORY_CHANGED',
 ]);
 
+/** The first semaphore needs a new command version, which the cluster enables once it has heard from every member. */
+const awaitsMember = (error: unknown): error is CommandVersionError =>
+  error instanceof CommandVersionError && error.awaitsMember;
+
 const maxPollMs = 10_000;
 
 /** Waits for locks. A lock is a queue of leases in the cluster, and the first `permits` leases hold it. */
@@ -70,9 +74,11 @@ export class LockQueue {
     const noteDelay = (delayMs: number): void => void (delayedUntil = clock.now() + delayMs);
     const expire = (): void => {
       if (waiting.signal.aborted) return;
+      const isGranted = delayedUntil > Number.NEGATIVE_INFINITY;
       const leftMs = Math.ceil(delayedUntil - clock.now());
       const delay = `: the cluster has replaced or recovered from an earlier one, whose holder may be running for another ${leftMs} ms`;
-      const message = `timed out after ${timeoutMs} ms while waiting for the lock${leftMs > 0 ? delay : ''}`;
+      const reason = leftMs > 0 ? delay : awaitsMember(lastError) && !isGranted ? `: ${lastError.message}` : '';
+      const message = `timed out after ${timeoutMs} ms while waiting for the lock${reason}`;
       waiting.abort((timeout = new TimeoutError(message, { cause: lastError })));
     };
     const noteFailure = (error: RaftError): void => {
@@ -95,7 +101,7 @@ export class LockQueue {
           if (!(error instanceof RaftError)) throw error;
           // `maxInFlight` rejects new calls. It must not end one that is already waiting.
           const isCrowdedOut = isAdmitted && error.code === 'RAFT_OVERLOADED';
-          if (!isCrowdedOut && !transientCodes.has(error.code)) throw error;
+          if (!isCrowdedOut && !awaitsMember(error) && !transientCodes.has(error.code)) throw error;
           noteFailure(error);
           isAdmitted = true;
         }

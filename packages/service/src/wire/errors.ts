@@ -1,5 +1,6 @@
 import {
   CommandRejectedError,
+  CommandVersionError,
   InvalidArgumentError,
   MembershipError,
   NodeStoppedError,
@@ -31,6 +32,7 @@ export function errorToProto(error: RaftError): kvV1.Error.$Properties {
   const { code, message } = error;
   if (error instanceof HistoryChangedError) return { code, message, historyId: error.historyId };
   if (error instanceof OutOfOrderError) return { code, message, outOfOrder: true };
+  if (error instanceof CommandVersionError && error.awaitsMember) return { code, message, awaitsMember: true };
   if (!(error instanceof NotLeaderError)) return { code, message, maybeDone: mayBeDone(error) };
   return { code, message, leaderId: error.leaderId ?? '', leaderAddress: error.leaderAddress ?? '' };
 }
@@ -66,6 +68,8 @@ function revive(proto: kvV1.Error.$Properties, message: string, maybeDone: boole
       return new MembershipError(proto.code, message);
     case 'RAFT_COMMAND_REJECTED':
       return new CommandRejectedError(message);
+    case 'RAFT_COMMAND_VERSION':
+      return new CommandVersionError(message, { awaitsMember: proto.awaitsMember === true });
     case 'RAFT_HISTORY_CHANGED':
       return new HistoryChangedError(proto.historyId ?? 0);
     case 'RAFT_UNKNOWN_OUTCOME':

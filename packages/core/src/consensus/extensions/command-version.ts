@@ -10,7 +10,8 @@ import type { Follower, Leader, RaftState } from '../state.js';
 // configuration entry. Commands of that version come later in the log, so a member always sees the entry first.
 //
 // The entry ends the option to roll back. So above `automaticVersion`, the leader writes it only on request: from its own
-// host, or in the reply of a follower that has a command of that version waiting.
+// host, or in the reply of a follower that has a command of that version waiting, or whose own `automaticVersion` is
+// higher than the leader's.
 //
 // The first entry of a cluster cannot carry a version, because every node writes it independently and they may run
 // different releases. Instead, the first leader holds back commands until it has heard from the members. A member
@@ -66,12 +67,14 @@ export function recordWantedVersion(state: Leader, version: number): void {
  * which covers lost messages and elections.
  */
 export function requestCommandVersion(state: RaftState, version: number): boolean {
-  if (supportsVersion(automaticVersion(state), version)) return false;
+  const isAutomatic = supportsVersion(automaticVersion(state), version);
+  // A follower still has to ask, because the leader may enable this version only on demand.
+  if (isAutomatic && !state.isFollower()) return false;
   const versions = [...(versionsOfMembers(state)?.values() ?? [undefined])];
   if (versions.some((supported) => supported !== undefined && !supportsVersion(supported, version))) return false;
   if (versions.includes(undefined)) {
     const since = state.leader?.since ?? state.follower?.since ?? state.now;
-    return state.now < since + state.options.electionTimeoutMs.max;
+    return !isAutomatic && state.now < since + state.options.electionTimeoutMs.max;
   }
   if (state.isLeader()) {
     recordWantedVersion(state, version);
@@ -158,6 +161,15 @@ export function adoptLeaderVersions(state: Follower, { memberVersions }: AppendE
   if (!isForming(state)) state.memberVersions.clear();
   for (const { id, commandVersion } of memberVersions) state.memberVersions.set(id, commandVersion);
   state.follower.hasLeaderVersions = true;
+  requestAutomaticVersion(state);
+}
+
+/** Asks for as much of this node's automatic version as all members support, so that it need not become the leader. */
+function requestAutomaticVersion(state: Follower): void {
+  let wanted = automaticVersion(state);
+  for (const id of membersOf(state.configuration)) wanted = commonVersion(wanted, versionOf(state, id) ?? 0);
+  if (supportsVersion(state.configuration.commandVersion ?? 0, wanted)) return;
+  state.follower.wantedVersion = coveringVersion(state.follower.wantedVersion ?? 0, wanted);
 }
 
 /** Each member's version as the leader knows it. Undefined if the leader has not said, as earlier releases do not. */

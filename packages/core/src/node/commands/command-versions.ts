@@ -40,7 +40,13 @@ export function commandVersionOf<Command>(command: Command, versions: CommandVer
 export function versionNotEnabledError(version: number, raft: VersionStatus): CommandVersionError {
   return new CommandVersionError(
     `the command has version ${describeVersion(version)}, but the cluster is still at version ${describeVersion(raft.commandVersion)}: ${causesOf(version, raft).join('; ')}`,
+    { awaitsMember: awaitsMember(version, raft) },
   );
+}
+
+function awaitsMember(version: number, { memberVersions }: VersionStatus): boolean {
+  const versions = [...(memberVersions?.values() ?? [])];
+  return versions.includes(undefined) && versions.every((each) => supportsVersion(each ?? version, version));
 }
 
 const lacksStateMachine = (supported: number, needed: number): boolean =>
