@@ -25,7 +25,7 @@ try {
     if (!(await passesPublint(bytes))) fail(`publint run "${tarball}" --strict`);
     // The CLI packages have no importable entry point, so there are no types to check.
     if (/^raft-(cluster|server|client)-/.test(name)) continue;
-    if (!(await passesAttw(bytes))) fail(`attw "${tarball}" --profile esm-only --no-emoji --no-color`);
+    if (!(await passesAttw(bytes))) fail(`attw "${tarball}" --ignore-rules cjs-resolves-to-esm --no-emoji --no-color`);
   }
 } finally {
   rmSync(folder, { recursive: true, force: true });
@@ -41,8 +41,8 @@ async function passesPublint(tarball) {
 async function passesAttw(tarball) {
   const { checkPackage, createPackageFromTarballData } = await import(pathToFileURL(attw).href);
   const analysis = await checkPackage(createPackageFromTarballData(tarball));
-  // These are the resolutions that the esm-only profile ignores.
-  return getExitCode(analysis, { ignoreResolutions: ['node10', 'node16-cjs'] }) === 0;
+  // `module: node16` does not know that Node.js can require an ES module. `module: commonjs` (node10) must resolve.
+  return getExitCode(analysis, { ignoreResolutions: ['node16-cjs'] }) === 0;
 }
 
 /** Compiles the declarations without `skipLibCheck` on TypeScript 7, 6 and 5.6 (the version that attw installs). */

@@ -11,6 +11,19 @@ import { isLong } from '../support/tier.js';
 
 const page = 'docs/testing-applications.md';
 
+const typedSpec = `
+import * as consensus from '@raft/core/consensus';
+import { joinCluster } from '@raft/embedded';
+
+test('imports a subpath', () => expect(Object.keys(consensus)).toContain('Raft'));
+
+test.each([false, true])('runs a member with thread: %s', async (thread) => {
+  const cluster = await joinCluster({ ephemeral: true, thread });
+  const { value } = await cluster.kv.increment('visits').finally(() => cluster.close());
+  expect(value).toBe(1);
+});
+`;
+
 /** Rejects unless the command exits with code 0 without being killed. */
 async function shell(cwd: string, command: string): Promise<string> {
   const options = { cwd, env: { ...environment, NO_COLOR: '1' }, timeout: 600_000 };
@@ -31,7 +44,7 @@ test('the Vitest and Jest recipes pass with packed tarballs, and exit', { timeou
   const plugins = /npm install --save-dev ([^`]+)/.exec(read(page))![1]!;
   const cwd = join(folder, 'app');
   await mkdir(cwd);
-  const runners = `vitest@${devDependencies['vitest']} jest@30 ${plugins}`;
+  const runners = `vitest@${devDependencies['vitest']} jest@30 ts-jest@29 typescript@5 @types/jest@30 @types/node@20 ${plugins}`;
   await shell(cwd, `${install} ${runners} --prefix . --prefer-offline --no-audit --no-fund`);
   const [forVitest = '', command = '', config = ''] = blocksOf(page).map(({ text }) => text);
 
@@ -48,8 +61,18 @@ test('the Vitest and Jest recipes pass with packed tarballs, and exit', { timeou
   await rm(join(cwd, 'app.test.mjs'));
   const withGlobals = forJest.replace(/^import .*@jest.*$/m, '');
   await writeFile(join(cwd, 'app.test.js'), withGlobals.replace(/^import (.*) from (.*);/, 'const $1 = require($2);'));
-  await writeFile(join(cwd, 'jest.config.cjs'), config);
+  await writeFile(join(cwd, 'jest.config.json'), config.replace('ts-jest', 'babel-jest'));
   outputs.push(await shell(cwd, 'npx jest'));
+
+  // The settings of NestJS 10 and 11. With `commonjs`, ts-jest also checks that the types resolve.
+  await rm(join(cwd, 'app.test.js'));
+  await writeFile(join(cwd, 'app.spec.ts'), typedSpec);
+  await writeFile(join(cwd, 'jest.config.json'), config);
+  for (const settings of [{ module: 'commonjs' }, { module: 'nodenext', isolatedModules: true }]) {
+    const compilerOptions = { ...settings, target: 'es2021', strict: true, skipLibCheck: true };
+    await writeFile(join(cwd, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
+    outputs.push(await shell(cwd, 'npx jest --testTimeout 120000'));
+  }
   for (const each of outputs) {
     expect(each).toMatch(/Tests: +3 passed/);
     expect(each).not.toMatch(/did not exit|torn down|after tests are done/);
