@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { isIP } from 'node:net';
+import { resolve } from 'node:path';
 import type { Logger } from '@raft/core';
 import type { MutualTls, TlsConfig } from '@raft/net';
 import { expiryOf } from './certificates/chain.js';
@@ -8,7 +9,7 @@ import { loadCredentials, predictRejection } from './certificates/credentials.js
 import type { Credentials } from './certificates/credentials.js';
 import { describeOpenFile } from './secret-files.js';
 import { tlsParts } from './tls-flags.js';
-import type { TlsFileNames } from './tls-flags.js';
+import type { NamedFile, TlsFileNames } from './tls-flags.js';
 import { UsageError } from './usage-error.js';
 
 /** Polling interval for file changes. */
@@ -45,6 +46,7 @@ export class TlsFiles implements MutualTls {
   /** Follows reloads. Files that were not given are undefined in it, because an empty `ca` would trust no one. */
   readonly config: TlsConfig;
   readonly #names: Partial<TlsFileNames>;
+  readonly #pinnedNames: Partial<TlsFileNames>;
   readonly #paths: readonly string[];
   readonly #nodeId: string | undefined;
   readonly #usages: NonNullable<TlsFilesOptions['usages']>;
@@ -66,7 +68,10 @@ export class TlsFiles implements MutualTls {
     this.verifyNodeIds = nodeId !== undefined;
     this.optional = optional;
     this.#names = names;
-    this.#paths = tlsParts.flatMap((part) => names[part]?.path ?? []);
+    // Reloads must find the same files after `process.chdir`.
+    const pinned = tlsParts.flatMap((part) => (names[part] ? [[part, pin(names[part])] as const] : []));
+    this.#pinnedNames = Object.fromEntries(pinned);
+    this.#paths = pinned.map(([, { path }]) => path);
     this.#nodeId = nodeId;
     this.#usages = options.usages ?? (nodeId === undefined ? ['clientAuth'] : ['serverAuth', 'clientAuth']);
     this.#isStrict = strict;
@@ -168,7 +173,7 @@ export class TlsFiles implements MutualTls {
   }
 
   async #reload(logger: Logger): Promise<void> {
-    const loaded = loadCredentials(this.#names, this.#nodeId, this.#usages);
+    const loaded = loadCredentials(this.#pinnedNames, this.#nodeId, this.#usages);
     const rejection = await predictRejection(loaded, this.#usages);
     // A doubtful certificate never replaces a working one, but it is better than an expired one.
     const isWorking = this.#rejection === undefined && this.expiresAt >= Date.now();
@@ -210,6 +215,8 @@ function describeLeafRisks({ chain }: Credentials, host: string | undefined): st
   }
   return risks;
 }
+
+const pin = ({ name, path }: NamedFile): NamedFile => ({ name, path: resolve(path) });
 
 type FileState = { readonly ino: number; readonly size: number; readonly mtimeMs: number } | undefined;
 

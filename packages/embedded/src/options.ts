@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { inspect } from 'node:util';
 import { InvalidArgumentError } from '@raft/core';
 import type { Address, Logger, NodeId, RaftError } from '@raft/core';
@@ -158,7 +159,7 @@ export interface ResolvedOptions {
   /** The `id` option. */
   readonly id: NodeId | undefined;
   readonly clusterId: string;
-  /** Undefined with `ephemeral`. */
+  /** Absolute, because the application may change its working directory. Undefined with `ephemeral`. */
   readonly directory: string | undefined;
   readonly tls: TcpTransportOptions['tls'] | undefined;
   /** Undefined for a single node. */
@@ -175,7 +176,7 @@ export function resolveOptions(options: JoinOptions): ResolvedOptions {
   const id = typeof options.id === 'number' ? String(options.id) : options.id;
   const tls = options.tls === false ? undefined : options.tls;
   const clusterTokens = clusterToken === undefined ? undefined : parseTokens('clusterToken', clusterToken);
-  const directory = options.directory === undefined ? undefined : expandDirectory(options.directory, logger);
+  const directory = options.directory === undefined ? undefined : resolve(expandDirectory(options.directory, logger));
   const common = { id, clusterId, directory, tls, clusterTokens, logger };
   const { discover } = options;
   if (options.peers === undefined && discover === undefined) {

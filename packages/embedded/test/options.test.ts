@@ -56,7 +56,7 @@ describe('data in a directory that is literally named ~', () => {
     await sandbox();
     await putData('~/data');
     const logger = vi.fn();
-    expect(resolveOptions({ directory: '~/data', logger }).directory).toBe('~/data');
+    expect(resolveOptions({ directory: '~/data', logger }).directory).toBe(join(process.cwd(), '~/data'));
     expect(logger).toHaveBeenCalledWith('warn', expect.any(String), { event: 'literal_directory' });
   });
 

@@ -1,5 +1,5 @@
 import { stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { StorageError } from '@raft/core';
 import type { Timer } from '@raft/core';
 import { realTime } from '@raft/core/internal';
@@ -40,7 +40,7 @@ const missingCodes: ReadonlySet<unknown> = new Set(['ENOENT', 'ENOTDIR', 'ESTALE
  * renamed parent directory, a mount over the directory, and changes on a network file system.
  */
 export async function watchDirectory(options: DirectoryWatchOptions): Promise<DirectoryWatch> {
-  const watch = new Watch(options);
+  const watch = new Watch({ ...options, directory: resolve(options.directory) });
   await watch.check();
   return watch;
 }

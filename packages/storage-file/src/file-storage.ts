@@ -17,7 +17,7 @@ import type { DirectoryWatch } from '@raft/storage-common';
 import { LogWriter } from './append/log-writer.js';
 import { recordDurable, removeCompactedSegments, requiredFiles } from './append/upkeep.js';
 import type { FileSystem } from './disk/file-system.js';
-import { nodeFileSystem } from './disk/node-file-system.js';
+import { nodeFileSystem, pinPath } from './disk/node-file-system.js';
 import type { SuperblockFile } from './disk/superblock-file.js';
 import { withContext } from './errors.js';
 import { saltOf } from './format/frame.js';
@@ -56,7 +56,11 @@ export function fileStorage(options: FileStorageOptions): Storage {
   if (!Number.isSafeInteger(segmentBytes) || segmentBytes < 128 * 1024 || segmentBytes > 1024 * MiB) {
     throw new InvalidArgumentError(`invalid segmentBytes ${segmentBytes}: must be an integer from 128 KiB to 1 GiB`);
   }
-  return new FileStorage({ ...options, segmentBytes: Math.ceil(segmentBytes / 4096) * 4096 });
+  return new FileStorage({
+    ...options,
+    directory: pinPath(directory, options.fileSystem),
+    segmentBytes: Math.ceil(segmentBytes / 4096) * 4096,
+  });
 }
 
 type Release = () => Promise<void>;

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { resolve } from 'node:path';
 import { InvalidArgumentError, StorageError, warnOfMisspeltOptions } from '@raft/core';
 import type {
   Entry,
@@ -73,8 +74,9 @@ class SharedDatabase {
     if (!Number.isSafeInteger(reserveBytes) || reserveBytes < 0) {
       throw new InvalidArgumentError(`invalid reserveBytes ${reserveBytes}: must be a non-negative integer`);
     }
-    this.directory = directory;
-    this.#options = { directory, reserveBytes, logger: guardLogger(logger), freeBytes };
+    // The application may change its working directory before the database is opened, or opened again.
+    this.directory = resolve(directory);
+    this.#options = { directory: this.directory, reserveBytes, logger: guardLogger(logger), freeBytes };
   }
 
   open(identity: StorageIdentity, only: boolean, onFailure: OnFailure): Promise<Database> {

@@ -48,10 +48,9 @@ export class Roles {
 
   constructor(options: LoadedOptions, resolved: ResolvedOptions, directory: string) {
     this.#meetingPoint = new MeetingPoint(directory);
-    // The application may change its working directory before this process takes over.
-    this.#directory = this.#meetingPoint.directory;
+    this.#directory = directory;
     this.#options = { ...options };
-    this.#resolved = { ...resolved, directory: this.#directory };
+    this.#resolved = resolved;
     const { stateMachine } = options;
     if (typeof stateMachine === 'object')
       this.#machine = new ReusableMachine(instanceOf(stateMachine), resolved.logger);

@@ -115,3 +115,8 @@ export const nodeFileSystem: FileSystem = createNodeFileSystem(async () => {
   if (process.permission !== undefined) throw new Error('the permission model is enabled');
   return IoThread.start();
 });
+
+/** Makes a path independent of `process.chdir`. A custom file system interprets paths itself. */
+export function pinPath(path: string, fileSystem: FileSystem = nodeFileSystem): string {
+  return fileSystem === nodeFileSystem ? resolve(path) : path;
+}

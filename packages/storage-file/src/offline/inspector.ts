@@ -12,7 +12,7 @@ import type {
   Verification,
 } from '@raft/core';
 import type { FileSystem } from '../disk/file-system.js';
-import { nodeFileSystem } from '../disk/node-file-system.js';
+import { nodeFileSystem, pinPath } from '../disk/node-file-system.js';
 import { storageError, withContext } from '../errors.js';
 import { changeName } from '../format/layout.js';
 import { LogReader } from '../log/log-reader.js';
@@ -38,7 +38,8 @@ export interface InspectOptions {
  * file storage.
  */
 export async function inspectFileStorage(options: InspectOptions): Promise<StorageInspector> {
-  const { directory, fileSystem = nodeFileSystem } = options;
+  const { fileSystem = nodeFileSystem } = options;
+  const directory = pinPath(options.directory, fileSystem);
   await checkDirectory(fileSystem, directory);
   const release = await withContext(`lock ${directory}`, () => fileSystem.lock(directory, () => {}));
   try {
