@@ -61,20 +61,16 @@ export class Host implements Role {
     const { meetingPoint, member, clusterId, appVersion, logger } = options;
     const host = new Host(options);
     const socket = meetingPoint.newSocketName();
-    try {
+    const record = { pid: process.pid, socket, token: member.localToken, clusterId, appVersion, nodeId: host.nodeId };
+    const listen = async (): Promise<void> => {
       host.#server = await serveSocket({
         listen: (server) => meetingPoint.listen(server, socket),
         onCall: (call) => host.#onCall(call),
         logger,
       });
-      await meetingPoint.publish({
-        pid: process.pid,
-        socket,
-        token: member.localToken,
-        clusterId,
-        appVersion,
-        nodeId: host.nodeId,
-      });
+    };
+    try {
+      await meetingPoint.publish(record, listen, logger);
       return host;
     } catch (error) {
       await host.release();

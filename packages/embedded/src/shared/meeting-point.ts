@@ -1,17 +1,29 @@
 import { randomBytes } from 'node:crypto';
 import { constants, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
-import { chmod, mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { chmod, mkdir, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { connect } from 'node:net';
 import type { Server, Socket } from 'node:net';
 import { dirname, join, resolve } from 'node:path';
 import { StorageError } from '@raft/core';
+import type { Logger, Timer } from '@raft/core';
+import { realTime } from '@raft/core/internal';
 import { lockDirectory, syncName } from '@raft/storage-common';
 import { syncDirectory } from '@raft/storage-common/internal';
+import {
+  copyMark,
+  hasEarlierReleaseJoined,
+  inheritJsonRecord,
+  jsonRecordName,
+  undefinedIfMissing,
+} from '../compat/json-record.js';
 import type { HostRecord } from './protocol.js';
 
-const recordName = 'host.json';
+/** It has no extension, because nodemon restarts an application when a `.json` file changes. */
+const recordName = 'host';
 /** Between hosts, the record has this name. It keeps its disk block, so that a takeover works on a full disk. */
-const draftName = 'host.json.new';
+const draftOf = (name: string): string => `${name}.new`;
+/** How often a host checks whether a process of an earlier release is waiting for it. */
+const pollIntervalMs = 1000;
 
 /** The limit of macOS. Linux allows 107. Some versions of Node.js silently truncate a longer path. */
 const maxSocketPathBytes = 103;
@@ -24,6 +36,8 @@ export class MeetingPoint {
   /** The absolute path of the data directory. */
   readonly directory: string;
   readonly path: string;
+  #needsJsonRecord = false;
+  #stopPolling: (() => Promise<void>) | undefined;
 
   constructor(directory: string) {
     this.directory = resolve(directory);
@@ -32,9 +46,10 @@ export class MeetingPoint {
 
   async create(): Promise<void> {
     const first = await mkdir(this.path, { recursive: true, mode: 0o700 });
-    // A restored copy may have lost its permissions.
-    await chmod(this.path, 0o700);
-    if (first === undefined || process.platform === 'win32') return;
+    if (process.platform === 'win32') return;
+    // A restored copy may have lost its permissions. A needless chmod would look like a process of an earlier release.
+    if (((await stat(this.path)).mode & 0o777) !== 0o700) await chmod(this.path, 0o700);
+    if (first === undefined) return;
     // The storage backend makes a new data directory durable only if it creates that directory itself.
     for (let made = this.directory; made.length >= first.length; made = dirname(made)) {
       await syncName(made, syncDirectory);
@@ -52,17 +67,55 @@ export class MeetingPoint {
     }
   }
 
+  /** Cleans up after the last host. Requires the lock. */
+  async prepare(isTakeover: boolean): Promise<void> {
+    this.#needsJsonRecord = await inheritJsonRecord(this.path, isTakeover);
+    await this.clear();
+  }
+
   /** Withdraws the record and removes the socket of the last host. Requires the lock. */
   async clear(): Promise<void> {
+    await this.#stopPolling?.();
     const names = await readdir(this.path);
     const sockets = names.filter((name) => name.endsWith('.sock'));
     await Promise.all(sockets.map((name) => rm(join(this.path, name), { force: true })));
-    if (names.includes(recordName)) await rename(join(this.path, recordName), join(this.path, draftName));
+    for (const name of [recordName, jsonRecordName]) {
+      if (names.includes(name)) await rename(join(this.path, name), join(this.path, draftOf(name)));
+    }
   }
 
-  /** Requires the lock. */
-  async publish(record: HostRecord): Promise<void> {
-    const draft = join(this.path, draftName);
+  /** Calls `listen`, and then tells the other processes where to connect, until {@link clear}. Requires the lock. */
+  async publish(record: HostRecord, listen: () => Promise<void>, logger: Logger): Promise<void> {
+    // Creating the socket erases the trace of a process that joined while the node was starting.
+    this.#needsJsonRecord ||= await hasEarlierReleaseJoined(this.path);
+    await listen();
+    await this.#write(recordName, record);
+    const writeCopy = (): Promise<void> => this.#write(jsonRecordName, { ...record, ...copyMark });
+    if (this.#needsJsonRecord) return writeCopy();
+
+    let polling: Promise<void> | undefined;
+    let timer: Timer;
+    const poll = async (): Promise<void> => {
+      try {
+        this.#needsJsonRecord ||= await hasEarlierReleaseJoined(this.path);
+        if (this.#needsJsonRecord) return await writeCopy();
+      } catch (error) {
+        logger('debug', `cannot publish ${jsonRecordName} for an earlier release; will try again`, { error });
+      }
+      schedule();
+    };
+    const schedule = (): void =>
+      void (timer = realTime.setTimeout(() => void (polling = poll()), pollIntervalMs, { ref: false }));
+    schedule();
+    this.#stopPolling = async () => {
+      timer.cancel();
+      await polling;
+      timer.cancel();
+    };
+  }
+
+  async #write(name: string, record: HostRecord): Promise<void> {
+    const draft = join(this.path, draftOf(name));
     const bytes = Buffer.from(JSON.stringify(record));
     const file = await open(draft, constants.O_WRONLY | constants.O_CREAT, 0o600);
     try {
@@ -71,12 +124,14 @@ export class MeetingPoint {
     } finally {
       await file.close();
     }
-    await rename(draft, join(this.path, recordName));
+    await rename(draft, join(this.path, name));
   }
 
   /** Rejects if there is no record. The host may have exited since it wrote the record. */
   async read(): Promise<HostRecord> {
-    return JSON.parse(await readFile(join(this.path, recordName), 'utf8')) as HostRecord;
+    // Every host withdraws the JSON record of its predecessor, but one of an earlier release leaves the other in place.
+    const text = await readFile(join(this.path, jsonRecordName), 'utf8').catch(undefinedIfMissing);
+    return JSON.parse(text ?? (await readFile(join(this.path, recordName), 'utf8'))) as HostRecord;
   }
 
   /** Each host has its own name, because closing a server unlinks its socket, possibly after the next host started. */

@@ -147,7 +147,7 @@ export class Roles {
     const { closeGraceMs = 5000 } = this.#options;
     let member: LocalMember;
     try {
-      await meetingPoint.clear().catch(this.#throwAsStorageError);
+      await meetingPoint.prepare(isTakeover).catch(this.#throwAsStorageError);
       member = await this.#startMember();
     } catch (error) {
       await unlock().catch(this.#throwAsStorageError);

@@ -1,4 +1,4 @@
-import { linkSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { chmodSync, existsSync, linkSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { defineStateMachine } from '@raft/core';
@@ -85,7 +85,7 @@ it('keeps the node running until the workers that close with the host have relea
   finish();
   await Promise.all(closing);
   expect(hosts).toEqual(['a']);
-  expect(readdirSync(join(directory, 'workers')).toSorted()).toEqual(['LOCK', 'host.json.new']);
+  expect(readdirSync(join(directory, 'workers')).toSorted()).toEqual(['LOCK', 'host.new']);
   const alone = await start({ directory });
   expect(await alone.kv.tryWithLock('lock', () => {})).toMatchObject({ acquired: true });
 });
@@ -233,13 +233,52 @@ it('does not retry a takeover that the state machine fails', async () => {
 it('takes over without creating a file, which a full disk would have no block for', async () => {
   const { worker, directory } = await machine();
   const [a, b] = [await worker('a'), await worker('b')];
-  const record = join(directory, 'workers', 'host.json');
+  const record = join(directory, 'workers', 'host');
   // The link keeps the file system from giving the same inode to a new file.
   const link = join(await temporaryDirectory(), 'link');
   linkSync(record, link);
   await a.close();
   await b.ready();
   expect(statSync(record).ino).toBe(statSync(link).ino);
+});
+
+const watchedByNodemon = (directory: string): string[] =>
+  readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((name) => /\.([cm]?[jt]s|json)$/.test(name));
+
+it('writes no file that would make nodemon restart the application', async () => {
+  const { worker, directory } = await machine();
+  const [a, b] = [await worker('a'), await worker('b')];
+  expect(watchedByNodemon(directory)).toEqual([]);
+  await a.close();
+  await b.ready();
+  expect(watchedByNodemon(directory)).toEqual([]);
+});
+
+it('publishes host.json from when a process of an earlier release joins until all processes restart', async () => {
+  const { worker, directory } = await machine();
+  const [a, b] = [await worker('a'), await worker('b')];
+  const recordOf = (name: string): object =>
+    JSON.parse(readFileSync(join(directory, 'workers', name), 'utf8')) as object;
+  // This is all that an earlier release does before it reads host.json.
+  const joinAsEarlierRelease = (): boolean => {
+    chmodSync(join(directory, 'workers'), 0o700);
+    return existsSync(join(directory, 'workers', 'host.json'));
+  };
+  await expect.poll(joinAsEarlierRelease, soon).toBe(true);
+  await a.close();
+  await b.ready();
+  expect(recordOf('host.json')).toMatchObject(recordOf('host'));
+  await b.close();
+  await worker('c');
+  expect(watchedByNodemon(directory)).toEqual([]);
+});
+
+it('publishes host.json after a host of an earlier release, whose guests may still run', async () => {
+  const { worker, directory } = await machine();
+  await new MeetingPoint(directory).create();
+  writeFileSync(join(directory, 'workers', 'host.json.new'), '{}');
+  await worker('a');
+  expect(watchedByNodemon(directory)).toEqual([join('workers', 'host.json')]);
 });
 
 it('is one member of a cluster with peers and a cluster token', async () => {
@@ -288,7 +327,7 @@ it('serves only the owner of the directory, however long its path is', async () 
   const [, b] = await Promise.all([worker('a'), worker('b')]);
   await b.kv.set('key', 'value');
   const meetingPoint = new MeetingPoint(directory);
-  const { socket } = JSON.parse(readFileSync(join(meetingPoint.path, 'host.json'), 'utf8')) as { socket: string };
+  const { socket } = JSON.parse(readFileSync(join(meetingPoint.path, 'host'), 'utf8')) as { socket: string };
   expect(statSync(meetingPoint.path).mode & 0o777).toBe(0o700);
   expect(statSync(join(meetingPoint.path, socket)).isSocket()).toBe(true);
   const channel = socketConnector(() => meetingPoint.connect(socket)).connect('host');
