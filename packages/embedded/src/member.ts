@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { CommandVersionError, StorageError, TransportError } from '@raft/core';
-import type { RaftNode } from '@raft/core';
+import type { RaftNode, Storage } from '@raft/core';
 import type { KvAnswer, KvQuery, KvResult } from '@raft/kv';
 import { totalMemoryBytes } from '@raft/kv/internal';
 import { startMember } from '@raft/member/internal';
@@ -10,7 +10,7 @@ import { tokenLookup } from './client-tokens.js';
 import { localAddress } from './local-connector.js';
 import { singleNodeClusterId } from './options.js';
 import type { LoadedOptions, ResolvedOptions } from './options.js';
-import { warningOfNewCluster, warnOfWaitingToJoin } from './startup-warnings.js';
+import { warningOfNewCluster, warnOfIgnoredOptions, warnOfWaitingToJoin } from './startup-warnings.js';
 import { createTransport } from './transport.js';
 
 export type EmbeddedNode = RaftNode<Uint8Array, KvResult, KvQuery, KvAnswer>;
@@ -35,7 +35,7 @@ const names = {
 
 /** Starts this instance's member. If that fails, nothing is left running. */
 export async function startLocalMember(options: LoadedOptions, resolved: ResolvedOptions): Promise<LocalMember> {
-  const { id = '1', clusterId, directory, members, clusterTokens, tls, logger } = resolved;
+  const { id = '1', directory, members, clusterTokens, tls, logger } = resolved;
   const { clientTokens, electionTimeoutMs, stateMachine } = options;
   // Peers and clients share a port, so a cluster token would protect nothing if clients could connect without one.
   const isOpen = clusterTokens === undefined && clientTokens === undefined;
@@ -45,6 +45,9 @@ export async function startLocalMember(options: LoadedOptions, resolved: Resolve
   const app = stateMachine === undefined ? undefined : await import('./app/host.js');
   const storage =
     directory === undefined ? memoryStorage() : (await import('@raft/storage-file')).fileStorage({ directory, logger });
+  const clusterId = await clusterIdOf(storage, options, resolved).catch((error: unknown) =>
+    explainStartError(error, options),
+  );
 
   const member = await startMember({
     clusterId,
@@ -71,6 +74,7 @@ export async function startLocalMember(options: LoadedOptions, resolved: Resolve
   }).catch((error: unknown) => explainStartError(error, options));
 
   const { node, handover } = member;
+  warnOfIgnoredOptions(options, clusterId, logger);
   if (node.status().lastIndex === 0) warnOfWaitingToJoin(resolved, member.logger);
   // Unlike a server, an application neither waits for its peers nor exits because of them.
   void member.otherCluster.then((message) => message && logger('error', message, { event: 'other_cluster' }));
@@ -81,6 +85,16 @@ export async function startLocalMember(options: LoadedOptions, resolved: Resolve
     return (await inspector)(request);
   };
   return { ...member, localToken, inspect, stop: (how) => handover.finish(how).then(() => node.stop()) };
+}
+
+/** Without peers, `clusterId` applies only to a directory that was restored under that id. */
+async function clusterIdOf(storage: Storage, { clusterId }: LoadedOptions, resolved: ResolvedOptions): Promise<string> {
+  const { members, directory } = resolved;
+  if (members !== undefined || directory === undefined || clusterId === undefined) return resolved.clusterId;
+  const { requireSingleNode, storedClusterId } = await import('./restored-directory.js');
+  if (clusterId === singleNodeClusterId || (await storedClusterId(directory)) !== clusterId) return singleNodeClusterId;
+  requireSingleNode(storage, directory);
+  return clusterId;
 }
 
 const sharingAdvice =
@@ -101,6 +115,7 @@ function explainStartError(error: unknown, { shared, commandVersion }: LoadedOpt
   if (!(error instanceof StorageError) || error.code !== 'RAFT_STORAGE_IDENTITY') throw error;
   const advice =
     `A directory that was created without peers belongs to cluster ${singleNodeClusterId} and cannot be used with ` +
-    "peers or discover, and a member's directory cannot be used without peers or discover. The data was not changed";
+    "peers or discover, and a member's directory cannot be used without peers or discover. " +
+    'After storage recover, set clusterId to the new id. The data was not changed';
   throw new StorageError(error.code, `${error.message}. ${advice}`, { cause: error });
 }

@@ -1,7 +1,7 @@
 import type { Logger } from '@raft/core';
 import { describeSuggestion } from '@raft/core/internal';
 import type { Suggestion } from '@raft/core/internal';
-import type { ResolvedOptions } from './options.js';
+import type { JoinOptions, ResolvedOptions } from './options.js';
 
 /** The first deployment looks the same as a redeploy that has lost every directory, so only the operator can tell. */
 export function warningOfNewCluster(logger: Logger): Logger {
@@ -28,4 +28,31 @@ export function warnOfWaitingToJoin({ members, tls, clusterTokens }: ResolvedOpt
     args: ['members', 'add', `${members.id}=${members.advertise}`],
   };
   logger('warn', describeSuggestion(suggestion), { event: 'waiting_to_join', suggestion });
+}
+
+const networkOptions = [
+  'listen',
+  'advertise',
+  'tls',
+  'clusterToken',
+  'clientTokens',
+  'voters',
+  'bootstrapExpect',
+  'removeAfterMs',
+] as const;
+
+/** These are not errors, so that the same call works where a variable turns off `discover` or `thread`. */
+export function warnOfIgnoredOptions(options: JoinOptions, clusterId: string, logger: Logger): void {
+  const warn = (names: readonly string[], reason: string): void =>
+    logger('warn', `ignoring ${names.join(', ')}: ${reason}`, { event: 'option_ignored', names });
+  if (options.maxBlockedMs !== undefined && options.thread !== true) warn(['maxBlockedMs'], 'thread is not true');
+  if (options.peers !== undefined || options.discover !== undefined) return;
+  const unused = networkOptions.filter((name) => options[name] !== undefined && options[name] !== false);
+  if (unused.length > 0) warn(unused, 'without peers or discover, this instance is a cluster of one and opens no port');
+  if (options.clusterId !== undefined && options.clusterId !== clusterId) {
+    warn(
+      ['clusterId'],
+      `without peers or discover, the id is ${clusterId}, unless the directory was restored under another id`,
+    );
+  }
 }

@@ -46,6 +46,8 @@ export interface ServerStatus {
   readonly memoryLimitBytes?: number | undefined;
   /** The URL at which the server serves etcd clients, if it does. */
   readonly etcdUrl?: string | undefined;
+  /** True if the server runs an application's state machine next to the key-value store. */
+  readonly hasApp?: boolean | undefined;
   /** The state of automatic membership. Absent unless the server was started with discovery. */
   readonly autopilot?: NodeStatus['autopilot'];
 }

@@ -8263,6 +8263,9 @@ export namespace kv {
             /** StatusResponse etcdUrl. */
             etcdUrl: string;
 
+            /** StatusResponse hasApp. */
+            hasApp: boolean;
+
             /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link kv.v1.StatusResponse.verify|verify} messages.
              * @param message StatusResponse message or plain object to encode
@@ -8361,6 +8364,9 @@ export namespace kv {
 
                 /** StatusResponse etcdUrl */
                 etcdUrl?: (string|null);
+
+                /** StatusResponse hasApp */
+                hasApp?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

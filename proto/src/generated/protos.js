@@ -11949,6 +11949,7 @@ export const kv = $root.kv = (() => {
             StatusResponse.prototype.sent = $util.emptyArray;
             StatusResponse.prototype.autopilot = null;
             StatusResponse.prototype.etcdUrl = "";
+            StatusResponse.prototype.hasApp = false;
 
             StatusResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -12010,6 +12011,8 @@ export const kv = $root.kv = (() => {
                     $root.kv.v1.AutopilotStatus.encode(message.autopilot, writer.uint32(194).fork(), _depth + 1).ldelim();
                 if (message.etcdUrl != null && $Object.hasOwnProperty.call(message, "etcdUrl") && message.etcdUrl !== "")
                     writer.uint32(202).string(message.etcdUrl);
+                if (message.hasApp != null && $Object.hasOwnProperty.call(message, "hasApp") && message.hasApp !== false)
+                    writer.uint32(208).bool(message.hasApp);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -12256,6 +12259,15 @@ export const kv = $root.kv = (() => {
                                 message.etcdUrl = value;
                             else
                                 delete message.etcdUrl;
+                            continue;
+                        }
+                    case 26: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasApp = value;
+                            else
+                                delete message.hasApp;
                             continue;
                         }
                     }

@@ -87,6 +87,22 @@ export async function exportStore(
   return { output: `${lastLine(next - 1, entries, omitted)}\n`, exitCode: exitCodes.done };
 }
 
+/** The state of an application's state machine is opaque to this command, so only a copy of a directory has it. */
+export async function warnOfOmittedState(
+  addresses: readonly string[],
+  client: Pick<KvClient, 'status'>,
+  warn: (text: string) => void,
+): Promise<void> {
+  const advice = 'to back that up, copy the data directory of a stopped instance';
+  try {
+    const { hasApp } = await Promise.any(addresses.map(async (address) => client.status(address)));
+    if (hasApp === true) warn(`the export omits the state of the application's stateMachine; ${advice}`);
+  } catch (error) {
+    const reason = String((error as AggregateError).errors[0]);
+    warn(`cannot tell whether the export omits the state of an application's stateMachine: ${reason}`);
+  }
+}
+
 /** Changes do not include TTLs, so this looks up the TTL of a `once` record. */
 async function entryOfChange(change: KvChange, client: Pick<KvClient, 'listPage'>): Promise<Entry> {
   const { key } = change;

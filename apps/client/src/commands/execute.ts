@@ -1,6 +1,6 @@
 import type { KvClient } from '@raft/kv';
 import { members, snapshot, status, transferLeader } from './administer.js';
-import { exportStore } from '../backup/export.js';
+import { exportStore, warnOfOmittedState } from '../backup/export.js';
 import { importStore } from '../backup/import.js';
 import { bench } from './bench.js';
 import { check } from './check.js';
@@ -59,8 +59,11 @@ export async function execute(
       return list(request, client, options, context.stdout);
     case 'watch':
       return watch(request, client, options, context);
-    case 'export':
-      return exportStore(request, client, options, context);
+    case 'export': {
+      const exported = await exportStore(request, client, options, context);
+      await warnOfOmittedState(options.addresses, client, context.warn);
+      return exported;
+    }
     case 'import':
       return importStore(request, client, options, context);
     case 'status':

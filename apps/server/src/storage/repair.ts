@@ -105,6 +105,13 @@ function describeRecovery(plan: RecoverPlan, configuration: Configuration, optio
       'compare the surviving directories (`storage diff`) and recover the one whose last entry has the highest term, ' +
       'or the longest log if the terms are equal',
     'at the first start, all sessions end and revisions jump ahead, based on the system clock: make sure that it is correct',
+  );
+  // This is the address of an application's node without peers, which has no flags and no other nodes.
+  if (configuration.addresses[after.nodeId] === 'local') {
+    lines.push(`start the application with the joinCluster option clusterId: ${JSON.stringify(after.clusterId)}`);
+    return [...lines, ...ending(applied)];
+  }
+  lines.push(
     `nodes of cluster ${before.clusterId} cannot rejoin with their old data: start them empty with --join, and run \`${startCommand('raft-client')} members add\``,
     `start this node with ${startFlags(after, configuration)}`,
     'if the cluster uses discovery, skip --peers, --join and members add: change only the cluster id, and start the other nodes empty',

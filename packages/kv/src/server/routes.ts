@@ -38,6 +38,7 @@ export function kvRoutes(
   const context = new ServiceContext(node, options, {
     barrier: (readOptions) => node.read(nextRevision, readOptions),
     memoryLimitBytes: () => memory?.limitBytes,
+    hasApp: extension !== undefined,
   });
   const reads = new KvReads(node, context, limits);
   const watches = new Watches(node, maxWatches);

@@ -34,6 +34,7 @@ export interface Application {
   /** Works like `RaftNode.barrier`. */
   barrier(options: ReadOptions): Promise<unknown>;
   memoryLimitBytes?(): number | undefined;
+  readonly hasApp?: boolean;
 }
 
 /** The state and the rules that all routes of one service share. */
@@ -200,6 +201,7 @@ export class ServiceContext {
       healthy,
       removed,
       memoryLimitBytes: this.#application.memoryLimitBytes?.(),
+      hasApp: this.#application.hasApp,
       writeMs: rest.writeMs ?? 0,
       writeP99Ms: requireSync(this.options.writeP99Ms?.(), 'writeP99Ms') ?? instruments?.writeP99Ms() ?? 0,
       votedFor: rest.votedFor,

@@ -18,6 +18,7 @@ export function statusToProto(status: ServerStatus): kvV1.StatusResponse.$Proper
     memoryLimitBytes,
     autopilot,
     etcdUrl: status.etcdUrl ?? null,
+    hasApp: status.hasApp === true ? true : null,
   };
 }
 
@@ -60,6 +61,7 @@ export function statusFrom(properties: kvV1.StatusResponse.$Properties): ServerS
     ...(terms.length === 0 ? {} : { terms }),
     ...(sent.length === 0 ? {} : { sent }),
     ...(status.memoryLimitBytes === 0 ? {} : { memoryLimitBytes: status.memoryLimitBytes }),
+    ...(status.hasApp ? { hasApp: true } : {}),
     ...(status.etcdUrl === '' ? {} : { etcdUrl: status.etcdUrl }),
     ...(status.autopilot && { autopilot: autopilotFrom(new kvV1.AutopilotStatus(status.autopilot)) }),
   };
