@@ -39,7 +39,9 @@ test.each([
   expect(readdirSync('.')).toEqual([]);
   const inspector = await inspect({ directory: '../data' });
   process.chdir('..');
-  await expect(inspector.verify().finally(() => inspector.close())).resolves.toMatchObject({ problems: [] });
+  const { problems } = await inspector.verify();
+  await inspector.close();
+  expect(problems).toEqual([]);
 });
 
 test('watchDirectory', async () => {
