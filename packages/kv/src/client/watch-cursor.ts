@@ -89,7 +89,10 @@ export class WatchCursor {
   /** Reports a history change as an ordinary gap, which applications already handle by listing the keys again. */
   async #goneWithHistory(options: CallOptions): Promise<HistoryGoneError> {
     const encode = protoRequest({ watch: { ...this.#select, fromRevision: 0 } });
+    const { history } = this.#dispatcher;
+    const { current } = history;
     const { next } = await this.#dispatcher.call({ type: 'watch', encode, kind: 'read' }, options, 'own');
+    history.noteStart(current, next);
     return new HistoryGoneError(this.next, next);
   }
 

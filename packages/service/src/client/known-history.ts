@@ -90,6 +90,14 @@ export class KnownHistory {
     }
   }
 
+  /**
+   * Records an index from which the application is told to resume. Unlike with {@link note}, it stays valid if a write
+   * that was sent before the change completes afterward, which makes all lower indexes ambiguous.
+   */
+  noteStart(history: History, from: LogIndex): void {
+    if (history.isCurrent) this.#confirm(from);
+  }
+
   #confirm(number: LogIndex | string): void {
     this.#confirmed.delete(number);
     if (this.#confirmed.size === maxConfirmed) {
