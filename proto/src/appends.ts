@@ -39,6 +39,7 @@ const Response = {
   promiseMs: 0x38,
   clockDriftPpm: 0x40,
   wantedVersion: 0x48,
+  commandNames: 0x52,
 } as const;
 const Member = { id: 0x0a, commandVersion: 0x10 } as const;
 const Rejected = { prevLogIndex: 0x08, hintIndex: 0x10, hintTerm: 0x18 } as const;
@@ -104,7 +105,8 @@ export function appendResponseBytes(message: AppendEntriesResponse): number {
     varintFieldBytes(message.commandVersion ?? 0) +
     (message.promiseMs === undefined ? 0 : 1 + varintBytes(message.promiseMs)) +
     varintFieldBytes(message.clockDriftPpm ?? 0) +
-    varintFieldBytes(message.wantedVersion ?? 0)
+    varintFieldBytes(message.wantedVersion ?? 0) +
+    optionalStringBytes(message.commandNames)
   );
 }
 
@@ -132,7 +134,8 @@ export function writeAppendResponse(out: Uint8Array, start: number, message: App
     at = writeVarint(out, at + 1, message.promiseMs);
   }
   at = writeVarintField(out, at, Response.clockDriftPpm, message.clockDriftPpm ?? 0);
-  return writeVarintField(out, at, Response.wantedVersion, message.wantedVersion ?? 0);
+  at = writeVarintField(out, at, Response.wantedVersion, message.wantedVersion ?? 0);
+  return writeOptionalString(out, at, Response.commandNames, message.commandNames);
 }
 
 /** Reads the fields in the order in which they are written. Any others are left in `body`. */
@@ -186,5 +189,6 @@ export function readAppendResponse(
   if (clockDriftPpm !== 0) response.clockDriftPpm = clockDriftPpm;
   const wantedVersion = body.varintField(Response.wantedVersion);
   if (wantedVersion !== 0) response.wantedVersion = wantedVersion;
+  if (body.take(Response.commandNames)) response.commandNames = body.string();
   return response;
 }

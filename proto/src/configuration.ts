@@ -13,6 +13,7 @@ export function configurationToProto(configuration: Configuration): raftV1.Confi
     returning: [...returning],
     clusterUuid: clusterUuid ?? '',
     commandVersion: commandVersion ?? 0,
+    commandNames: Object.entries(configuration.commandNames ?? {}).map(([nodeId, names]) => ({ nodeId, names })),
   };
 }
 
@@ -28,6 +29,9 @@ export function configurationFromProto(record: raftV1.Configuration.$Properties 
     // On the wire, absent and empty are the same.
     ...(record?.clusterUuid ? { clusterUuid: record.clusterUuid } : {}),
     ...(record?.commandVersion ? { commandVersion: record.commandVersion } : {}),
+    ...(record?.commandNames?.length
+      ? { commandNames: Object.fromEntries(record.commandNames.map((one) => [one.nodeId ?? '', one.names ?? ''])) }
+      : {}),
   };
 }
 

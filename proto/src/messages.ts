@@ -168,6 +168,7 @@ function appendResponseFrom(
     promiseMs,
     clockDriftPpm,
     wantedVersion,
+    commandNames,
   }: raftV1.AppendEntriesResponse,
 ): AppendEntriesResponse {
   const response: Writable<AppendEntriesResponse> = {
@@ -186,6 +187,7 @@ function appendResponseFrom(
   if (typeof promiseMs === 'number') response.promiseMs = promiseMs;
   if (clockDriftPpm !== 0) response.clockDriftPpm = clockDriftPpm;
   if (wantedVersion !== 0) response.wantedVersion = wantedVersion;
+  if (typeof commandNames === 'string') response.commandNames = commandNames;
   return response;
 }
 

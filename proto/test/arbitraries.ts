@@ -61,6 +61,7 @@ const snapshot = fc.record({
       returning: fc.array(text, { maxLength: 3 }),
       clusterUuid: fc.uuid(),
       commandVersion: fc.option(version, { nil: undefined }),
+      commandNames: fc.dictionary(key, text, { minKeys: 1, maxKeys: 3, noNullPrototype: true }),
     },
     { requiredKeys: ['voters', 'outgoing', 'learners', 'addresses', 'stores', 'returning'] },
   ),
@@ -84,6 +85,7 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
     promiseMs: fc.option(integer, { nil: undefined }),
     clockDriftPpm: fc.option(version, { nil: undefined }),
     wantedVersion: fc.option(version, { nil: undefined }),
+    commandNames: fc.option(text, { nil: undefined }),
   }),
   fc.record({
     ...header,

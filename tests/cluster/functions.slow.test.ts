@@ -171,7 +171,7 @@ test('a state that cannot be serialized fails the snapshot, and the node reports
     id: '1',
     bootstrap: { 1: 'a' },
     stateMachine: clock(),
-    snapshotThresholdEntries: 3,
+    snapshotThresholdEntries: 4,
     storage: memoryStorage(),
     transport: memoryNetwork().transport,
     logger: (level, message) => void (level === 'warn' && logged.push(message)),

@@ -103,6 +103,8 @@ export interface AppendEntriesResponse extends Header {
   readonly commandVersion?: number | undefined;
   /** Asks the leader to enable this command version, because a command that needs it is waiting on the follower. */
   readonly wantedVersion?: number | undefined;
+  /** The follower's record for {@link Configuration.commandNames}, while that differs. Empty to delete the record. */
+  readonly commandNames?: string | undefined;
   /**
    * For how many milliseconds after it received `round` the follower will not vote, even if it restarts. The leader
    * lease is built from these promises. Absent if the sender's version does not support it.

@@ -74,6 +74,8 @@ export interface Configuration {
   readonly clusterUuid?: string | undefined;
   /** The highest command version that all members support and the log may contain. Default 0. It never decreases. */
   readonly commandVersion?: number | undefined;
+  /** The names of each member's commands as it last reported them, as a JSON array. Absent if it reports none. */
+  readonly commandNames?: Readonly<Record<NodeId, string>> | undefined;
 }
 
 /** Consecutive entries of one `term`: from `index` to the next run. */

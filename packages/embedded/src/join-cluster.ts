@@ -1,5 +1,5 @@
 import { InvalidArgumentError, NodeStoppedError } from '@raft/core';
-import type { CallOptions, JobContext, Logger, RaftError, Timer } from '@raft/core';
+import type { CallOptions, CommandVersions, JobContext, Logger, RaftError, Timer } from '@raft/core';
 import {
   callOptionNames,
   checkCallOptions,
@@ -14,7 +14,7 @@ import {
 import type { KvClient } from '@raft/kv';
 import { clientParts, resolveOwner } from '@raft/kv/internal';
 import type { ClusterMonitoring } from '@raft/monitor/internal';
-import type { App, AppStateMachine } from './app/types.js';
+import type { App, AppStateMachine, CommandOf } from './app/types.js';
 import { type Cron, cronOf } from './cron.js';
 import { localKv } from './local-clients.js';
 import type { EmbeddedNode } from './member.js';
@@ -64,6 +64,7 @@ type MaybeWithNode = { readonly shared: boolean | undefined } | { readonly threa
 /** A URL says nothing about the machine's type, so pass that as the type argument. */
 interface WithMachine<Machine> {
   readonly stateMachine: Machine | URL;
+  readonly commandVersions?: CommandVersions<CommandOf<Machine>> | undefined;
 }
 interface WithApp<Machine> {
   readonly app: App<Machine>;

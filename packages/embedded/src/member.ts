@@ -68,7 +68,7 @@ export async function startLocalMember(options: LoadedOptions, resolved: Resolve
     // Most of the memory belongs to the application.
     maxMemoryBytes: options.maxMemoryBytes ?? Math.floor(totalMemoryBytes() / 4),
     serviceOptions: () => ({ tokens }),
-    extend: app && ((store) => app.hostApp(store, stateMachine!)),
+    extend: app && ((store) => app.hostApp(store, stateMachine!, options.commandVersions)),
     names,
     commands: { transport: 'tcp', tlsFlags: tls === undefined ? [] : ['--tls'] },
   }).catch((error: unknown) => explainStartError(error, options));

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { inspect } from 'node:util';
 import { InvalidArgumentError } from '@raft/core';
-import type { Address, Logger, NodeId, RaftError } from '@raft/core';
+import type { Address, CommandVersions, Logger, NodeId, RaftError } from '@raft/core';
 import {
   checkInteger,
   checkObject,
@@ -19,6 +19,7 @@ import { defaultListen, isReachable, parseDiscover, tryParseAddress } from '@raf
 import { resolveAutopilotSettings } from '@raft/member/internal';
 import type { MemberOptions } from '@raft/member/internal';
 import type { TcpTransportOptions } from '@raft/transport-tcp';
+import { checkCommandVersions } from './app/check-versions.js';
 import type { AppStateMachine } from './app/types.js';
 import { parseTokens } from './client-tokens.js';
 import type { ClientTokens } from './client-tokens.js';
@@ -103,6 +104,11 @@ export interface JoinOptions {
    */
   readonly stateMachine?: AppStateMachine | URL | undefined;
   /**
+   * Versions the commands of `stateMachine`, for changes that their names do not show. Default: the state machine's own
+   * `commandVersions`, which is the only way with `thread`.
+   */
+  readonly commandVersions?: CommandVersions<never> | undefined;
+  /**
    * Uses this command version of the key-value store and no higher one, so that the cluster can be rolled back to an
    * earlier release. Default: 1, and 2 once a semaphore is used.
    */
@@ -143,6 +149,7 @@ const optionNames: Readonly<Record<keyof JoinOptions, true>> = {
   owner: true,
   maxMemoryBytes: true,
   stateMachine: true,
+  commandVersions: true,
   commandVersion: true,
   logger: true,
   onFatal: true,
@@ -260,6 +267,11 @@ function checkThread(options: JoinOptions): void {
     if (!('thread' in options)) throw new InvalidArgumentError('maxBlockedMs requires thread');
     checkInteger('maxBlockedMs', maxBlockedMs, 100);
   }
+  if (thread === true && options.commandVersions !== undefined) {
+    throw new InvalidArgumentError(
+      'cannot pass commandVersions to a thread: set it on the state machine, as in defineStateMachine({ commandVersions })',
+    );
+  }
   if (thread === true && stateMachine !== undefined && !(stateMachine instanceof URL)) {
     throw new InvalidArgumentError(
       "cannot pass stateMachine to a thread: export it as the default of a module, and pass that module's URL, such as new URL('./machine.js', import.meta.url)",
@@ -283,6 +295,11 @@ function checkShape(options: JoinOptions): void {
   if (!Number.isSafeInteger(maxMemoryBytes) || maxMemoryBytes < minMemoryBytes) {
     throw wrongNumber('maxMemoryBytes', `an integer of at least ${minMemoryBytes} (8 MiB)`, maxMemoryBytes);
   }
+  checkCommandVersions('commandVersions', options.commandVersions);
+  if (options.commandVersions !== undefined && options.stateMachine === undefined)
+    throw new InvalidArgumentError(
+      "commandVersions requires stateMachine; to limit the key-value store's version, use commandVersion",
+    );
   if (options.commandVersion !== undefined) {
     // Earlier releases assume that a node with a state machine of its own supports version 1.
     checkInteger('commandVersion', options.commandVersion, options.stateMachine === undefined ? 0 : 1);

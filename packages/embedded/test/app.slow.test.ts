@@ -134,6 +134,37 @@ describe('joinCluster({ stateMachine })', () => {
     expect(journal.context).toBeUndefined();
   });
 
+  it('takes commandVersions as an option, with the types of the state machine', async () => {
+    const cluster = await joinCluster({
+      ...quiet,
+      directory: await temporaryDirectory(),
+      stateMachine: bank,
+      commandVersions: {
+        latest: 0,
+        of([name]) {
+          expectTypeOf(name).toEqualTypeOf<'deposit' | 'close'>();
+          return name === 'close' ? 1 : 0;
+        },
+      },
+    });
+    onTestFinished(cluster.close);
+    expect(await cluster.app.propose(['deposit', 'ada', 1], patient)).toBe(1);
+    await expect(cluster.app.propose(['close', 'ada'])).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
+
+    const commandVersions = { latest: 1, of: () => 0 };
+    await expect(start({ commandVersions })).rejects.toThrow('commandVersions requires stateMachine');
+    const stateMachine = new URL('thread-machine.mjs', import.meta.url);
+    await expect(start({ commandVersions, stateMachine, thread: true })).rejects.toThrow('set it on the state machine');
+  });
+
+  it('refuses to start without a command that is in the log', async () => {
+    const member = { ...quiet, directory: await temporaryDirectory() };
+    const cluster = await joinCluster({ ...member, stateMachine: bank });
+    await cluster.app.propose(['close', 'ada'], patient).finally(cluster.close);
+    const stateMachine = defineStateMachine({ initial: {}, commands: { deposit: () => 0 }, queries: {} });
+    await expect(start({ ...member, stateMachine })).rejects.toThrow('start a version that defines close');
+  });
+
   it('rejects a persistent, incomplete or used state machine', async () => {
     const directory = await temporaryDirectory();
     const persistent = { ...bank(), appliedIndex: () => 0 };

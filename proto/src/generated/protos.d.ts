@@ -622,6 +622,9 @@ export namespace raft {
             /** AppendEntriesResponse wantedVersion. */
             wantedVersion: number;
 
+            /** AppendEntriesResponse commandNames. */
+            commandNames?: (string|null);
+
             /**
              * Encodes the specified AppendEntriesResponse message. Does not implicitly {@link raft.v1.AppendEntriesResponse.verify|verify} messages.
              * @param message AppendEntriesResponse message or plain object to encode
@@ -672,6 +675,9 @@ export namespace raft {
 
                 /** AppendEntriesResponse wantedVersion */
                 wantedVersion?: (number|null);
+
+                /** AppendEntriesResponse commandNames */
+                commandNames?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -2796,6 +2802,9 @@ export namespace raft {
             /** Configuration commandVersion. */
             commandVersion: number;
 
+            /** Configuration commandNames. */
+            commandNames: raft.v1.Configuration.CommandNames.$Properties[];
+
             /**
              * Encodes the specified Configuration message. Does not implicitly {@link raft.v1.Configuration.verify|verify} messages.
              * @param message Configuration message or plain object to encode
@@ -2843,6 +2852,9 @@ export namespace raft {
 
                 /** Configuration commandVersion */
                 commandVersion?: (number|null);
+
+                /** Configuration commandNames */
+                commandNames?: (raft.v1.Configuration.CommandNames.$Properties[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -2975,6 +2987,69 @@ export namespace raft {
 
                 /** Shape of a Store. */
                 type $Shape = raft.v1.Configuration.Store.$Properties;
+            }
+
+            /**
+             * Properties of a CommandNames.
+             * @deprecated Use raft.v1.Configuration.CommandNames.$Properties instead.
+             */
+            interface ICommandNames extends raft.v1.Configuration.CommandNames.$Properties {
+            }
+
+            /** Represents a CommandNames. */
+            class CommandNames {
+
+                /**
+                 * Constructs a new CommandNames.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: raft.v1.Configuration.CommandNames.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** CommandNames nodeId. */
+                nodeId: string;
+
+                /** CommandNames names. */
+                names: string;
+
+                /**
+                 * Encodes the specified CommandNames message. Does not implicitly {@link raft.v1.Configuration.CommandNames.verify|verify} messages.
+                 * @param message CommandNames message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: raft.v1.Configuration.CommandNames.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a CommandNames message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {raft.v1.Configuration.CommandNames & raft.v1.Configuration.CommandNames.$Shape} CommandNames
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.Configuration.CommandNames & raft.v1.Configuration.CommandNames.$Shape;
+            }
+
+            namespace CommandNames {
+
+                /** Properties of a CommandNames. */
+                interface $Properties {
+
+                    /** CommandNames nodeId */
+                    nodeId?: (string|null);
+
+                    /** CommandNames names */
+                    names?: (string|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a CommandNames. */
+                type $Shape = raft.v1.Configuration.CommandNames.$Properties;
             }
         }
     }

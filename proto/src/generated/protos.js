@@ -931,12 +931,19 @@ export const raft = $root.raft = (() => {
             AppendEntriesResponse.prototype.promiseMs = null;
             AppendEntriesResponse.prototype.clockDriftPpm = 0;
             AppendEntriesResponse.prototype.wantedVersion = 0;
+            AppendEntriesResponse.prototype.commandNames = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(AppendEntriesResponse.prototype, "_promiseMs", {
                 get: $util.oneOfGetter($oneOfFields = ["promiseMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(AppendEntriesResponse.prototype, "_commandNames", {
+                get: $util.oneOfGetter($oneOfFields = ["commandNames"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -965,6 +972,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(64).uint64(message.clockDriftPpm);
                 if (message.wantedVersion != null && $Object.hasOwnProperty.call(message, "wantedVersion") && (typeof message.wantedVersion === "object" ? message.wantedVersion.low || message.wantedVersion.high : message.wantedVersion !== 0))
                     writer.uint32(72).uint64(message.wantedVersion);
+                if (message.commandNames != null && $Object.hasOwnProperty.call(message, "commandNames"))
+                    writer.uint32(82).string(message.commandNames);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -1071,6 +1080,13 @@ export const raft = $root.raft = (() => {
                                 message.wantedVersion = value;
                             else
                                 delete message.wantedVersion;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.commandNames = reader.stringVerify();
+                            message._commandNames = "commandNames";
                             continue;
                         }
                     }
@@ -4163,6 +4179,7 @@ export const raft = $root.raft = (() => {
                 this.addresses = [];
                 this.stores = [];
                 this.returning = [];
+                this.commandNames = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -4177,6 +4194,7 @@ export const raft = $root.raft = (() => {
             Configuration.prototype.returning = $util.emptyArray;
             Configuration.prototype.clusterUuid = "";
             Configuration.prototype.commandVersion = 0;
+            Configuration.prototype.commandNames = $util.emptyArray;
 
             Configuration.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -4207,6 +4225,9 @@ export const raft = $root.raft = (() => {
                     writer.uint32(58).string(message.clusterUuid);
                 if (message.commandVersion != null && $Object.hasOwnProperty.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
                     writer.uint32(64).uint64(message.commandVersion);
+                if (message.commandNames != null && message.commandNames.length)
+                    for (let i = 0; i < message.commandNames.length; ++i)
+                        $root.raft.v1.Configuration.CommandNames.encode(message.commandNames[i], writer.uint32(74).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -4303,6 +4324,14 @@ export const raft = $root.raft = (() => {
                                 message.commandVersion = value;
                             else
                                 delete message.commandVersion;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.commandNames && message.commandNames.length))
+                                message.commandNames = [];
+                            message.commandNames.push($root.raft.v1.Configuration.CommandNames.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
                     }
@@ -4494,6 +4523,95 @@ export const raft = $root.raft = (() => {
                 };
 
                 return Store;
+            })();
+
+            Configuration.CommandNames = (function() {
+
+                const CommandNames = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                CommandNames.prototype.nodeId = "";
+                CommandNames.prototype.names = "";
+
+                CommandNames.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                        writer.uint32(10).string(message.nodeId);
+                    if (message.names != null && $Object.hasOwnProperty.call(message, "names") && message.names !== "")
+                        writer.uint32(18).string(message.names);
+                    if (message.$unknowns != null)
+                        $writeUnknowns(writer, message);
+                    return writer;
+                };
+
+                CommandNames.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.raft.v1.Configuration.CommandNames();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.nodeId = value;
+                                else
+                                    delete message.nodeId;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.names = value;
+                                else
+                                    delete message.names;
+                                continue;
+                            }
+                        }
+                        $readUnknown(reader, message, start, tag, wireType, _depth);
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return CommandNames;
             })();
 
             return Configuration;

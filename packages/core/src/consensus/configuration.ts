@@ -34,6 +34,7 @@ export function withReturning(before: Configuration, after: Omit<Configuration, 
 /** The encoding is deterministic, so nodes that bootstrap with the same configuration have identical logs. */
 export function encodeConfiguration(configuration: Configuration): Uint8Array {
   const { voters, outgoing, learners, addresses, stores, returning, clusterUuid, commandVersion } = configuration;
+  const { commandNames = {} } = configuration;
   const text = JSON.stringify({
     voters,
     outgoing,
@@ -44,6 +45,7 @@ export function encodeConfiguration(configuration: Configuration): Uint8Array {
     // JSON.stringify omits these if they are undefined.
     clusterUuid,
     commandVersion,
+    commandNames: Object.keys(commandNames).length === 0 ? undefined : sortKeys(commandNames),
   });
   return new TextEncoder().encode(text);
 }
@@ -60,6 +62,7 @@ export function decodeConfiguration(data: Uint8Array): Configuration {
     returning: idsOf(value['returning'] ?? []),
     ...(typeof value['clusterUuid'] === 'string' ? { clusterUuid: value['clusterUuid'] } : {}),
     ...(Number.isSafeInteger(value['commandVersion']) ? { commandVersion: value['commandVersion'] as number } : {}),
+    ...(value['commandNames'] === undefined ? {} : { commandNames: textsOf(value['commandNames'], 'commandNames') }),
   };
   const reason = validateConfiguration(configuration);
   if (reason !== undefined) throw new Error(`malformed configuration: ${reason}`);

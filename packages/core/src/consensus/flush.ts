@@ -4,7 +4,7 @@ import type { Effects } from './effects.js';
 import { stamp } from './extensions/cluster-uuid.js';
 import { clearDiskFull, mayWriteEntries, writeStarted } from './extensions/disk-health.js';
 import { keepLease } from './extensions/leader-jobs.js';
-import { completeConfiguration, raiseCommandVersion } from './extensions/readmission.js';
+import { completeConfiguration, recordCommands } from './extensions/readmission.js';
 import { dropRemovedFollowers } from './followers.js';
 import { sendHeartbeats } from './heartbeats.js';
 import { updateStoredPromise } from './lease.js';
@@ -82,7 +82,7 @@ export function flush(state: RaftState): Effects {
 
 function flushLeader(state: Leader): void {
   if (state.leader.mustRecord) completeConfiguration(state);
-  raiseCommandVersion(state);
+  recordCommands(state);
   startReads(state);
   sendAppends(state);
   sendHeartbeats(state);

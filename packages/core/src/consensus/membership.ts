@@ -144,15 +144,16 @@ function validateTiming(state: Leader, { expected }: Change): ChangeRejection | 
 }
 
 /**
- * The index of the entry that last changed anything but the command version. An entry that only raises the version has
+ * The index of the entry that last changed anything but the command version or names. An entry that changes only those has
  * the same members as its predecessor, so it neither delays a change nor conflicts with it.
  */
 function membershipIndex({ configuration, configurationIndex, configurations }: Leader): LogIndex {
   for (let index = configurationIndex; ;) {
     const before = configurations.at(index - 1);
-    const raised = { ...before.configuration, commandVersion: configuration.commandVersion };
-    const isRaise = before.configuration.commandVersion !== configurations.at(index).configuration.commandVersion;
-    if (!isRaise || !isSame(raised, configuration)) return index;
+    const { commandVersion, commandNames } = configuration;
+    const updated = { ...before.configuration, commandVersion, commandNames };
+    if (isSame(before.configuration, configurations.at(index).configuration) || !isSame(updated, configuration))
+      return index;
     index = before.index;
   }
 }
@@ -187,6 +188,7 @@ function apply(state: Leader, { add = [], remove = [], learners = [], addresses 
   const next = {
     clusterUuid: configuration.clusterUuid,
     commandVersion: configuration.commandVersion,
+    ...(configuration.commandNames && { commandNames: remaining(configuration.commandNames) }),
     voters: merged(without(configuration.voters, [...remove, ...learners]), add),
     outgoing: [],
     learners: merged(without(configuration.learners, [...remove, ...add]), learners),

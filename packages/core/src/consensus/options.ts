@@ -36,6 +36,8 @@ export interface RaftOptions {
   readonly commandVersion?: number | undefined;
   /** The highest command version that this node enables as the leader without a request. Default `commandVersion`. */
   readonly automaticVersion?: number | undefined;
+  /** This node's record for `Configuration.commandNames`, if its commands have names. */
+  readonly commandNames?: string | undefined;
   readonly random: Random;
 }
 

@@ -7,6 +7,7 @@ import type { ChangeRejection, Effects, LoadRequest, ProposalRejection } from '.
 import { followLaterTerm, ownVoteDurable, receiveRequestVote, receiveRequestVoteResponse } from './election.js';
 import { recordApplyWait } from './extensions/apply-health.js';
 import { commitLog, expectCluster, isFromOtherCluster } from './extensions/cluster-uuid.js';
+import { awaitsCommandNames, isReportDue } from './extensions/command-names.js';
 import { recordInitialVersions, requestCommandVersion } from './extensions/command-version.js';
 import { diskIsFull, writeCompleted } from './extensions/disk-health.js';
 import { forward, receivePropose } from './extensions/forwarding.js';
@@ -142,7 +143,13 @@ export class Raft extends RaftStatus {
 
   /** Reports that entries up to `index` are applied. Without this call, they stay cached up to `cacheBytes`. */
   applied(index: LogIndex): void {
+    this.state.appliedIndex = index;
     releaseApplied(this.state, index);
+  }
+
+  /** Whether `applied` has made a step necessary, in which this node tells the leader the names of its commands. */
+  get mustReportCommandNames(): boolean {
+    return isReportDue(this.state);
   }
 
   /**
@@ -172,6 +179,14 @@ export class Raft extends RaftStatus {
    */
   requestCommandVersion(version: number, now: number): boolean {
     return requestCommandVersion(this.#atBusy(now), version);
+  }
+
+  /**
+   * Whether a command should wait for `Configuration.commandNames` to be updated. `isBlocked` says that a member lacks
+   * it according to the current records. Call this again in each step while it returns true.
+   */
+  awaitsCommandNames(isBlocked: boolean, now: number): boolean {
+    return awaitsCommandNames(this.#atBusy(now), isBlocked);
   }
 
   /**

@@ -3,6 +3,7 @@ import type { Entry, LogIndex, NodeId, Term } from '../types.js';
 import { assert, broken } from './assert.js';
 import { caughtUp, requestSnapshot } from './compaction.js';
 import { canCampaign, recognizeLeader } from './election.js';
+import { namesToReport, startReporting } from './extensions/command-names.js';
 import { adoptLeaderVersions, versionsFor } from './extensions/command-version.js';
 import { reportedPriority } from './extensions/priority.js';
 import { announcesQuiescence, followQuiescence } from './extensions/quiescence.js';
@@ -28,6 +29,7 @@ export function receiveAppendEntries(state: RaftState, message: AppendEntries): 
   if (message.term < state.currentTerm) return replyWithTerm(state, from);
   recognizeLeader(state, message);
   adoptLeaderVersions(state, message);
+  state.follower.firstCommit ??= leaderCommit;
   // 2. Reply false if the log has no entry at prevLogIndex whose term matches prevLogTerm. The log of another
   //    cluster matches nothing, whatever its terms are.
   if (state.isSwitchingCluster ? prevLogIndex + entries.length > 0 : !hasPrevious(log, message)) {
@@ -83,6 +85,7 @@ function deleteConflictingEntries(state: Follower, from: LogIndex): void {
 /** Sends one response for all messages in a step, with the durable match index and the latest heartbeat round. */
 export function replyToLeader(state: RaftState): void {
   if (!state.isFollower() || state.leaderId === undefined || !state.isHardStateDurable) return;
+  startReporting(state);
   const matchIndex = state.isSwitchingCluster ? 0 : Math.min(state.follower.agreedIndex, state.log.durableIndex);
   if (!state.follower.mustReply && matchIndex <= state.follower.repliedMatchIndex) return;
   reply(state, state.leaderId, state.follower.receivedRound, matchIndex, rejectionOf(state));
@@ -127,6 +130,7 @@ function reply(
     wantedVersion: state.follower?.wantedVersion,
     promiseMs: promiseMs(state),
     clockDriftPpm: clockDriftPpm(state),
+    ...namesToReport(state),
   });
 }
 

@@ -59,6 +59,10 @@ export interface LeaderState {
   /** The command version that members have asked for in this term. */
   wantedVersion: number;
 
+  // `extensions/command-names.ts`
+  /** Reports that the configuration may not have yet. */
+  readonly reportedNames: Map<NodeId, string>;
+
   // `extensions/priority.ts`
   /** When the leader next looks for a voter with a higher priority. */
   priorityCheckAt: number;
@@ -90,6 +94,7 @@ export function newLeaderState(emptyEntryIndex: LogIndex, now: number): LeaderSt
     mustRecord: false,
     newClusterUuid: '',
     wantedVersion: 0,
+    reportedNames: new Map(),
     priorityCheckAt: now,
   };
 }
@@ -113,6 +118,10 @@ export interface FollowerState {
   since: number | undefined;
   /** The command version to ask for in the next reply. */
   wantedVersion: number | undefined;
+  /** The commit index in the first AppendEntries of this leader (`extensions/command-names.ts`). */
+  firstCommit: LogIndex | undefined;
+  /** When this node had applied `firstCommit`. */
+  caughtUpAt: number | undefined;
 }
 
 /** Committed entries are in every leader's log (section 5.4), so the logs match up to the commit index. */
@@ -127,6 +136,8 @@ export function newFollowerState(commitIndex: LogIndex): FollowerState {
     hasLeaderVersions: false,
     since: undefined,
     wantedVersion: undefined,
+    firstCommit: undefined,
+    caughtUpAt: undefined,
   };
 }
 

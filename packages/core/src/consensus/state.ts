@@ -84,6 +84,8 @@ export class RaftState {
   jobs: JobActivity = 'none';
   /** The command versions that other members are known to support, from vote messages or from the leader. */
   readonly memberVersions: Map<NodeId, number> = new Map();
+  /** The last index that the host has reported as applied (`extensions/command-names.ts`). */
+  appliedIndex = 0;
   /** Set until the log has its first entry. */
   founding: Founding | undefined;
   /** Until this node has that cluster's log, the only cluster whose messages are accepted. Empty for any. */

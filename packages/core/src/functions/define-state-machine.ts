@@ -1,6 +1,9 @@
 import { requireSync } from '../callbacks.js';
 import { checkObject } from '../check-arguments.js';
-import { CommandRejectedError, InvalidArgumentError } from '../errors.js';
+import { CommandRejectedError, CommandVersionError, InvalidArgumentError } from '../errors.js';
+import { COMMAND_NAMES, missingCommandMessage } from '../node/commands/command-names.js';
+import type { CommandNames } from '../node/commands/command-names.js';
+import type { CommandVersions } from '../node/commands/command-versions.js';
 import { joined } from '../node/snapshots/chunks.js';
 import { STATE_TOKEN } from '../node/start/machine-lease.js';
 import type { Codec, StateMachine } from '../state-machine.js';
@@ -75,6 +78,11 @@ export interface StateMachineDefinition<State, Commands, Queries> {
    * Returns what {@link RaftNode.check} compares between members, without changing the state. Default: the whole state.
    */
   readonly digest?: (state: State) => string | Uint8Array;
+  /**
+   * Guards a change that the names of the commands do not show, such as a new argument. A new command needs no version:
+   * it is rejected with {@link CommandVersionError} while a member lacks it.
+   */
+  readonly commandVersions?: CommandVersions<FunctionCall<Commands>> | undefined;
 }
 
 /**
@@ -105,8 +113,15 @@ export function defineStateMachine<
   }
   if (definition.digest !== undefined && typeof definition.digest !== 'function')
     throw new InvalidArgumentError('digest is not a function');
-  const { commands, queries, digest } = definition;
-  return () => makeStateMachine<State, Commands, Queries>(format, initial, { commands, queries, digest });
+  const { commands, queries, digest, commandVersions } = definition;
+  const names: CommandNames = {
+    all: Object.keys(commands),
+    // A wrapper may have changed the type of the commands.
+    of: (command) => (Array.isArray(command) ? String(command[0]) : undefined),
+  };
+  const extras = { [COMMAND_NAMES]: names, ...(commandVersions !== undefined && { commandVersions }) };
+  return () =>
+    Object.assign(makeStateMachine<State, Commands, Queries>(format, initial, { commands, queries, digest }), extras);
 }
 
 function makeStateMachine<State, Commands extends StateFunctions<State>, Queries extends StateFunctions<State>>(
@@ -121,6 +136,7 @@ function makeStateMachine<State, Commands extends StateFunctions<State>, Queries
   function execute([name, ...args]: readonly unknown[]): unknown {
     // Look up the command outside the try block. A node that does not know a command must stop, because skipping it
     // would make this replica diverge from the others.
+    if (!Object.hasOwn(commands, name as string)) throw new CommandVersionError(missingCommandMessage(String(name)));
     const command = functionOf(commands, name);
     try {
       return format.copy(requireSync(command(state, ...args), String(name)), `the result of ${String(name)}`);

@@ -35,6 +35,8 @@ import type {
   SnapshotInfo,
 } from './api.js';
 import { PendingCalls } from './calls/pending-calls.js';
+import { commandNamesOf } from './commands/command-names.js';
+import type { CommandNames } from './commands/command-names.js';
 import type { CommandVersions } from './commands/command-versions.js';
 import { encodeCommands } from './commands/encode-command.js';
 import type { Payload } from './commands/proposal.js';
@@ -75,6 +77,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   readonly #machine: StateMachine<Command, Result, Query, Answer>;
   readonly #recovered: (index: LogIndex) => unknown;
   readonly #commandVersions: CommandVersions<Command> | undefined;
+  readonly #commandNames: CommandNames | undefined;
   readonly #attach: () => unknown;
   readonly #events: EventEmitter;
   readonly #incidents: Incidents;
@@ -103,6 +106,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     // `validateParts` reports a missing state machine.
     const stateMachine = options.stateMachine as typeof options.stateMachine | undefined;
     this.#commandVersions = options.commandVersions ?? stateMachine?.commandVersions;
+    this.#commandNames = commandNamesOf(stateMachine);
     this.#given =
       this.#commandVersions === undefined ? options : { ...options, commandVersions: this.#commandVersions };
     this.#options = resolveOptions(this.#given);
@@ -179,7 +183,14 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#lease.acquire(restored.snapshot !== undefined);
     const { commandVersion } = this.#options.raft;
     const restorable = { clock, machine: this.#machine, sessions: this.#sessions, commandVersion };
-    const startup = await prepareStartup(this.#storage, restored, { id: this.id, bootstrap, logger, ...restorable });
+    const startup = await prepareStartup(this.#storage, restored, {
+      id: this.id,
+      bootstrap,
+      logger,
+      commandNames: this.#commandNames,
+      codec: this.codecs.codec,
+      ...restorable,
+    });
     return finishRecovery(this.#storage, startup, { logger, recovered: this.#recovered, ...restorable });
   }
 
@@ -346,7 +357,13 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   }
 
   #encode(commands: readonly Command[]): Payload {
-    return encodeCommands(commands, this.#machine.codec, this.#commandVersions, this.#options.maxEntryBytes);
+    return encodeCommands(
+      commands,
+      this.#machine.codec,
+      this.#commandVersions,
+      this.#options.maxEntryBytes,
+      this.#commandNames,
+    );
   }
 
   async openSession(options: CallOptions = noOptions): Promise<Session<Command, Result>> {

@@ -11,6 +11,8 @@ import type {
 } from '@raft/core';
 import {
   checkInteger,
+  COMMAND_NAMES,
+  commandNamesOf,
   firstVersion,
   isThenable,
   MAX_SECOND_VERSION,
@@ -66,19 +68,30 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
   /** The version that the application was last told about. Negative until the cluster has adopted a pair. */
   #appVersion = -1;
 
-  constructor(store: KvStateMachine, app: AppMachine) {
+  constructor(store: KvStateMachine, app: AppMachine, versions: AppMachine['commandVersions'] = app.commandVersions) {
     this.#store = store;
     this.#app = app;
     this.#token = (app as { [STATE_TOKEN]?: object })[STATE_TOKEN] ?? app;
     Object.assign(this, { [STATE_TOKEN]: this.#token });
     this.formats = valueFormats(codecsOf(app));
-    const { latest = 0, automatic = latest } = app.commandVersions ?? {};
+    const names = commandNamesOf(app);
+    if (names !== undefined) {
+      const of = (command: Command): string | undefined => {
+        if (command instanceof AppCall) return names.of(command.value);
+        // A starting node inspects its log before it has learned that the application's commands are enabled.
+        return command instanceof Uint8Array && startsWith(command, mark)
+          ? names.of(this.#decodeOwn(command))
+          : undefined;
+      };
+      Object.assign(this, { [COMMAND_NAMES]: { all: names.all, of } });
+    }
+    const { latest = 0, automatic = latest } = versions ?? {};
     this.commandVersions = {
       latest: versionPair(store.commandVersions.latest, latest),
       automatic: versionPair(store.commandVersions.automatic ?? store.commandVersions.latest, automatic),
       of(command) {
         if (!(command instanceof AppCall)) return store.commandVersions.of(command);
-        const version = app.commandVersions === undefined ? 0 : app.commandVersions.of(command.value);
+        const version = versions === undefined ? 0 : versions.of(command.value);
         checkInteger('result of commandVersions.of', version, 0, MAX_SECOND_VERSION);
         return versionPair(0, version);
       },
@@ -101,10 +114,14 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
     },
     decode: (bytes) => {
       if (!this.#isEnabled || !startsWith(bytes, mark)) return bytes;
-      const own = bytes.subarray(mark.length);
-      return new AppCall(this.#app.codec === undefined ? own : this.#app.codec.decode(own));
+      return new AppCall(this.#decodeOwn(bytes));
     },
   };
+
+  #decodeOwn(bytes: Uint8Array): unknown {
+    const own = bytes.subarray(mark.length);
+    return this.#app.codec === undefined ? own : this.#app.codec.decode(own);
+  }
 
   readonly resultCodec: Codec<Result> = {
     encode: (result) => (result.type === 'response' ? marked(result.response) : this.#store.resultCodec.encode(result)),

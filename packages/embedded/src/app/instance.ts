@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from '@raft/core';
 import type { StateMachine } from '@raft/core';
-import { checkInteger, checkObject, checkType, MAX_SECOND_VERSION } from '@raft/core/internal';
+import { checkObject, checkType } from '@raft/core/internal';
+import { checkCommandVersions } from './check-versions.js';
 import type { AppStateMachine } from './types.js';
 
 export type AppMachine = StateMachine<unknown>;
@@ -23,12 +24,6 @@ export function instanceOf(option: AppStateMachine): AppMachine {
       'joinCluster does not support a stateMachine with appliedIndex, because every start replays the log for the key-value store; keep its state in memory, or run it with startNode',
     );
   }
-  const { commandVersions } = machine;
-  if (commandVersions !== undefined) {
-    checkObject('stateMachine.commandVersions', commandVersions);
-    checkInteger('stateMachine.commandVersions.latest', commandVersions.latest, 0, MAX_SECOND_VERSION);
-    checkInteger('stateMachine.commandVersions.automatic', commandVersions.automatic ?? 0, 0, MAX_SECOND_VERSION);
-    checkType('stateMachine.commandVersions.of', Reflect.get(commandVersions, 'of'), 'function');
-  }
+  checkCommandVersions('stateMachine.commandVersions', machine.commandVersions);
   return machine;
 }

@@ -21,4 +21,11 @@ export type App<Machine> = Machine extends () => infer Instance
       ? Pick<Client<Command, ItemOf<Awaited<Results>>, Query, Awaited<Answer>>, 'propose' | 'read'>
       : never;
 
+/** The command type of `Machine`. */
+export type CommandOf<Machine> = Machine extends () => infer Instance
+  ? CommandOf<Instance>
+  : Machine extends { apply(entries: readonly { command: infer Command; index: number; term: number }[]): unknown }
+    ? Command
+    : never;
+
 type ItemOf<List> = List extends readonly (infer Item)[] ? Item : never;

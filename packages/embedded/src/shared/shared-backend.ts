@@ -47,7 +47,9 @@ export async function joinShared(
 ): Promise<Backend> {
   const roles = new Roles(options, resolved, directory);
   const appVersion =
-    options.stateMachine === undefined ? -1 : (instanceOf(options.stateMachine).commandVersions?.latest ?? 0);
+    options.stateMachine === undefined
+      ? -1
+      : ((options.commandVersions ?? instanceOf(options.stateMachine).commandVersions)?.latest ?? 0);
   const state = { joinedAt: realTime.wallNow(), appVersion, hasJobs: false, isClosing: false };
   const deadline = realTime.now() + maxJoinMs;
   const role = await roles.find({

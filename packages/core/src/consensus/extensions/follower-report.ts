@@ -14,4 +14,5 @@ export function recordReport(state: Leader, progress: Progress, message: AppendE
   progress.priority = priority;
   progress.commandVersion = commandVersion;
   if (message.wantedVersion !== undefined) recordWantedVersion(state, message.wantedVersion);
+  if (message.commandNames !== undefined) state.leader.reportedNames.set(from, message.commandNames);
 }

@@ -19,7 +19,7 @@ export function isWritePassive(state: RaftState, now: number): boolean {
 /** Whether the response only acknowledges entries that are already committed. */
 export function isResponsePassive(state: RaftState, message: AppendEntriesResponse, now: number): boolean {
   if (!state.isLeader() || message.term !== state.currentTerm || message.rejection !== undefined) return false;
-  if (message.wantedVersion !== undefined) return false;
+  if (message.wantedVersion !== undefined || message.commandNames !== undefined) return false;
   const { configuration, leader, log, quiescence } = state;
   const progress = leader.progress.get(message.from);
   if (progress?.state !== 'replicate' || message.matchIndex > log.commitIndex) return false;

@@ -6,6 +6,7 @@ import { appendEntry } from '../leader.js';
 import type { Change } from '../membership.js';
 import type { Leader, RaftState } from '../state.js';
 import { newUuid } from './uuid.js';
+import { withReportedNames } from './command-names.js';
 import { withCommonCommandVersion } from './command-version.js';
 import { hasLostStorage, isUnrecorded, storeOf, withStores } from './store-identity.js';
 
@@ -25,14 +26,17 @@ export function completeConfiguration(state: Leader): void {
   const clusterUuid = configuration.clusterUuid ?? chooseClusterUuid(state);
   if (missing.length === 0 && clusterUuid === configuration.clusterUuid) return;
   const stores = withStores(state, configuration.stores, missing);
-  const next = { ...withCommonCommandVersion(state), stores, clusterUuid };
+  const next = { ...withReportedNames(state, withCommonCommandVersion(state)), stores, clusterUuid };
   appendEntry(state, EntryType.configuration, encodeConfiguration(next));
 }
 
-/** Records a higher command version once every member supports it (`command-version.ts`). */
-export function raiseCommandVersion(state: Leader): void {
-  const next = withCommonCommandVersion(state);
-  if (next === state.configuration || !isSettled(state)) return;
+/** Records a higher command version once every member supports it (`command-version.ts`), and changed command names. */
+export function recordCommands(state: Leader): void {
+  if (!isSettled(state)) return;
+  const raised = withCommonCommandVersion(state);
+  // The entry of `completeConfiguration` carries the names, so a new cluster needs no additional one.
+  const next = state.leader.mustRecord ? raised : withReportedNames(state, raised);
+  if (next === state.configuration) return;
   appendEntry(state, EntryType.configuration, encodeConfiguration(next));
 }
 

@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from '../../errors.js';
 import type { Codec } from '../../state-machine.js';
 import { EntryType } from '../../types.js';
+import type { CommandNames } from './command-names.js';
 import { commandVersionOf } from './command-versions.js';
 import type { CommandVersions } from './command-versions.js';
 import type { Payload } from './proposal.js';
@@ -16,9 +17,11 @@ export function encodeCommands<Command>(
   codec: Codec<Command> | undefined,
   commandVersions: CommandVersions<Command> | undefined,
   maxEntryBytes: number,
+  commandNames?: CommandNames,
 ): Payload {
   const data: unknown[] = commands.slice();
   let versions: number[] | undefined;
+  let names: (string | undefined)[] | undefined;
   let invalid: Map<number, unknown> | undefined;
   for (let position = 0; position < data.length; position++) {
     const command = data[position] as Command;
@@ -26,13 +29,15 @@ export function encodeCommands<Command>(
       const version = commandVersionOf(command, commandVersions);
       data[position] = encodeCommand(command, codec, maxEntryBytes);
       if (version > 0) (versions ??= Array.from(data, () => 0))[position] = version;
+      const name = commandNames?.of(command);
+      if (name !== undefined) (names ??= [])[position] = name;
     } catch (error) {
       if (data.length === 1) throw error;
       data[position] = placeholder;
       (invalid ??= new Map()).set(position, error);
     }
   }
-  return { type: EntryType.command, data: data as Uint8Array[], versions, invalid };
+  return { type: EntryType.command, data: data as Uint8Array[], versions, names, invalid };
 }
 
 /** Throws {@link InvalidArgumentError} if the result is not a `Uint8Array` or exceeds `maxEntryBytes`. */

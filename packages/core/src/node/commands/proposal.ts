@@ -10,6 +10,8 @@ export interface Payload {
   readonly data: readonly Uint8Array[];
   /** The command version that the cluster must use before each entry can be appended. Undefined if all are 0. */
   readonly versions?: readonly number[] | undefined;
+  /** The name of each command, which every member must know. Undefined if none has a name. */
+  readonly names?: readonly (string | undefined)[] | undefined;
   /** The errors of the commands that cannot be proposed, by position. Their `data` is a placeholder. */
   readonly invalid?: ReadonlyMap<number, unknown> | undefined;
 }
@@ -45,6 +47,7 @@ export class Proposal implements PendingCall<void> {
   /** Emptied when the call ends, because queues drop ended proposals lazily. */
   data: readonly Uint8Array[];
   readonly versions: readonly number[] | undefined;
+  readonly names: Payload['names'];
   readonly onAppended: ((index: LogIndex) => void) | undefined;
   /** The session position of the first command, if the commands must enter the log in the session's order. */
   readonly ordered: SessionPosition | undefined;
@@ -68,6 +71,7 @@ export class Proposal implements PendingCall<void> {
     this.type = payload.type;
     this.data = payload.data;
     this.versions = payload.versions;
+    this.names = payload.names;
     this.onAppended = onAppended;
     const position: OrderedPosition | undefined = session;
     this.ordered = position?.ordered === true ? position : undefined;

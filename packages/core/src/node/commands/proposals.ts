@@ -8,12 +8,13 @@ import {
 } from '../../errors.js';
 import type { NotLeaderError, RaftError } from '../../errors.js';
 import type { ProposeResponse } from '../../messages.js';
-import type { Entry, LogIndex, Term } from '../../types.js';
+import type { Configuration, Entry, LogIndex, NodeId, Term } from '../../types.js';
 import { coveringVersion, supportsVersion } from '../../version-pairs.js';
 import type { ProposeOptions } from '../api.js';
 import { diskFullError } from '../calls/errors.js';
 import type { Expiry, PendingCalls } from '../calls/pending-calls.js';
 import { OutOfOrderError, SessionOrder } from '../sessions/order.js';
+import { blockedCommands, commandBlockedError } from './command-names.js';
 import { isSupportedByAll, versionNotEnabledError } from './command-versions.js';
 import { Forwarding } from './forwarding.js';
 import type { ForwardedPart, ForwardingOptions } from './forwarding.js';
@@ -25,6 +26,9 @@ import type { Payload, Proposer } from './proposal.js';
 
 export interface ProposalsOptions extends ForwardingOptions {
   readonly forward: boolean;
+  readonly self: NodeId;
+  /** This node's record for `Configuration.commandNames`. */
+  readonly commandNames: string | undefined;
   readonly maxUncommittedBytes: number;
   isDiskFull(): boolean;
   /** Explains why no leader is known, or returns undefined if one is. */
@@ -50,6 +54,9 @@ export class Proposals {
   #serial = 0;
   /** The highest command version among the queued proposals that have not been checked yet. */
   #uncheckedVersion = 0;
+  #hasUncheckedNames = false;
+  /** The commands that some member lacks, cached per configuration. */
+  #blocked: { readonly configuration: Configuration; readonly members: ReadonlyMap<string, NodeId[]> } | undefined;
   /** Whether the queue is waiting for the Raft core, in which case a backoff from forwarding does not apply. */
   #isHeld = false;
 
@@ -87,6 +94,7 @@ export class Proposals {
     proposal.call = this.#calls.add(proposal, options, (why) => this.#expired(proposal, why), data.length);
     if (invalid !== undefined) for (const [position, error] of invalid) proposal.fail(position, position + 1, error);
     if (versions !== undefined) this.#uncheckedVersion = versions.reduce(coveringVersion, this.#uncheckedVersion);
+    if (payload.names !== undefined) this.#hasUncheckedNames = true;
     if (!proposal.hasEnded) this.#queue.add(proposal, bytes);
   }
 
@@ -103,7 +111,7 @@ export class Proposals {
     }
     this.#isHeld = false;
     if (this.#queue.size === 0) return;
-    const isTooEarly = !this.#checkVersions(raft, now);
+    const isTooEarly = !this.#checkVersions(raft, now) || !this.#checkNames(raft, now);
     if (raft.role === 'leader') this.#isHeld = isTooEarly || raft.validateProposal(0) === 'transferring';
     else this.#isHeld = isTooEarly && this.#options.forward;
     if (this.#isHeld) return;
@@ -136,6 +144,29 @@ export class Proposals {
       }
     }
     this.#uncheckedVersion = 0;
+    return true;
+  }
+
+  /** Like `#checkVersions`, for the commands whose name some member does not know. */
+  #checkNames(raft: Raft, now: number): boolean {
+    if (!this.#hasUncheckedNames) return true;
+    if (raft.awaitsCommandNames(false, now)) return false;
+    const { configuration } = raft;
+    const { self, commandNames } = this.#options;
+    if (this.#blocked?.configuration !== configuration)
+      this.#blocked = { configuration, members: blockedCommands(configuration, self, commandNames) };
+    const blocked = this.#blocked.members;
+    for (const proposal of blocked.size === 0 ? [] : this.#queue.list()) {
+      const { names = [] } = proposal;
+      for (let position = proposal.next; position < names.length; position++) {
+        const name = names[position];
+        if (name === undefined || !blocked.has(name)) continue;
+        if (raft.awaitsCommandNames(true, now)) return false;
+        proposal.fail(position, position + 1, commandBlockedError(name, blocked.get(name)!));
+      }
+      if (!proposal.hasPending(proposal.next, proposal.data.length)) this.#queue.delete(proposal);
+    }
+    this.#hasUncheckedNames = false;
     return true;
   }
 

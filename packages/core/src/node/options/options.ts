@@ -88,7 +88,7 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
   // Commands.
 
   /**
-   * Gates new commands during a rolling upgrade. A command is rejected with {@link CommandVersionError} until every
+   * Gates changed commands during a rolling upgrade. A command is rejected with {@link CommandVersionError} until every
    * member supports its version ({@link NodeStatus.commandVersion}). After that, nodes that only support older versions
    * cannot start or join.
    * @defaultValue the state machine's `commandVersions`. Without either, every command has version 0.

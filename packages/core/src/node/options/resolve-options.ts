@@ -7,6 +7,7 @@ import { InvalidArgumentError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
 import type { Address, NodeId } from '../../types.js';
 import { commonVersion } from '../../version-pairs.js';
+import { commandNamesOf, encodeNames } from '../commands/command-names.js';
 import type { RaftNodeOptions } from './options.js';
 import type { SnapshotOptions } from '../snapshots/snapshots.js';
 
@@ -57,7 +58,7 @@ export function validateParts({
  * Validates options and applies defaults. Throws {@link InvalidArgumentError} with the option's name and valid values.
  */
 export function resolveOptions(
-  options: Omit<RaftNodeOptions<never, never, never, never>, 'stateMachine'>,
+  options: Omit<RaftNodeOptions<never, never, never, never>, 'stateMachine'> & { readonly stateMachine?: object },
 ): ResolvedOptions {
   if (options.commandVersions !== undefined && typeof options.commandVersions?.of !== 'function') {
     throw new InvalidArgumentError('commandVersions.of must be a function that returns the version of a command');
@@ -65,6 +66,7 @@ export function resolveOptions(
   checkOptional('logger', options.logger ?? undefined, 'function');
   const commandVersion = wholeNumber('commandVersions.latest', options.commandVersions?.latest ?? 0);
   const automatic = wholeNumber('commandVersions.automatic', options.commandVersions?.automatic ?? commandVersion);
+  const commandNames = commandNamesOf(options.stateMachine);
   const clock = options.clock ?? systemClock();
   checkType('clock.now', clock.now, 'function');
   const random = options.random ?? Math.random;
@@ -103,6 +105,7 @@ export function resolveOptions(
       commandVersion,
       // An application may lower `latest` alone, to hold the cluster at a version.
       automaticVersion: commonVersion(automatic, commandVersion),
+      commandNames: commandNames && encodeNames(commandNames.all),
       quiesce: checkFlag('quiesce', options.quiesce, false),
       diskRetryMs: 500,
       // Filled in once the storage is open.

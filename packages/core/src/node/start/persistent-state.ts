@@ -52,7 +52,7 @@ export async function replaySessions(
   }
 }
 
-async function* entriesBetween(storage: Storage, from: LogIndex, to: LogIndex): AsyncGenerator<Entry> {
+export async function* entriesBetween(storage: Storage, from: LogIndex, to: LogIndex): AsyncGenerator<Entry> {
   for (let next = from; next <= to;) {
     const entries = await storage.entries(next, to, BATCH_BYTES);
     if (entries.length === 0)

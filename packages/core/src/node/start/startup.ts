@@ -2,10 +2,13 @@ import { ConfigurationLog } from '../../consensus/configuration-log.js';
 import { bootstrapConfiguration, decodeConfiguration, membersOf } from '../../consensus/configuration.js';
 import type { ConfigurationAt, InitialState } from '../../consensus/options.js';
 import type { Logger } from '../../logger.js';
+import type { Codec } from '../../state-machine.js';
 import type { Restored, Storage } from '../../storage.js';
 import type { Address, Configuration, LogIndex, NodeId } from '../../types.js';
+import type { CommandNames } from '../commands/command-names.js';
 import { validateMemberVersion } from '../commands/command-versions.js';
-import { persistentStateIndex, replaySessions } from './persistent-state.js';
+import { checkLoggedCommands } from './missing-commands.js';
+import { entriesBetween, persistentStateIndex, replaySessions } from './persistent-state.js';
 import { dropConflictingLog, isCorrupt, restoreSessions, restoreSnapshot } from '../snapshots/restore.js';
 import type { Restorable } from '../snapshots/restore.js';
 
@@ -14,6 +17,9 @@ export interface StartupOptions extends Restorable {
   readonly bootstrap: Readonly<Record<NodeId, Address>> | undefined;
   /** The highest command version that this node supports. */
   readonly commandVersion?: number | undefined;
+  readonly commandNames?: CommandNames | undefined;
+  /** Decodes the commands for `commandNames`. */
+  readonly codec?: Pick<Codec<unknown>, 'decode'> | undefined;
   readonly logger: Logger;
 }
 
@@ -37,11 +43,16 @@ export async function prepareStartup(storage: Storage, opened: Restored, options
   const { snapshot, hardState } = restored;
   const snapshotIndex = snapshot?.index ?? 0;
   const persistentIndex = await persistentStateIndex(storage, restored, options.machine);
+  const appliedIndex = Math.max(snapshotIndex, persistentIndex);
+  const { id, commandNames: names, codec } = options;
+  if (names !== undefined) {
+    const unapplied = entriesBetween(storage, Math.max(appliedIndex + 1, restored.firstIndex), restored.lastIndex);
+    await checkLoggedCommands({ id, names, codec }, configurations, unapplied);
+  }
   const restore = persistentIndex < snapshotIndex ? restoreSnapshot : restoreSessions;
   const isRestored =
     snapshot === undefined || (await isReadable(() => restore(storage, options), configurations, options));
   if (isRestored) await replaySessions(storage, options.sessions, snapshotIndex + 1, persistentIndex);
-  const appliedIndex = Math.max(snapshotIndex, persistentIndex);
   if (isRestored) {
     options.machine.upgraded?.(new ConfigurationLog(configurations).at(appliedIndex).configuration.commandVersion ?? 0);
   }

@@ -93,6 +93,8 @@ export class Driver<Command, Result, Query, Answer> {
     this.raft = new Raft({ ...options.raft, storeId: restored.storeId }, { ...initial, standalone }, clock.now());
     this.#announced = { role: 'follower', term: this.raft.term, leaderId: undefined };
     this.proposals = new Proposals(calls, {
+      commandNames: options.raft.commandNames,
+      self: options.raft.id,
       forward,
       maxInflightBytes,
       maxMessageBytes,
@@ -116,6 +118,7 @@ export class Driver<Command, Result, Query, Answer> {
       loaded: (request, entries) => this.steps.enqueue((now) => this.raft.entriesLoaded(request, entries, now)),
       failed: (error) => failed('the storage failed', error),
     });
+    this.raft.applied(appliedIndex);
     this.#applier = new Applier<Command, Result>(machine, sessions, appliedIndex, {
       clock,
       entries: (from, to, maxBytes) =>
@@ -376,7 +379,6 @@ export class Driver<Command, Result, Query, Answer> {
   #applied(entries: readonly Entry[], outcomes: readonly Outcome<Result>[]): void {
     this.proposals.applied(entries, outcomes, this.#host.options.clock.now());
     this.snapshots.applied(entries);
-    this.raft.applied(this.appliedIndex);
     this.#appliedIndexChanged();
   }
 
@@ -386,6 +388,8 @@ export class Driver<Command, Result, Query, Answer> {
   }
 
   #appliedIndexChanged(): void {
+    this.raft.applied(this.appliedIndex);
+    if (this.raft.mustReportCommandNames) this.steps.schedule();
     this.reads.applied(this.appliedIndex);
     this.#host.events.emit('applied', { index: this.appliedIndex });
     this.#host.jobs.start(this.raft, this.appliedIndex);

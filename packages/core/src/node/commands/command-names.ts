@@ -1,0 +1,51 @@
+import { CommandVersionError } from '../../errors.js';
+import type { Configuration, NodeId } from '../../types.js';
+
+/** The key under which a state machine offers its {@link CommandNames}. A wrapper such as `{ ...machine }` keeps it. */
+export const COMMAND_NAMES: unique symbol = Symbol.for('raft.commandNames');
+
+export interface CommandNames {
+  readonly all: readonly string[];
+  /** Returns undefined for a command that has no name. */
+  of(command: unknown): string | undefined;
+}
+
+export function commandNamesOf(machine: object | undefined): CommandNames | undefined {
+  return (machine as { [COMMAND_NAMES]?: CommandNames } | undefined)?.[COMMAND_NAMES];
+}
+
+/** The format of a member's record in {@link Configuration.commandNames}. */
+export const encodeNames = (names: readonly string[]): string => JSON.stringify(names.toSorted());
+
+/** Returns undefined for a record in an unknown format, which is then treated like a missing one. */
+export function decodeNames(record: string): readonly string[] | undefined {
+  try {
+    const names: unknown = JSON.parse(record);
+    return Array.isArray(names) ? names.map(String) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** For each command of node `self` that other members lack, the ids of those members. */
+export function blockedCommands({ commandNames = {} }: Configuration, self: NodeId, own = '[]'): Map<string, NodeId[]> {
+  const blocked = new Map<string, NodeId[]>();
+  const ownNames = decodeNames(own) ?? [];
+  for (const [id, record] of Object.entries(commandNames)) {
+    if (id === self || record === own) continue;
+    const names = new Set(decodeNames(record) ?? ownNames);
+    for (const name of ownNames) if (!names.has(name)) blocked.set(name, [...(blocked.get(name) ?? []), id]);
+  }
+  return blocked;
+}
+
+export function commandBlockedError(name: string, members: readonly NodeId[]): CommandVersionError {
+  const nodes = `${members.length === 1 ? 'node' : 'nodes'} ${members.join(', ')}`;
+  return new CommandVersionError(
+    `cannot propose the command ${name}: it is not defined on ${nodes}; try again when every member has started with a version that defines it, or remove members that are gone`,
+  );
+}
+
+export function missingCommandMessage(name: string): string {
+  return `the log contains the command ${name}, which this version of the state machine does not define; start a version that defines ${name}`;
+}

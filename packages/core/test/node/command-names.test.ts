@@ -1,0 +1,155 @@
+import { afterEach, expect, expectTypeOf, test } from 'vitest';
+import { defineStateMachine } from '../../src/index.js';
+import type { NodeId, RaftError } from '../../src/index.js';
+import { COMMAND_NAMES } from '../../src/internal.js';
+import { testCluster } from './support/cluster.js';
+import type { Options, TestCluster } from './support/cluster.js';
+
+let cluster: TestCluster;
+afterEach(() => cluster.end());
+
+/** The options of an application that defines these commands. */
+function app(...names: string[]): Partial<Options> {
+  const commands = Object.fromEntries(names.map((name) => [name, (state: string[]) => state.push(name)]));
+  return { stateMachine: defineStateMachine({ initial: [] as string[], commands, queries: {} })() as never };
+}
+const before = (): Partial<Options> => app('add');
+const after = (): Partial<Options> => app('add', 'reset');
+/** Like a member of a release that does not report its commands. */
+const silent = ({ stateMachine }: Partial<Options>): Partial<Options> => ({
+  stateMachine: { ...stateMachine, [COMMAND_NAMES]: undefined } as never,
+});
+
+async function start(options: (id: NodeId) => Partial<Options>): Promise<void> {
+  cluster = testCluster({ options });
+  await cluster.elect();
+}
+
+async function deploy(ids: readonly NodeId[], options: () => Partial<Options>): Promise<void> {
+  for (const id of ids) {
+    await (await cluster.recreate(id, options())).node.start();
+    await cluster.clock.advance(1000);
+  }
+}
+
+async function outcomeOf(call: Promise<unknown>): Promise<string> {
+  const outcome = call.then(
+    () => 'done',
+    (error: RaftError) => `${error.code}: ${error.message}`,
+  );
+  await cluster.clock.advance(2000);
+  return Promise.race([outcome, Promise.resolve('pending')]);
+}
+
+const propose = (id: NodeId, name: string): Promise<string> =>
+  outcomeOf(cluster.member(id).node.propose([name] as never));
+const lackedBy = (nodes: string): RegExp =>
+  new RegExp(`^RAFT_COMMAND_VERSION: .* reset: it is not defined on ${nodes};`);
+const errors = (): string[] =>
+  cluster.members.flatMap(({ log }) => log.filter(({ level }) => level === 'error').map(({ message }) => message));
+
+test.each([false, true])('rejects a new command until every member has it (quiesce: %s)', async (quiesce) => {
+  await start(() => ({ ...before(), quiesce }));
+  await deploy(['3'], after);
+  expect(await propose('3', 'reset')).toMatch(lackedBy('nodes 1, 2'));
+  expect(await propose('3', 'add')).toBe('done');
+  await deploy(['1'], after);
+  for (const id of ['1', '3']) expect(await propose(id, 'reset')).toMatch(lackedBy('node 2'));
+  await deploy(['2'], after);
+  for (const id of ['1', '2', '3']) expect(await propose(id, 'reset')).toBe('done');
+  expect(errors()).toEqual([]);
+});
+
+test('rejects it in a new cluster with mixed versions, and in a session', async () => {
+  await start((id) => (id === '3' ? before() : after()));
+  expect(await propose('1', 'reset')).toMatch(lackedBy('node 3'));
+  const opening = cluster.member('2').node.openSession();
+  await cluster.clock.advance(100);
+  expect(await outcomeOf((await opening).propose(['reset'] as never))).toMatch(lackedBy('node 3'));
+});
+
+test('can roll back until the command is used, even after every member has had it', async () => {
+  await start(before);
+  await deploy(['1', '2', '3'], after);
+  await deploy(['2'], before);
+  expect(await propose('1', 'reset')).toMatch(lackedBy('node 2'));
+  await deploy(['1', '3'], before);
+  expect(await propose('1', 'add')).toBe('done');
+  expect(errors()).toEqual([]);
+});
+
+test('a member that is down blocks only the commands that it lacked, until it is removed', async () => {
+  await start(before);
+  await cluster.member('3').node.stop();
+  await deploy(['1', '2'], after);
+  expect(await propose('2', 'add')).toBe('done');
+  expect(await propose('2', 'reset')).toMatch(lackedBy('node 3'));
+  expect(await outcomeOf(cluster.member('1').node.changeMembership({ remove: ['3'] }))).toBe('done');
+  expect(await propose('2', 'reset')).toBe('done');
+});
+
+test('the first call succeeds after all members have restarted together', async () => {
+  await start(before);
+  for (const id of ['1', '2', '3']) await cluster.recreate(id, after());
+  for (const { node } of cluster.members) await node.start();
+  const calls = cluster.members.map(({ node }) => node.propose(['reset'] as never));
+  expect(await outcomeOf(Promise.all(calls))).toBe('done');
+});
+
+test('a member refuses to start without a command in its log, unless a snapshot covers it', async () => {
+  await start(after);
+  await propose('1', 'reset');
+  const { node } = await cluster.recreate('3', before());
+  expect(await outcomeOf(node.start())).toMatch(
+    /^RAFT_COMMAND_VERSION: cannot start node 3: .* the command reset, .* start a version that defines reset/,
+  );
+  await deploy(['3'], after);
+  expect(await outcomeOf(cluster.member('3').node.snapshot())).toBe('done');
+  await deploy(['3'], before);
+  expect(await propose('3', 'add')).toBe('done');
+  expect(await propose('1', 'reset')).toMatch(lackedBy('node 3'));
+});
+
+async function addOldLearner(): Promise<void> {
+  await cluster.join('4', before());
+  await outcomeOf(cluster.member('1').node.changeMembership({ learners: ['4'], addresses: { 4: '127.0.0.1:7004' } }));
+}
+
+test('a learner blocks a command that it lacks', async () => {
+  await start(after);
+  await addOldLearner();
+  expect(await propose('2', 'reset')).toMatch(lackedBy('node 4'));
+  expect(errors()).toEqual([]);
+});
+
+test('a learner that lacks a command in the log stops, and does not block it for the others', async () => {
+  await start(after);
+  await propose('1', 'reset');
+  await addOldLearner();
+  expect(errors()).toEqual([expect.stringMatching(/node 4 stopped: .* start a version that defines reset/)]);
+  expect(await propose('2', 'reset')).toBe('done');
+});
+
+test.each(['1', '3'])('member %s blocks nothing if it does not report its commands', async (old) => {
+  await start((id) => (id === old ? silent(after()) : after()));
+  for (const id of ['1', '2', '3']) expect(await propose(id, 'reset')).toBe('done');
+});
+
+test('defineStateMachine takes commandVersions', async () => {
+  const machine = defineStateMachine({
+    initial: { total: 0 },
+    commands: { add: (state, amount: number, times: number = 1) => (state.total += amount * times) },
+    queries: {},
+    commandVersions: {
+      latest: 1,
+      of([name, , times]) {
+        expectTypeOf(name).toEqualTypeOf<'add'>();
+        return times === undefined ? 0 : 1;
+      },
+    },
+  });
+  await start((id) => (id === '3' ? before() : { stateMachine: machine() as never }));
+  const { node } = cluster.member('1');
+  expect(await outcomeOf(node.propose(['add', 1] as never))).toBe('done');
+  expect(await outcomeOf(node.propose(['add', 1, 2] as never))).toMatch(/node 3 supports only version 0/);
+});

@@ -1,0 +1,61 @@
+import { fork } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { freePeers, temporaryDirectory } from './support.js';
+
+const modes = [{}, { thread: true }, { shared: true }];
+
+it.for(modes)('a rolling deploy adds a command, with a rollback halfway: %o', { timeout: 240_000 }, async (mode) => {
+  const [peers, directory] = await Promise.all([freePeers(3), temporaryDirectory()]);
+  const instances = new Map<string, { child: ChildProcess; exited: Promise<unknown[]> }>();
+  onTestFinished(async () => {
+    for (const { child } of instances.values()) child.kill('SIGKILL');
+    await Promise.all([...instances.values()].map(({ exited }) => exited));
+  });
+
+  async function nextMessage(id: string): Promise<unknown> {
+    const { child, exited } = instances.get(id)!;
+    const [message] = await Promise.race([once(child, 'message'), exited.then(() => ['crashed'])]);
+    return message;
+  }
+
+  /** Replaces the instance, which must not have crashed. */
+  async function deploy(id: string, release: number): Promise<unknown> {
+    const previous = instances.get(id);
+    previous?.child.kill('SIGTERM');
+    expect(await previous?.exited).toEqual(previous && [0, null]);
+    const options = JSON.stringify({ ...mode, id, peers, directory: join(directory, id) });
+    const env = { ...process.env, RELEASE: String(release) };
+    const child = fork(new URL('deploy-worker.mjs', import.meta.url), [options], { env, execArgv: [] });
+    instances.set(id, { child, exited: once(child, 'exit') });
+    return nextMessage(id);
+  }
+
+  function propose(id: string, name: string): Promise<unknown> {
+    instances.get(id)!.child.send(name);
+    return nextMessage(id);
+  }
+
+  let total = 0;
+  async function step(id: string, release: number): Promise<void> {
+    expect(await deploy(id, release)).toBe('ready');
+    for (const each of instances.keys()) expect(await propose(each, 'add')).toBe(String(++total));
+  }
+
+  expect(await Promise.all(['1', '2', '3'].map((id) => deploy(id, 1)))).toEqual(['ready', 'ready', 'ready']);
+  await step('1', 2);
+  expect(await propose('1', 'reset')).toContain('command reset: it is not defined on nodes 2, 3;');
+  await step('2', 2);
+  expect(await propose('2', 'reset')).toContain('command reset: it is not defined on node 3;');
+
+  await step('2', 1);
+  expect(await propose('1', 'reset')).toContain('command reset: it is not defined on nodes 2, 3;');
+  await step('1', 1);
+
+  for (const id of ['3', '2', '1']) await step(id, 2);
+  expect(await propose('3', 'reset')).toBe('0');
+  expect(await propose('1', 'add')).toBe('1');
+  expect(await deploy('1', 1)).toMatch(/cannot start node 1: .* start a version that defines reset/);
+});
