@@ -83,7 +83,7 @@ describe('cron', () => {
     await advance(20_000);
     expect(times()).toEqual(Array.from({ length: 25 }, (_, at) => at + 1));
     const sent = all.flatMap(({ connection }) => connection.sent);
-    const others = new Set(['renewLeases', 'waitForLock', 'status']);
+    const others = new Set(['renewLeases', 'waitForLock', 'status', 'watch']);
     // The holder of a lock checks the cluster's history with local reads.
     expect(sent.filter(({ body, get }) => !others.has(body!) && get?.level?.local !== true)).toHaveLength(40);
     const { recent, claimed, totals, nextAt } = await record();

@@ -11,6 +11,7 @@ export type { CronRecord, OnceRecord } from './runs/records.js';
 export { resolveOwner } from './client/lease-owner.js';
 export { clientParts } from './client/parts.js';
 export type { DelegatedGrant, RenewalDelegate } from './client/delegation.js';
+export { removeCronJob } from './runs/cron-remove.js';
 export { startCron } from './runs/cron.js';
 export type { CronContext, CronJob, CronOptions } from './runs/cron.js';
 export type { Schedule } from './runs/plan.js';

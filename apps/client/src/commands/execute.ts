@@ -5,7 +5,7 @@ import { importStore } from '../backup/import.js';
 import { bench } from './bench.js';
 import { check } from './check.js';
 import { configure } from './configure.js';
-import { jobs } from './jobs.js';
+import { jobs, removeJob } from './jobs.js';
 import { compareAndSet, get, increment, remove, set } from './keys.js';
 import { lease } from './lease.js';
 import { list } from './list.js';
@@ -52,7 +52,9 @@ export async function execute(
     case 'locks':
       return locks(client, options);
     case 'jobs':
-      return jobs(request, client, options, context.note);
+      return 'remove' in request
+        ? removeJob(request.remove, client, options)
+        : jobs(request, client, options, context.note);
     case 'cas':
       return compareAndSet(request, client, options);
     case 'list':

@@ -1,10 +1,11 @@
 import type { KvClient } from '@raft/kv';
-import { isFailing, isOverdue, listCronJobs, listOnceRuns } from '@raft/kv/internal';
+import { cronPrefix, isFailing, isOverdue, listCronJobs, listOnceRuns, removeCronJob } from '@raft/kv/internal';
 import type { CronRecord, OnceRecord, PageReader } from '@raft/kv/internal';
 import type { CommonOptions } from '../flags/options.js';
 import type { Request } from '../flags/request.js';
 import { formatAge } from '../output/age.js';
-import { table } from '../output/print.js';
+import { exitCodes, NotDoneError } from '../output/exit-codes.js';
+import { shown, table } from '../output/print.js';
 import { result } from '../output/result.js';
 import type { Result } from '../output/result.js';
 
@@ -17,7 +18,7 @@ type Run = Omit<OnceRecord, 'outcome'> & { readonly outcome: string };
 
 /** Lists the cron jobs and their runs, then the runs of `once`. Without a prefix, text has one run per cron job. */
 export async function jobs(
-  { prefix, limit }: Request & { command: 'jobs' },
+  { prefix, limit }: Extract<Request, { command: 'jobs'; limit: number }>,
   client: KvClient,
   options: CommonOptions,
   note: (text: string) => void,
@@ -47,10 +48,24 @@ export async function jobs(
   });
 }
 
-/** The attempts that have ended, or only the latest, and then those in progress. */
-function runsOf({ recent, running }: CronRecord, isDetailed: boolean): Run[] {
+export async function removeJob(name: Uint8Array, client: KvClient, options: CommonOptions): Promise<Result> {
+  const existed = await removeCronJob(client, Buffer.concat([Buffer.from(cronPrefix), name]));
+  if (existed) return result(options, 'ok\n', { done: true });
+  const { encoding, output } = options;
+  if (output !== 'json') throw new NotDoneError(`cron job ${shown(name, encoding)} not found`, exitCodes.keyNotFound);
+  return result(options, '', { found: false, name: shown(name, encoding) }, exitCodes.keyNotFound);
+}
+
+/** The attempts that have ended and the latest skip, or only the last of them, and then the attempts in progress. */
+function runsOf({ recent, running, skipped }: CronRecord, isDetailed: boolean): Run[] {
   const active = running.filter(({ state }) => state !== 'waiting').map((run) => ({ ...run, outcome: run.state }));
-  return [...(isDetailed ? recent : recent.slice(-1)), ...active];
+  const past: Run[] = [...recent];
+  if (skipped !== undefined) {
+    const [from, until] = skipped;
+    const at = recent.findLastIndex(({ scheduledAt }) => scheduledAt < from) + 1;
+    past.splice(at, 0, { outcome: `skipped from ${formatTime(from)} until before ${formatTime(until)}` });
+  }
+  return [...(isDetailed ? past : past.slice(-1)), ...active];
 }
 
 function jobRow({ name, record }: Named<CronRecord>, now: number): string[] {
@@ -70,9 +85,9 @@ function runRow(name: string, kind: string, { startedAt, durationMs, owner, outc
 
 function jobJson({ name, record }: Named<CronRecord>, now: number): object {
   if (record === undefined) return { name, invalid: true };
-  const { pattern, timezone, nextAt = null, running, recent, totals } = record;
+  const { pattern, timezone, nextAt = null, running, recent, totals, skipped } = record;
   const state = { overdue: isOverdue(record, now), failing: isFailing(record) };
-  return { name, pattern, timezone, nextAt, ...state, running, recent, totals };
+  return { name, pattern, timezone, nextAt, ...state, running, recent, totals, skipped };
 }
 
 function formatTime(ms: number | undefined): string {

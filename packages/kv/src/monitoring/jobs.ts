@@ -48,7 +48,7 @@ export class JobRecords {
       jobs.set(key, { key, revision, record });
     }
     this.#cronJobs = jobs;
-    return [...jobs.values()];
+    return [...jobs.values()].filter(({ record }) => record?.removed !== true);
   }
 
   /** The number of attempts of cron jobs and `once` that threw. */

@@ -1,42 +1,28 @@
-import { AbortedError, type JobContext } from '@raft/core';
+import { AbortedError } from '@raft/core';
 import type { Dispatcher } from '@raft/service/internal';
 import { attemptMsFor, isFull } from '../client/lease-requests.js';
 import type { HeldLease } from '../client/lease.js';
 import { LinkedController } from '../client/signals.js';
 import { LeaseLostError } from '../errors.js';
 import type { KeyValueResponse } from '../wire/response.js';
-import type { CronStore } from './cron-store.js';
+import { type Ending, type Registration, timeText } from './cron-registration.js';
+import type { CronStore, Loaded } from './cron-store.js';
 import { JobWatch } from './job-watch.js';
-import { claim, patternStart, plan, type Viewpoint } from './plan.js';
+import { claim, hasSchedule, patternStart, plan, type Viewpoint } from './plan.js';
 import { type CronAttempt, type CronRecord, type CronRun, errorText } from './records.js';
 
-/** One job as it is registered on one instance. */
-export interface CronSetup {
-  readonly name: string;
-  readonly job: (context: JobContext & { readonly scheduledAt: Date; readonly attempt: number }) => unknown;
-  readonly ifInterrupted: 'retry' | 'skip';
-  readonly retries: number;
-  readonly overlap: boolean;
+/** One visit to a job on one instance. */
+interface HolderSetup {
+  readonly job: Registration;
   readonly dispatcher: Dispatcher<KeyValueResponse>;
   readonly store: CronStore;
   readonly owner: string;
-  /** Outlives a lost lock, so that this instance never takes over an attempt that it has finished. */
-  readonly unrecorded: Set<Ending>;
   /** No attempt starts after this signal has aborted. */
   readonly stopping: AbortSignal;
   /** Aborts the attempts that are in progress. */
   readonly aborting: AbortSignal;
-  view(): Viewpoint;
-  isOutdated(record: CronRecord, now: number): boolean;
-  report(what: string, error: unknown): void;
-}
-
-/** An attempt that returned or threw without being interrupted. */
-export interface Ending {
-  readonly run: CronRun;
-  readonly durationMs: number;
-  readonly thrown: { readonly error: unknown } | undefined;
-  isReported?: boolean;
+  /** Called once the first attempts have started. */
+  readonly started: () => void;
 }
 
 const maxRecent = 20;
@@ -56,18 +42,21 @@ const maxWaitMs = 1000;
  * before it starts an attempt.
  */
 export class CronHolder {
-  readonly #setup: CronSetup;
+  readonly #setup: HolderSetup;
+  readonly #job: Registration;
   readonly #lease: HeldLease;
   /** The source of each attempt's signal. */
   readonly #holding: LinkedController;
-  readonly #attempts = new Set<Promise<void>>();
+  /** The attempts in progress, by their scheduled time. */
+  readonly #attempts = new Map<number, Promise<void>>();
   /** When each failed run may be retried, on the monotonic clock, by its scheduled time. */
   readonly #retryAt = new Map<number, number>();
   #record!: CronRecord;
   #wake: LinkedController | undefined;
 
-  constructor(setup: CronSetup, lease: HeldLease) {
+  constructor(setup: HolderSetup, lease: HeldLease) {
     this.#setup = setup;
+    this.#job = setup.job;
     this.#lease = lease;
     this.#holding = new LinkedController(lease.signal, setup.aborting);
   }
@@ -81,7 +70,7 @@ export class CronHolder {
       throw error;
     } finally {
       while (this.#attempts.size > 0) {
-        const next = Promise.race(this.#attempts);
+        const next = Promise.race(this.#attempts.values());
         await this.#recordLate();
         await next;
       }
@@ -92,7 +81,8 @@ export class CronHolder {
 
   /** Records finished attempts after the lock was lost, unless another instance has taken them over. */
   async #recordLate(): Promise<void> {
-    const { name, store, unrecorded, dispatcher } = this.#setup;
+    const { store, dispatcher } = this.#setup;
+    const { settings, unrecorded } = this.#job;
     try {
       for (let round = 0; round < maxLateWrites && unrecorded.size > 0; round++) {
         const endings = [...unrecorded];
@@ -104,31 +94,38 @@ export class CronHolder {
         if (isSettled) for (const ending of endings) unrecorded.delete(ending);
       }
     } catch (error) {
-      const message = `cron job "${name}" could not record a finished run, which may run again: ${errorText(error)}`;
+      const message = `cron job "${settings.name}" could not record a finished run, which may run again: ${errorText(error)}`;
       dispatcher.options.logger('warn', message, { event: 'job_failed', error });
     }
   }
 
   async #work(): Promise<void> {
-    const { store, stopping, dispatcher, unrecorded } = this.#setup;
-    let saved = await store.load(this.#lease);
-    this.#record = saved ?? newRecord(this.#setup.view());
-    for (const ending of unrecorded) this.#finish(ending);
-    for (const run of this.#record.running) if (run.state !== 'waiting') this.#takeOver(run);
+    const { store, stopping, dispatcher, started } = this.#setup;
+    const { unrecorded } = this.#job;
+    let saved = this.#adopt(await store.load(this.#lease));
     while (this.#lease.isHeld()) {
       const endings = [...unrecorded];
       for (const ending of endings) this.#finish(ending);
       if (stopping.aborted) this.#markStopping();
-      const starting = stopping.aborted ? [] : [...this.#resumeWaiting(), ...this.#claimDue()];
-      if (this.#record !== saved) await this.#save(endings.length > 0 || this.#attempts.size > 0);
+      const isEnding = stopping.aborted || this.#record.removed === true;
+      const { skipped } = this.#record;
+      const starting = isEnding ? [] : [...this.#resumeWaiting(), ...this.#claimDue()];
+      const isNeeded = endings.length > 0 || this.#attempts.size > 0;
+      const conflict = this.#record === saved ? undefined : await this.#save(isNeeded);
+      if (conflict !== undefined) {
+        saved = this.#adopt(conflict);
+        continue;
+      }
       for (const ending of endings) unrecorded.delete(ending);
       if (this.#record !== saved) {
         saved = this.#record;
+        if (saved.skipped !== skipped) this.#warnOfSkip(saved.skipped!);
         for (const run of starting) this.#launch(run);
         continue;
       }
-      if (stopping.aborted && this.#attempts.size === 0) return;
-      const view = this.#setup.view();
+      started();
+      if (isEnding && this.#attempts.size === 0) return;
+      const view = this.#job.view();
       const { due, nextAt = Infinity } = plan(this.#record, view);
       const untilNextMs = due !== undefined && this.#hasCapacity() ? 0 : nextAt - view.now;
       // Keeping the lock between frequent runs saves every instance two writes per run. Keeping it longer than its TTL
@@ -137,14 +134,30 @@ export class CronHolder {
       const now = dispatcher.options.clock.now();
       const untilRetriesMs = [...this.#retryAt.values()].map((at) => at - now).filter((ms) => ms > 0);
       this.#wake = new LinkedController(this.#lease.signal, stopping.aborted ? undefined : stopping);
-      const waitMs = stopping.aborted ? maxWaitMs : Math.min(maxWaitMs, untilNextMs, ...untilRetriesMs);
+      const waitMs = isEnding ? maxWaitMs : Math.min(maxWaitMs, untilNextMs, ...untilRetriesMs);
       await dispatcher.pause(waitMs, this.#wake.signal);
       this.#wake.unlink();
     }
   }
 
+  /** Continues from a record that someone else wrote. Returns the record that needs no saving. */
+  #adopt({ stored, record }: Loaded): CronRecord | undefined {
+    const view = this.#job.view();
+    this.#record = record ?? newRecord(view);
+    if (this.#record.removed === true && !this.#job.isRemoved) {
+      const { pattern, timezone, since, nextAt } = newRecord(view);
+      this.#record = { ...this.#record, pattern, timezone, since, nextAt, removed: undefined };
+    }
+    for (const ending of this.#job.unrecorded) this.#finish(ending);
+    if (this.#record.removed === true) return record;
+    for (const run of this.#record.running) {
+      if (run.state !== 'waiting' && !this.#attempts.has(run.scheduledAt)) this.#takeOver(run);
+    }
+    return stored;
+  }
+
   /** Giving up would run a finished job again, so a full cluster is retried if `isNeeded`. */
-  async #save(isNeeded: boolean): Promise<void> {
+  async #save(isNeeded: boolean): Promise<Loaded | undefined> {
     const { store, dispatcher } = this.#setup;
     for (let attempt = 1; ; attempt++) {
       try {
@@ -152,7 +165,7 @@ export class CronHolder {
       } catch (error) {
         if (this.#lease.endReason !== undefined) throw this.#lease.endReason;
         if (!isNeeded || !isFull(error) || !this.#isHeld()) throw error;
-        if (attempt === 1) this.#setup.report('cannot record a run; retrying', error);
+        if (attempt === 1) this.#job.report('cannot record a run; retrying', error);
       }
       await dispatcher.pause(attemptMsFor(this.#lease.ttlMs), this.#holding.signal);
     }
@@ -163,19 +176,20 @@ export class CronHolder {
   }
 
   #hasCapacity(): boolean {
-    return this.#record.running.length < (this.#setup.overlap ? maxOverlapping : 1);
+    return this.#record.running.length < (this.#job.settings.overlap ? maxOverlapping : 1);
   }
 
   /** Handles an attempt that an earlier holder started, and whose end it did not record. */
   #takeOver(run: CronRun): void {
     const crashes = run.crashes + (run.state === 'stopping' ? 0 : 1);
     const interruptions = run.attempt - run.failures;
-    const isRetried = this.#setup.ifInterrupted === 'retry' && crashes < maxCrashes && interruptions < maxInterruptions;
+    const isRetried =
+      this.#job.settings.ifInterrupted === 'retry' && crashes < maxCrashes && interruptions < maxInterruptions;
     this.#log(run, { outcome: 'interrupted' });
     this.#replace(run, isRetried ? { ...run, state: 'waiting', crashes } : undefined);
     if (isRetried) return;
     const message = `attempt ${run.attempt} of the run at ${timeOf(run)} was interrupted on ${run.owner}`;
-    this.#setup.report('abandoned a run', new LeaseLostError(message));
+    this.#job.report('abandoned a run', new LeaseLostError(message));
   }
 
   /** Does nothing if the attempt is already recorded, or was taken over. */
@@ -188,7 +202,7 @@ export class CronHolder {
       this.#log(run, { outcome: 'completed', durationMs });
       return this.#replace(run, undefined);
     }
-    const isRetried = run.failures < this.#setup.retries;
+    const isRetried = run.failures < this.#job.settings.retries;
     const delayMs = Math.min(backoffMs.min * 2 ** run.failures, backoffMs.max);
     this.#log(run, { outcome: 'failed', durationMs, error: errorText(thrown.error) });
     this.#replace(run, isRetried ? { ...run, state: 'waiting', failures: run.failures + 1 } : undefined);
@@ -196,7 +210,7 @@ export class CronHolder {
     if (ending.isReported === true) return;
     ending.isReported = true;
     const next = isRetried ? `retrying in ${delayMs} ms` : 'giving up';
-    this.#setup.report(`failed (run at ${timeOf(run)}, attempt ${run.attempt}, ${next})`, thrown.error);
+    this.#job.report(`failed (run at ${timeOf(run)}, attempt ${run.attempt}, ${next})`, thrown.error);
   }
 
   /** Tells the next holder that these attempts did not crash their instance. It is too late once they are aborted. */
@@ -206,7 +220,8 @@ export class CronHolder {
   }
 
   #resumeWaiting(): CronRun[] {
-    const { overlap, owner, dispatcher } = this.#setup;
+    const { owner, dispatcher } = this.#setup;
+    const { overlap } = this.#job.settings;
     const resumed: CronRun[] = [];
     for (const run of this.#record.running) {
       // An instance with `overlap` may have left several runs.
@@ -214,7 +229,7 @@ export class CronHolder {
       const retryAt = this.#retryAt.get(run.scheduledAt) ?? -Infinity;
       if (run.state !== 'waiting' || retryAt > dispatcher.options.clock.now()) continue;
       this.#retryAt.delete(run.scheduledAt);
-      const startedAt = this.#setup.view().now;
+      const startedAt = this.#job.view().now;
       const next: CronRun = { ...run, state: 'running', attempt: run.attempt + 1, owner, startedAt };
       this.#replace(run, next);
       resumed.push(next);
@@ -225,12 +240,15 @@ export class CronHolder {
   #claimDue(): CronRun[] {
     if (!this.#hasCapacity()) return [];
     const record = this.#record;
-    const view = this.#setup.view();
+    const view = this.#job.view();
     const { schedule, now } = view;
     const { due, skippedFrom, nextAt } = plan(record, view);
-    if (!this.#setup.isOutdated(record, now) && due === undefined) return [];
+    if (!this.#job.isOutdated(record, now) && due === undefined) return [];
     const { pattern, timezone } = schedule;
-    this.#record = { ...record, pattern, timezone, since: patternStart(record, view), nextAt };
+    // The record's next time is the first one that no instance has dealt with, unless it belongs to another pattern.
+    const missed = Math.min(record.nextAt ?? Infinity, (hasSchedule(record, schedule) ? due : skippedFrom) ?? Infinity);
+    const skipped = missed < (due ?? now) ? ([missed, due ?? now] as const) : record.skipped;
+    this.#record = { ...record, pattern, timezone, since: patternStart(record, view), nextAt, skipped };
     if (due === undefined) return [];
     const start = { scheduledAt: due, attempt: 1, owner: this.#setup.owner, startedAt: now, skippedFrom };
     const run: CronRun = { ...start, state: 'running', failures: 0, crashes: 0 };
@@ -246,28 +264,31 @@ export class CronHolder {
     if (!this.#isHeld()) return;
     this.#warnOfRepeat(run);
     const attempt = this.#attempt(run).then((ending) => {
-      this.#attempts.delete(attempt);
-      if (ending !== undefined) this.#setup.unrecorded.add(ending);
+      this.#attempts.delete(run.scheduledAt);
+      if (ending !== undefined) this.#job.unrecorded.add(ending);
       this.#wake?.abort(undefined);
     });
-    this.#attempts.add(attempt);
+    this.#attempts.set(run.scheduledAt, attempt);
+  }
+
+  #warnOfSkip([from, until]: readonly [number, number]): void {
+    const cause = 'no instance could start them in time, or an earlier run was still in progress';
+    this.#job.warn('job_skipped', `skipped its runs from ${timeText(from)} until before ${timeText(until)}: ${cause}`);
   }
 
   /** The retry of an attempt that threw was announced with its error. */
   #warnOfRepeat(run: CronRun): void {
     const previous = this.#record.recent.findLast(({ scheduledAt }) => scheduledAt === run.scheduledAt);
     if (run.attempt === run.failures + 1 || previous?.outcome === 'failed') return;
-    const { name, dispatcher } = this.#setup;
     const cause = `attempt ${run.attempt - 1} was interrupted${previous === undefined ? '' : ` on ${previous.owner}`}`;
-    const message = `cron job "${name}" repeats the run at ${timeOf(run)}: ${cause}`;
-    dispatcher.options.logger('warn', message, { event: 'job_repeated' });
+    this.#job.warn('job_repeated', `repeats the run at ${timeOf(run)}: ${cause}`);
   }
 
   /** Resolves with undefined if the attempt was interrupted. */
   async #attempt(run: CronRun): Promise<Ending | undefined> {
     const { scheduledAt, attempt } = run;
-    const { job, dispatcher } = this.#setup;
-    const { clock } = dispatcher.options;
+    const { job } = this.#job.settings;
+    const { clock } = this.#setup.dispatcher.options;
     // Each attempt has its own signal, so that whatever a failed attempt has started is stopped before the next one.
     const running = new LinkedController(this.#holding.signal);
     const { signal } = running;
@@ -316,5 +337,5 @@ function isSameAttempt(one: CronRun, other: CronRun): boolean {
 }
 
 function timeOf({ scheduledAt }: CronRun): string {
-  return new Date(scheduledAt).toISOString();
+  return timeText(scheduledAt);
 }

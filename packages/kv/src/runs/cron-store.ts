@@ -1,62 +1,105 @@
 import { type CallOptions, InvalidArgumentError, type LogIndex } from '@raft/core';
+import type { kvV1 } from '@raft/proto';
 import { type Dispatcher, type PreparedRequest, protoRequest } from '@raft/service/internal';
-import { toBinary } from '../bytes.js';
+import { toBinary, toBytes } from '../bytes.js';
 import { attemptMsFor, callWhileHeld, idempotentWrite } from '../client/lease-requests.js';
 import type { HeldLease } from '../client/lease.js';
-import type { LockRequest } from '../client/lock-queue.js';
 import { LeaseLostError } from '../errors.js';
 import type { KvValue } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';
-import { cronPrefix, type CronRecord, decodeCronRecord, encodeRecord } from './records.js';
+import type { Registration } from './cron-registration.js';
+import { cronPrefix, type CronRecord, decodeCronRecord, encodeRecord, markerPrefix, removedTtlMs } from './records.js';
+import type { WriteBatcher } from './write-batcher.js';
 
-/** Reads and writes the record of one cron job. Its key has the same name as the job's lock. */
+export interface Loaded {
+  /** What the cluster has. */
+  readonly stored: CronRecord | undefined;
+  /** The same, unless the stored record has lost something that this instance remembers. */
+  readonly record: CronRecord | undefined;
+}
+
+/** Reads and writes the record of one cron job during one visit. Its key has the same name as the job's lock. */
 export class CronStore {
   readonly #dispatcher: Dispatcher<KeyValueResponse>;
+  readonly #batcher: WriteBatcher;
+  readonly #job: Registration;
   readonly #key: Uint8Array;
-  readonly #name: string;
-  readonly #ttlMs: number;
-  readonly #read: PreparedRequest<'get'>;
-  /** The revision that this instance last loaded or saved. */
+  readonly #marker: Uint8Array;
+  readonly #attemptMs: number;
+  /** The revision of the record when the holder last loaded or saved it. */
   #revision: LogIndex = 0;
+  #isMarked = false;
 
-  constructor(dispatcher: Dispatcher<KeyValueResponse>, { lock: key, ttlMs }: LockRequest, name: string) {
+  constructor(dispatcher: Dispatcher<KeyValueResponse>, batcher: WriteBatcher, job: Registration) {
+    const { lock, ttlMs } = job.settings.request;
     this.#dispatcher = dispatcher;
-    this.#key = key;
-    this.#name = name;
-    this.#ttlMs = ttlMs;
-    const encode = protoRequest({ get: { key } });
-    this.#read = { type: 'get', encode, kind: 'read', scope: key, attemptMs: attemptMsFor(ttlMs) };
+    this.#batcher = batcher;
+    this.#job = job;
+    this.#key = lock;
+    this.#marker = Uint8Array.from(lock);
+    this.#marker.set(toBytes(markerPrefix));
+    this.#attemptMs = attemptMsFor(ttlMs);
   }
 
-  /** Reads the record without the lock. */
-  async peek(limits: CallOptions): Promise<CronRecord | undefined> {
-    return this.#decode((await this.#dispatcher.call(this.#read, limits, 'own')).found);
+  /** Updates the job's registration from the record and the marker, without the lock. */
+  async peek(limits: CallOptions): Promise<void> {
+    const job = this.#job;
+    const scopes = [this.#key, this.#marker];
+    const encode = protoRequest({ getMany: { keys: scopes } });
+    const request = { type: 'getMany', encode, kind: 'read', scopes, attemptMs: this.#attemptMs } as const;
+    const { items, revision } = await this.#dispatcher.call({ ...request, needsUpgrade: true }, limits, 'own');
+    const [found, marker] = items;
+    job.revision = revision;
+    job.isLocked = marker?.lease !== undefined;
+    if (found?.revision !== job.savedRevision) job.savedRevision = 0;
+    this.#see(found);
   }
 
-  async load(lease: HeldLease): Promise<CronRecord | undefined> {
-    const request = { ...this.#read, history: lease.history };
+  async load(lease: HeldLease): Promise<Loaded> {
+    const request = { ...this.#read(), history: lease.history };
     const { found } = await callWhileHeld(this.#dispatcher, lease, request, lease.signal);
     this.#revision = found?.revision ?? 0;
-    return this.#decode(found);
+    return this.#see(found);
   }
 
-  /** Throws {@link LeaseLostError} if the lock was lost, or if someone changed the key without it. */
-  async save(lease: HeldLease, record: CronRecord): Promise<void> {
+  /**
+   * Resolves with the current state instead of saving, if the job was removed or its record deleted. Throws
+   * {@link LeaseLostError} if the lock was lost, or if someone changed the record in another way without it.
+   */
+  async save(lease: HeldLease, record: CronRecord): Promise<Loaded | undefined> {
     const key = this.#key;
-    const value = encodeRecord(record);
+    const set = this.#set(record);
     // The token excludes earlier holders. The revision excludes delayed duplicates of this holder's earlier writes.
     const compare = [
       { key, token: lease.id },
       { key, revision: this.#revision },
     ];
-    const body = { compare, success: [{ set: { key, value } }], failure: [{ get: key }] };
-    const request = idempotentWrite('transaction', body, lease);
-    const { succeeded, revision, results } = await callWhileHeld(this.#dispatcher, lease, request);
-    const found = results[0]?.type === 'get' ? results[0].found : undefined;
-    if (succeeded) this.#revision = revision;
-    // An earlier attempt was applied, and its response was lost.
-    else if (found !== undefined && toBinary(found.value) === toBinary(value)) this.#revision = found.revision;
-    else throw new LeaseLostError(`the lock of cron job "${this.#name}" was lost, or its record was changed`);
+    const success: kvV1.Operation.$Properties[] = [{ set }];
+    if (!this.#isMarked) success.push({ set: { key: this.#marker, lease: lease.id } });
+    let revision = await this.#batcher.tryWrite({ compare, success, bytes: set.value.length + 4 * key.length, lease });
+    if (revision === undefined) {
+      const request = idempotentWrite('transaction', { compare, success, failure: [{ get: key }] }, lease);
+      const response = await callWhileHeld(this.#dispatcher, lease, request);
+      const found = response.results[0]?.type === 'get' ? response.results[0].found : undefined;
+      if (response.succeeded) revision = response.revision;
+      // An earlier attempt was applied, and its response was lost.
+      else if (found !== undefined && toBinary(found.value) === toBinary(set.value)) revision = found.revision;
+      else return this.#conflict(found);
+    }
+    this.#isMarked = true;
+    this.#revision = this.#job.revision = this.#job.savedRevision = revision;
+    this.#job.see(record);
+    return undefined;
+  }
+
+  #conflict(found: KvValue | undefined): Loaded {
+    const revision = found?.revision ?? 0;
+    const isDeletedOrRemoved = found === undefined || decodeCronRecord(found.value)?.removed === true;
+    if (revision === this.#revision || !isDeletedOrRemoved) {
+      throw new LeaseLostError(`the lock of cron job "${this.#job.settings.name}" was lost, or its record was changed`);
+    }
+    this.#revision = revision;
+    return this.#see(found);
   }
 
   /**
@@ -64,25 +107,41 @@ export class CronStore {
    * else wrote first. A holder saves before it starts an attempt, so either that save fails or this write does.
    */
   async amend(change: (record: CronRecord) => CronRecord): Promise<boolean> {
-    const key = this.#key;
     // The revision means nothing in another history.
     const history = this.#dispatcher.history.current;
-    const { found } = await this.#dispatcher.call({ ...this.#read, history }, {}, 'own');
-    const record = this.#decode(found);
+    const { found } = await this.#dispatcher.call({ ...this.#read(), history }, {}, 'own');
+    const { record } = this.#see(found);
     const changed = record && change(record);
     if (changed === record) return true;
-    const compare = [{ key, revision: found!.revision }];
-    const body = { compare, success: [{ set: { key, value: encodeRecord(changed!) } }] };
-    const request = idempotentWrite('transaction', body, { history, ttlMs: this.#ttlMs });
-    return (await this.#dispatcher.call(request, {}, 'own')).succeeded;
+    const compare = [{ key: this.#key, revision: found?.revision ?? 0 }];
+    const body = { compare, success: [{ set: this.#set(changed!) }] };
+    const request = idempotentWrite('transaction', body, { history, ttlMs: this.#job.settings.request.ttlMs });
+    const { succeeded } = await this.#dispatcher.call(request, {}, 'own');
+    if (succeeded) this.#job.see(changed);
+    return succeeded;
   }
 
-  #decode(found: KvValue | undefined): CronRecord | undefined {
-    if (found === undefined) return undefined;
-    const record = decodeCronRecord(found.value);
-    if (record !== undefined) return record;
-    throw new InvalidArgumentError(
-      `the key ${cronPrefix}${this.#name} is not a cron record; delete it to reset the job`,
-    );
+  #read(): PreparedRequest<'get'> {
+    const key = this.#key;
+    return {
+      type: 'get',
+      encode: protoRequest({ get: { key } }),
+      kind: 'read',
+      scope: key,
+      attemptMs: this.#attemptMs,
+    };
+  }
+
+  #set(record: CronRecord): { key: Uint8Array; value: Uint8Array; ttlMs: number | null } {
+    return { key: this.#key, value: encodeRecord(record), ttlMs: record.removed === true ? removedTtlMs : null };
+  }
+
+  #see(found: KvValue | undefined): Loaded {
+    const stored = found && decodeCronRecord(found.value);
+    if (found !== undefined && stored === undefined) {
+      const key = cronPrefix + this.#job.settings.name;
+      throw new InvalidArgumentError(`the key ${key} is not a cron record; delete it to reset the job`);
+    }
+    return { stored, record: this.#job.see(stored) };
   }
 }

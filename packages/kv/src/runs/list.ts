@@ -12,9 +12,9 @@ export interface RecordListing<Value> {
   readonly more: boolean;
 }
 
-/** Lists at most `limit` cron jobs. */
+/** Lists at most `limit` cron jobs, without those that were removed. */
 export function listCronJobs(read: PageReader, limit: number): Promise<RecordListing<CronRecord>> {
-  return list(read, cronPrefix, limit, decodeCronRecord);
+  return list(read, cronPrefix, limit, decodeCronRecord, ({ removed }) => removed !== true);
 }
 
 /** Lists at most `limit` runs of `once`. A name appears twice if it has both a failed run and a later one. */
@@ -29,13 +29,16 @@ async function list<Value>(
   prefix: string,
   limit: number,
   decode: (value: Uint8Array) => Value | undefined,
+  isListed: (record: Value) => boolean = () => true,
 ): Promise<RecordListing<Value>> {
   const items: { name: string; record: Value | undefined }[] = [];
   const decoder = new TextDecoder();
   for (let after: Uint8Array = new Uint8Array(0); ;) {
     const page = await read(new TextEncoder().encode(prefix), after, Math.min(limit - items.length, 1000));
     for (const { key, value } of page.items) {
-      items.push({ name: decoder.decode(key.subarray(prefix.length)), record: decode(value) });
+      const record = decode(value);
+      const name = decoder.decode(key.subarray(prefix.length));
+      if (record === undefined || isListed(record)) items.push({ name, record });
       after = key;
     }
     if (!page.more || page.items.length === 0 || items.length >= limit) return { items, more: page.more };

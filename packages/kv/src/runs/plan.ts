@@ -74,9 +74,46 @@ export function claim(claimed: readonly Span[], time: number, schedule: Schedule
   const before = spans[at];
   if (before !== undefined && time - (schedule.next(before[1]) ?? time) <= maxSkewMs) spans[at] = [before[0], time];
   else spans.splice(at + 1, 0, [time, time]);
+  return limited(spans, time);
+}
+
+function limited(spans: Span[], time: number): Span[] {
   if (spans.length <= maxSpans) return spans;
   // Close the gap that is least likely to contain the true time: the one that is shortest for its age.
   const weights = spans.slice(1).map(([from], index) => (from - spans[index]![1]) / (Math.abs(time - from) + 1));
   const least = weights.indexOf(Math.min(...weights));
-  return spans.toSpliced(least, 2, [spans[least]![0], spans[least + 1]![1]]);
+  return limited(spans.toSpliced(least, 2, [spans[least]![0], spans[least + 1]![1]]), time);
+}
+
+function covers(claimed: readonly Span[], from: number, to: number = from): boolean {
+  return claimed.some((span) => span[0] <= from && to <= span[1]);
+}
+
+function hasFinished({ claimed, running }: CronRecord, time: number): boolean {
+  return covers(claimed, time) && !running.some(({ scheduledAt }) => scheduledAt === time);
+}
+
+/**
+ * Adds what an instance remembers to a record that was deleted, or went back to an earlier state with its cluster. A
+ * claimed time stays claimed and a finished run stays finished, so the order of the two records does not matter.
+ * Returns `stored` itself if it lacks nothing.
+ */
+export function restore(stored: CronRecord | undefined, known: CronRecord): CronRecord {
+  if (stored === undefined) return { ...known, totals: { completed: 0, failed: 0, interrupted: 0 } };
+  const lost = known.claimed.filter(([from, to]) => !covers(stored.claimed, from, to));
+  const unfinished = stored.running.filter(({ scheduledAt }) => !hasFinished(known, scheduledAt));
+  if (lost.length === 0 && unfinished.length === stored.running.length) return stored;
+  const spans: Span[] = [];
+  for (const [from, to] of [...stored.claimed, ...lost].toSorted((a, b) => a[0] - b[0])) {
+    const last = spans.at(-1);
+    if (last !== undefined && from <= last[1]) spans[spans.length - 1] = [last[0], Math.max(last[1], to)];
+    else spans.push([from, to]);
+  }
+  const forgotten = known.running.filter(({ scheduledAt }) => !covers(stored.claimed, scheduledAt));
+  return {
+    ...stored,
+    claimed: limited(spans, spans.at(-1)![1]),
+    running: [...unfinished, ...forgotten],
+    nextAt: stored.nextAt !== undefined && covers(spans, stored.nextAt) ? known.nextAt : stored.nextAt,
+  };
 }

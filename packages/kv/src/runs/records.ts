@@ -4,6 +4,12 @@
 /** Precedes a cron job's name in its lock and in its key. */
 export const cronPrefix = '__cron/';
 
+/** Precedes a cron job's name in the key that exists while an instance works on it. As long as {@link cronPrefix}. */
+export const markerPrefix = '__cron:';
+
+/** How long the record of a removed cron job is kept. */
+export const removedTtlMs: number = 7 * 24 * 3_600_000;
+
 /** Precedes a name in the lock and the key of `once`. Changing it would run every remembered job again. */
 export const oncePrefix = '__once/';
 
@@ -54,6 +60,10 @@ export interface CronRecord {
   readonly recent: readonly CronAttempt[];
   /** All attempts since the record was created, by outcome. */
   readonly totals: Readonly<Record<RunOutcome, number>>;
+  /** The latest skip: the scheduled times from the first number up to, but not including, the second did not run. */
+  readonly skipped?: readonly [from: number, until: number] | undefined;
+  /** No run starts, and listings leave the job out, until an instance registers it again. */
+  readonly removed?: true | undefined;
 }
 
 /** Only `outcome` is known for a run that an older client recorded. */
@@ -136,19 +146,22 @@ const start = {
   startedAt: isNumber,
   skippedFrom: optional(isNumber),
 };
+const isPair: Check = (value) => Array.isArray(value) && value.length === 2 && value.every(isNumber);
 const end = { durationMs: optional(isNumber), error: optional(isText) };
 
 const isCronRecord = shape({
   pattern: isText,
   timezone: isText,
   since: isNumber,
-  claimed: listOf((span) => Array.isArray(span) && span.length === 2 && span.every(isNumber)),
+  claimed: listOf(isPair),
   nextAt: optional(isNumber),
   running: listOf(
     shape({ ...start, state: oneOf('running', 'stopping', 'waiting'), failures: isNumber, crashes: isNumber }),
   ),
   recent: listOf(shape({ ...start, ...end, outcome: oneOf('completed', 'failed', 'interrupted') })),
   totals: shape({ completed: isNumber, failed: isNumber, interrupted: isNumber }),
+  skipped: optional(isPair),
+  removed: optional(oneOf(true)),
 });
 
 const isOnceRecord = shape({

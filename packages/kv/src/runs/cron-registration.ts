@@ -1,0 +1,143 @@
+import type { JobContext, LogIndex } from '@raft/core';
+import type { Dispatcher } from '@raft/service/internal';
+import type { LockRequest } from '../client/lock-queue.js';
+import { errorReporter } from '../client/report-errors.js';
+import type { Due } from '../due-queue.js';
+import type { KeyValueResponse } from '../wire/response.js';
+import { hasSchedule, lateMs, plan, restore, type Schedule, type Viewpoint } from './plan.js';
+import type { CronRecord, CronRun } from './records.js';
+
+export type ClientSettings = Dispatcher<KeyValueResponse>['options'];
+
+/** The validated arguments of `cron`. */
+export interface CronSettings {
+  readonly name: string;
+  readonly schedule: Schedule;
+  readonly job: (context: JobContext & { readonly scheduledAt: Date; readonly attempt: number }) => unknown;
+  readonly request: LockRequest;
+  readonly ifInterrupted: 'retry' | 'skip';
+  readonly retries: number;
+  readonly overlap: boolean;
+  readonly catchUp: boolean;
+  readonly onError: ((error: unknown) => void) | undefined;
+}
+
+/** An attempt that returned or threw without being interrupted. */
+export interface Ending {
+  readonly run: CronRun;
+  readonly durationMs: number;
+  readonly thrown: { readonly error: unknown } | undefined;
+  isReported?: boolean;
+}
+
+export function wallNow({ clock }: ClientSettings): number {
+  return Math.floor(clock.wallNow?.() ?? clock.now());
+}
+
+export function timeText(time: number): string {
+  return new Date(time).toISOString();
+}
+
+const none: readonly never[] = [];
+
+/** What one instance knows about one cron job. An idle job consists of nothing else, so this must stay small. */
+export class Registration implements Due {
+  readonly settings: CronSettings;
+  /** Outlives a lost lock, so that this instance never takes over an attempt that it has finished. */
+  readonly unrecorded: Set<Ending> = new Set();
+  /** The revision at which this instance last read or wrote the record. Earlier changes are old news. */
+  revision: LogIndex = 0;
+  /** The revision of this instance's latest write, as long as nobody else has written since. Otherwise 0. */
+  savedRevision: LogIndex = 0;
+  /** Whether the job's marker says that an instance is working on it. */
+  isLocked = false;
+  /** Whether this instance has seen the job active. Until then, a removal predates the registration and is undone. */
+  isConfirmed = false;
+  /** Consecutive failures to schedule the job. */
+  failures = 0;
+  dueAt = 0;
+  position = -1;
+  readonly #client: ClientSettings;
+  #registeredAt: number;
+  /** The latest record, without its past attempts. */
+  #known: CronRecord | undefined;
+  /** Whether the stored record is missing or lacks something that this instance remembers. */
+  #needsRepair = false;
+  /** Whether the record has had this instance's pattern. Two patterns must not keep replacing each other. */
+  #isAnnounced = false;
+
+  constructor(settings: CronSettings, client: ClientSettings) {
+    this.settings = settings;
+    this.#client = client;
+    this.#registeredAt = wallNow(client);
+  }
+
+  get isRemoved(): boolean {
+    return this.isConfirmed && this.#known?.removed === true;
+  }
+
+  view(): Viewpoint {
+    const now = wallNow(this.#client);
+    // The clock may have been ahead when the job was registered.
+    this.#registeredAt = Math.min(this.#registeredAt, now);
+    const { schedule, catchUp } = this.settings;
+    return { schedule, catchUp, now, registeredAt: this.#registeredAt };
+  }
+
+  /** Takes note of a committed record. Returns it, with whatever it has lost since this instance last saw it. */
+  see(stored: CronRecord | undefined): CronRecord | undefined {
+    const before = this.#known;
+    const wasRemoved = this.isRemoved;
+    const record = before === undefined ? stored : restore(stored, before);
+    this.#needsRepair = record !== stored;
+    if (record === undefined) return undefined;
+    this.#known = { ...record, recent: none };
+    this.isConfirmed ||= record.removed !== true;
+    this.#isAnnounced ||= hasSchedule(record, this.settings.schedule);
+    if (this.isRemoved && !wasRemoved) {
+      this.warn('job_removed', 'was removed, so it does not run until an instance registers it again');
+    } else if (wasRemoved && !this.isRemoved) {
+      // The times at which the job did not exist are not made up.
+      this.#registeredAt = wallNow(this.#client);
+    } else if (before !== undefined && !this.isRemoved) {
+      this.#warnIfOvertaken(before, record);
+    }
+    return record;
+  }
+
+  /** A run of another pattern covers all earlier times, and its instance cannot know that one of ours was among them. */
+  #warnIfOvertaken(before: CronRecord, after: CronRecord): void {
+    if (hasSchedule(after, this.settings.schedule)) return;
+    const view = this.view();
+    const { due } = plan(before, view);
+    if (due === undefined || plan(after, view).due !== undefined) return;
+    if ([...after.running, ...after.recent].some(({ scheduledAt }) => scheduledAt === due)) return;
+    this.warn('job_skipped', `skipped the run at ${timeText(due)}: another instance ran a later time of its pattern`);
+  }
+
+  /** Whether the record shows operators the wrong pattern or next time. */
+  isOutdated({ nextAt = Infinity }: CronRecord, now: number): boolean {
+    // A time of another pattern that has just come is left to its instances, until it counts as missed.
+    return nextAt < now - lateMs || (!this.#isAnnounced && nextAt > now);
+  }
+
+  /** When this instance should take the job's lock, if the record does not change. Infinity if only a change matters. */
+  workAt(): number {
+    const record = this.#known;
+    if (this.isLocked || this.isRemoved) return Infinity;
+    const view = this.view();
+    if (record === undefined || !this.isConfirmed || this.#needsRepair || record.running.length > 0) return view.now;
+    const { due, nextAt = Infinity } = plan(record, view);
+    if (due !== undefined || this.isOutdated(record, view.now)) return view.now;
+    return Math.min(nextAt, (record.nextAt ?? Infinity) + lateMs + 1);
+  }
+
+  report(what: string, error: unknown): void {
+    const { name, onError } = this.settings;
+    errorReporter(onError, this.#client.logger, `cron job "${name}" ${what}`, 'job_failed')(error);
+  }
+
+  warn(event: string, what: string): void {
+    this.#client.logger('warn', `cron job "${this.settings.name}" ${what}`, { event });
+  }
+}
