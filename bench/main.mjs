@@ -25,6 +25,7 @@ const benchmarks = {
   coordination: 'lock handoffs, transactions, key expiry and live leases, compared with etcd and Redis',
   etcd: 'writes and reads through --etcd-listen, compared with etcd under the same load generator',
   embedded: 'latency, lock handoffs and start-up of joinCluster, on the leader and on followers',
+  cron: 'memory, log entries and start delay of up to 10,000 cron jobs',
   thread: 'a blocked event loop with thread: true, and the cost of that option',
   members: 'join time, CPU time and write latency of a discovered cluster as it grows',
   memory: 'peak memory and event-loop pauses with many keys, large values and churn',

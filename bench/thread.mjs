@@ -1,9 +1,9 @@
-import { on } from 'node:events';
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { count, someOf } from './harness/flags.mjs';
-import { freeAddresses, kill, residentMiB, start, waitFor, workerProgram } from './harness/processes.mjs';
+import { startWorker } from './harness/instances.mjs';
+import { freeAddresses, kill, residentMiB, waitFor } from './harness/processes.mjs';
 import { median } from './harness/report.mjs';
 
 /** @import { Commands } from './workers/blocking-instance.mjs' */
@@ -53,24 +53,8 @@ export async function run(values, directory) {
   return { results: [...blocks, ...costs], tables: [blocks, costs].filter((rows) => rows.length > 0), failures };
 }
 
-/** @param {object} options */
-async function startInstance(options) {
-  const args = [workerProgram('blocking-instance'), JSON.stringify(options)];
-  const child = start(process.execPath, args, ['ignore', 'ignore', 'inherit', 'ipc']);
-  let lastId = 0;
-  const response = async (/** @type {number} */ id) => {
-    for await (const [message] of on(child, 'message', { close: ['exit'] }))
-      if (message.id === id) return message.result;
-    throw new Error('an instance has exited');
-  };
-  await response(0);
-  /** @type {<Name extends keyof Commands>(name: Name, ...args: Parameters<Commands[Name]>) => Promise<Awaited<ReturnType<Commands[Name]>>>} */
-  const call = (name, ...[argument]) => {
-    child.send({ id: ++lastId, name, argument });
-    return response(lastId);
-  };
-  return { child, options, call };
-}
+/** @type {(options: object) => ReturnType<typeof startWorker<Commands>>} */
+const startInstance = (options) => startWorker('blocking-instance', options);
 
 /**
  * Returns the leader, followed by the followers.

@@ -1,5 +1,6 @@
 // An application that blocks its event loop when its parent says so:   node blocking-instance.mjs OPTIONS-JSON
 import { setTimeout as sleep } from 'node:timers/promises';
+import { serve } from '../harness/instances.mjs';
 import { now } from '../harness/processes.mjs';
 
 const startedAt = now();
@@ -12,7 +13,6 @@ const cluster = await joinCluster({
     void (fields?.event === 'role' && state.roleChanges++),
 });
 const { kv } = cluster;
-process.on('disconnect', () => process.exit());
 
 /** @param {number} ms */
 function compute(ms) {
@@ -75,7 +75,4 @@ const commands = {
 };
 
 /** @typedef {typeof commands} Commands */
-process.on('message', (/** @type {{ id: number, name: keyof Commands, argument: never }} */ { id, name, argument }) => {
-  void Promise.resolve(commands[name](argument)).then((result) => process.send?.({ id, result }));
-});
-process.send?.({ id: 0 });
+serve(commands);

@@ -1,76 +1,10 @@
-// Runs the cron engine with real patterns on real nodes, in virtual time.
 import { describe, expect, it, onTestFinished } from 'vitest';
-import {
-  type CronContext,
-  type CronOptions,
-  decodeCronRecord,
-  listOnceRuns,
-  startCron,
-} from '../../kv/src/internal.js';
-import { virtualClock } from '../../kv/test/support/clock.js';
+import { decodeCronRecord, listOnceRuns } from '../../kv/src/internal.js';
 import { watch } from '../../kv/test/support/outcome.js';
-import { type VirtualCluster, virtualCluster } from '../../kv/test/support/virtual-cluster.js';
 import { parseSchedule } from '../src/schedule.js';
 import { connectCluster, joinCluster } from '../src/index.js';
+import { everySecond, hang, hourMs, noon, scene } from './cron-scene.js';
 import { aborted, clusterToken, freePeers, start, temporaryDirectory } from './support.js';
-
-const noon = Date.parse('2030-01-01T12:00:00Z');
-const everySecond = '* * * * * *';
-const hourMs = 3_600_000;
-
-interface InstanceOptions extends CronOptions {
-  readonly job?: (context: CronContext) => unknown;
-  readonly skewMs?: number;
-}
-
-/** The wall clock starts 500 ms after noon. Scheduled times are reported in seconds after noon. */
-async function scene() {
-  const time = virtualClock();
-  const cluster: VirtualCluster = await virtualCluster(time);
-  let offsetMs = noon + 500 - time.now();
-  const starts: string[] = [];
-  const errors: string[] = [];
-  const reader = cluster.connect().client;
-
-  function instance(owner: string, pattern: string, { job, skewMs = 0, ...options }: InstanceOptions = {}) {
-    const skew = { ms: skewMs };
-    const connection = cluster.connect({
-      owner,
-      clock: {
-        now: () => time.now(),
-        wallNow: () => time.now() + offsetMs + skew.ms,
-        setTimer: (at, task) => time.setTimer(at, task),
-        defer: (task) => void time.setTimer(time.now(), task),
-      },
-    });
-    const { stop } = startCron(connection.client, {
-      name: 'job',
-      schedule: (timezone) => parseSchedule(pattern, timezone),
-      job(context) {
-        starts.push(`${owner}@${(context.scheduledAt.getTime() - noon) / 1000}`);
-        return job?.(context);
-      },
-      options: { ttlMs: 2000, onError: (error) => errors.push(String(error)), ...options },
-      graceMs: 1000,
-    });
-    return { connection, skew, stop, crash: () => connection.client.close() };
-  }
-
-  return {
-    cluster,
-    starts,
-    errors,
-    reader,
-    instance,
-    advance: (ms: number) => cluster.advance(ms),
-    jump: (ms: number) => void (offsetMs += ms),
-    sleep: (ms: number) => new Promise<void>((resolve) => void time.setTimer(time.now() + ms, resolve)),
-    times: () => starts.map((text) => Number(text.split('@')[1])),
-    record: async () => decodeCronRecord((await cluster.run(reader.get('__cron/job')))!.value)!,
-  };
-}
-
-const hang = ({ signal }: CronContext): Promise<void> => aborted(signal);
 
 describe('cron', () => {
   it('runs each time once on 30 skewed instances, with two writes per run and a bounded record', async () => {

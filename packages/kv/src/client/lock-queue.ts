@@ -24,6 +24,8 @@ export interface Conditions {
   readonly ifFree?: boolean;
   /** Runs before each attempt to join the queue, as part of the wait, and gives up if it resolves with true. */
   readonly unless?: (options: CallOptions) => Promise<boolean>;
+  /** Called when the call has joined the queue and has to wait. */
+  readonly onQueued?: () => void;
 }
 
 interface WaitOptions extends GrantOptions {
@@ -61,7 +63,8 @@ export class LockQueue {
   }
 
   /** Resolves with a lease that holds the lock and needs a {@link release}, or with undefined if a condition ended the call. */
-  async acquire(request: LockRequest, { ifFree = false, unless }: Conditions = {}): Promise<HeldLease | undefined> {
+  async acquire(request: LockRequest, conditions: Conditions = {}): Promise<HeldLease | undefined> {
+    const { unless } = conditions;
     const { clock, backoffMs, logger } = this.#dispatcher.options;
     const { timeoutMs } = request;
     const waiting = new LinkedController(request.signal, this.#closing);
@@ -95,7 +98,7 @@ export class LockQueue {
             if (await unless(options)) return undefined;
             isAdmitted = true;
           }
-          return await this.#queue(request, ifFree, this.#grantOptions(options, noteFailure), noteDelay);
+          return await this.#queue(request, conditions, this.#grantOptions(options, noteFailure), noteDelay);
         } catch (error) {
           if (waiting.signal.aborted) throw timeout ?? abortedError(waiting.signal);
           if (!(error instanceof RaftError)) throw error;
@@ -137,7 +140,7 @@ export class LockQueue {
   /** Joins the queue once, and leaves it again on any failure. */
   async #queue(
     request: LockRequest,
-    ifFree: boolean,
+    { ifFree = false, onQueued }: Conditions,
     options: WaitOptions,
     noteDelay: (delayMs: number) => void,
   ): Promise<HeldLease | undefined> {
@@ -154,6 +157,7 @@ export class LockQueue {
     }
     const waiting = holdsLock ? undefined : this.#batcher.send(request, signal, () => this.#waitForLock(lease, signal));
     this.#batcher.joined(lock);
+    if (!holdsLock) onQueued?.();
     try {
       await waiting;
       if (!lease.isHeld()) throw lease.endReason!;

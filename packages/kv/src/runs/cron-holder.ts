@@ -8,7 +8,7 @@ import type { KeyValueResponse } from '../wire/response.js';
 import { type Ending, type Registration, timeText } from './cron-registration.js';
 import type { CronStore, Loaded } from './cron-store.js';
 import { JobWatch } from './job-watch.js';
-import { claim, hasSchedule, patternStart, plan, type Viewpoint } from './plan.js';
+import { claim, hasSchedule, newRecord, patternStart, plan } from './plan.js';
 import { type CronAttempt, type CronRecord, type CronRun, errorText } from './records.js';
 
 /** One visit to a job on one instance. */
@@ -323,12 +323,6 @@ export class CronHolder {
       totals: { ...totals, [end.outcome]: totals[end.outcome] + 1 },
     };
   }
-}
-
-function newRecord({ schedule, registeredAt: since }: Viewpoint): CronRecord {
-  const { pattern, timezone } = schedule;
-  const totals = { completed: 0, failed: 0, interrupted: 0 };
-  return { pattern, timezone, since, claimed: [], nextAt: schedule.next(since), running: [], recent: [], totals };
 }
 
 /** A new or healed cluster can reuse an attempt's number, so its owner and start time count too. */

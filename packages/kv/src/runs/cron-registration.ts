@@ -72,6 +72,10 @@ export class Registration implements Due {
     this.#registeredAt = wallNow(client);
   }
 
+  get isUnknown(): boolean {
+    return this.#known === undefined;
+  }
+
   get isRemoved(): boolean {
     return this.isConfirmed && this.#known?.removed === true;
   }

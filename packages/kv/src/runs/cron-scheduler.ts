@@ -19,6 +19,7 @@ import type { KeyValueResponse } from '../wire/response.js';
 import { CronHolder } from './cron-holder.js';
 import { type Registration, wallNow } from './cron-registration.js';
 import { CronStore } from './cron-store.js';
+import { newRecord } from './plan.js';
 import { cronPrefix, decodeCronRecord, errorText, markerPrefix } from './records.js';
 import { WriteBatcher } from './write-batcher.js';
 
@@ -28,7 +29,7 @@ const maxSleepMs = 15_000;
 const minJumpMs = 1000;
 const errorPauseMs = 1000;
 /** The number of jobs that are between their first read and their first write. It is the backpressure of a burst. */
-const maxStarting = 256;
+const maxStarting = 64;
 /** A job that waits this long for its lock no longer counts as starting. */
 const maxStartingMs = 1000;
 const maxStaggerMs = 500;
@@ -168,7 +169,8 @@ export class CronScheduler {
 
   #wake(job: Registration): void {
     const visit = this.#visits.get(job);
-    if (visit === undefined) this.#schedule(job, wallNow(this.#dispatcher.options));
+    // Rounding down makes a tie of the jobs that a loop registers, which all instances do in the same order.
+    if (visit === undefined) this.#schedule(job, Math.floor(wallNow(this.#dispatcher.options) / 10_000) * 10_000);
     else visit.changedAt = Infinity;
   }
 
@@ -260,14 +262,14 @@ export class CronScheduler {
     const isIdle = async (limits: CallOptions): Promise<boolean> => {
       visit.changedAt = 0;
       await store.peek(limits);
-      if (job.workAt() > wallNow(dispatcher.options)) return true;
-      timer ??= clock.setTimer(clock.now() + maxStartingMs, started);
-      return false;
+      if (job.isUnknown) await store.create(newRecord(job.view()), limits);
+      return job.workAt() > wallNow(dispatcher.options);
     };
+    const onQueued = (): void => void (timer ??= clock.setTimer(clock.now() + maxStartingMs, started));
     const signals = { stopping: visit.stopping.signal, aborting: visit.aborting.signal };
     const setup = { job, store, dispatcher, owner: this.#locks.owner, started, ...signals };
     try {
-      await this.#locks.runIf({ ...job.settings.request, signal: signals.stopping }, { unless: isIdle }, (_, lease) => {
+      await this.#locks.runIf({ ...job.settings.request, signal: signals.stopping }, { unless: isIdle, onQueued }, (_, lease) => {
         visit.isHolding = true;
         return new CronHolder(setup, lease).run();
       });

@@ -55,6 +55,19 @@ export class CronStore {
     this.#see(found);
   }
 
+  /** Writes the first record, unless another instance is faster. That needs no lock, because it claims no run. */
+  async create(record: CronRecord, limits: CallOptions): Promise<void> {
+    const job = this.#job;
+    const key = this.#key;
+    const body = { compare: [{ key, revision: 0 }], success: [{ set: this.#set(record) }], failure: [{ get: key }] };
+    const lifetime = { history: this.#dispatcher.history.current, ttlMs: job.settings.request.ttlMs };
+    const request = idempotentWrite('transaction', body, lifetime);
+    const { succeeded, revision, results } = await this.#dispatcher.call(request, limits, 'own');
+    if (!succeeded) return void this.#see(results[0]?.type === 'get' ? results[0].found : undefined);
+    job.revision = job.savedRevision = revision;
+    job.see(record);
+  }
+
   async load(lease: HeldLease): Promise<Loaded> {
     const request = { ...this.#read(), history: lease.history };
     const { found } = await callWhileHeld(this.#dispatcher, lease, request, lease.signal);

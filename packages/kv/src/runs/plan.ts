@@ -36,6 +36,12 @@ export const lateMs = 5000;
 
 const maxSpans = 8;
 
+export function newRecord({ schedule, registeredAt: since }: Viewpoint): CronRecord {
+  const { pattern, timezone } = schedule;
+  const totals = { completed: 0, failed: 0, interrupted: 0 };
+  return { pattern, timezone, since, claimed: [], nextAt: schedule.next(since), running: [], recent: [], totals };
+}
+
 export function hasSchedule(record: CronRecord, { pattern, timezone }: Schedule): boolean {
   return record.pattern === pattern && record.timezone === timezone;
 }
