@@ -47,15 +47,15 @@ function attemptsOf(instances: readonly Instance[], name: JobEvent['name']) {
   return attempts.toSorted((a, b) => a.at - b.at);
 }
 
-it.for(modes)('skewed processes finish runs despite kills (thread: $thread)', { timeout: 1_200_000 }, async (mode) => {
+async function deployment() {
   const [peers, directory] = await Promise.all([freePeers(3), temporaryDirectory()]);
   const instances: Instance[] = [];
   onTestFinished(async () => {
     for (const { program } of instances) program.kill('SIGKILL');
     await Promise.all(instances.map(({ program }) => program.ended));
   });
-  async function start(id: string): Promise<void> {
-    const options = { ...settings, ...mode, id, peers, directory: join(directory, id), skewMs: skewsMs[id] };
+  async function start(id: string, given: object): Promise<void> {
+    const options = { ...settings, id, peers, directory: join(directory, id), skewMs: skewsMs[id], ...given };
     const program = launch(
       process.execPath,
       [join(import.meta.dirname, 'cron-worker.mjs'), JSON.stringify(options)],
@@ -64,11 +64,50 @@ it.for(modes)('skewed processes finish runs despite kills (thread: $thread)', { 
     instances.push({ id, program, exitedAt: Infinity });
     await program.says(/^ready$/m, polling.timeout);
   }
+  return { peers, instances, start };
+}
+
+it('a deploy that retires a job, with a rollback in the middle, repeats no run', { timeout: 300_000 }, async () => {
+  const { peers, instances, start } = await deployment();
+  const old = { slowMs: 300, slowPattern: '*/2 * * * * *', skewMs: 0, closeGraceMs: 5000 };
+  const retiring = { ...old, retires: 'slow' };
+  const completes = async (name: JobEvent['name'], count: number): Promise<void> => {
+    const since = Date.now();
+    const completed = () => attemptsOf(instances, name).filter(({ at, isComplete }) => isComplete && at > since);
+    await expect.poll(() => completed().length, polling).toBeGreaterThanOrEqual(count);
+  };
+  async function replace(id: string, release: object): Promise<void> {
+    const { program } = instances.findLast((one) => one.id === id)!;
+    program.kill('SIGTERM');
+    expect((await program.ended).code).toBe(0);
+    await start(id, release);
+  }
+
+  await Promise.all(Object.keys(peers).map((id) => start(id, old)));
+  await completes('slow', 2);
+  await replace('1', retiring);
+  await replace('1', old);
+  await completes('slow', 2);
+  await replace('1', retiring);
+  const retiredAt = Date.now();
+  await completes('fast', 5);
+  for (const id of ['2', '3']) await replace(id, retiring);
+  await completes('fast', 3);
+
+  for (const name of ['slow', 'fast'] as const) {
+    const times = attemptsOf(instances, name).map(({ time }) => time);
+    expect(times).toEqual([...new Set(times)]);
+  }
+  expect(attemptsOf(instances, 'slow').filter(({ time }) => time > retiredAt)).toEqual([]);
+});
+
+it.for(modes)('skewed processes finish runs despite kills (thread: $thread)', { timeout: 1_200_000 }, async (mode) => {
+  const { peers, instances, start } = await deployment();
   const runningSlow = () => attemptsOf(instances, 'slow').find(({ endedAt }) => endedAt === Infinity);
   const completedSince = (name: JobEvent['name'], since: number) =>
     attemptsOf(instances, name).find(({ at, isComplete }) => isComplete && at > since);
 
-  await Promise.all(Object.keys(peers).map(start));
+  await Promise.all(Object.keys(peers).map((id) => start(id, mode)));
   for (const round of rounds) {
     for (const signal of round.split(' ') as NodeJS.Signals[]) {
       let victim: Instance | undefined;
@@ -77,7 +116,7 @@ it.for(modes)('skewed processes finish runs despite kills (thread: $thread)', { 
       const { code } = await victim!.program.ended;
       victim!.exitedAt = Date.now();
       expect(code).toBe(signal === 'SIGTERM' ? 0 : signal);
-      await start(victim!.id);
+      await start(victim!.id, mode);
     }
     const since = Date.now();
     const lastFault = Math.max(...instances.map(({ exitedAt }) => exitedAt).filter(Number.isFinite));

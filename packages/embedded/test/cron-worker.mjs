@@ -2,7 +2,7 @@
 import { writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const { skewMs, slowMs, slowPattern, ttlMs, ...options } = JSON.parse(process.argv[2] ?? '');
+const { skewMs, slowMs, slowPattern, ttlMs, retires, ...options } = JSON.parse(process.argv[2] ?? '');
 const trueNow = Date.now;
 // A bound function looks native, so the library does not take it for a fake timer and bypass it.
 Date.now = ((/** @type {number} */ ms) => trueNow() + ms).bind(undefined, skewMs);
@@ -23,7 +23,8 @@ for (const [name, pattern, durationMs] of [
     print('start');
     print(await sleep(durationMs, 'end', { signal }).catch(() => 'abort'));
   };
-  cluster.cron(name, pattern, job, { ttlMs });
+  const handle = cluster.cron(name, pattern, job, { ttlMs });
+  if (name === retires) await handle.remove();
 }
 await cluster.ready();
 console.error('ready');

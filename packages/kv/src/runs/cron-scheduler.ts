@@ -269,10 +269,14 @@ export class CronScheduler {
     const signals = { stopping: visit.stopping.signal, aborting: visit.aborting.signal };
     const setup = { job, store, dispatcher, owner: this.#locks.owner, started, ...signals };
     try {
-      await this.#locks.runIf({ ...job.settings.request, signal: signals.stopping }, { unless: isIdle, onQueued }, (_, lease) => {
-        visit.isHolding = true;
-        return new CronHolder(setup, lease).run();
-      });
+      await this.#locks.runIf(
+        { ...job.settings.request, signal: signals.stopping },
+        { unless: isIdle, onQueued },
+        (_, lease) => {
+          visit.isHolding = true;
+          return new CronHolder(setup, lease).run();
+        },
+      );
     } finally {
       // The marker is this instance's own, and ends with its lease.
       if (visit.isHolding) job.isLocked = false;
