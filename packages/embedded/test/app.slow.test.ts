@@ -160,7 +160,9 @@ describe('joinCluster({ stateMachine })', () => {
   it('refuses to start without a command that is in the log', async () => {
     const member = { ...quiet, directory: await temporaryDirectory() };
     const cluster = await joinCluster({ ...member, stateMachine: bank });
-    await cluster.app.propose(['close', 'ada'], patient).finally(cluster.close);
+    onTestFinished(cluster.close);
+    await cluster.app.propose(['close', 'ada'], patient);
+    await cluster.close();
     const stateMachine = defineStateMachine({ initial: {}, commands: { deposit: () => 0 }, queries: {} });
     await expect(start({ ...member, stateMachine })).rejects.toThrow('start a version that defines close');
   });

@@ -17,6 +17,8 @@ function proposed(count: number) {
     ...limits,
     minResponseTimeoutMs: 500,
     forward: true,
+    self: '1',
+    commandNames: undefined,
     isDiskFull: () => false,
     noLeader: () => undefined,
     notLeader() {

@@ -18,7 +18,7 @@ const isRecorded = ({ configuration, id, options }: RaftState): boolean =>
  * Whether this follower has just applied what was committed when it first heard from its leader. It reports no earlier:
  * a node that lacks a command in those entries is about to stop, and its record would block that command for the others.
  */
-export function hasJustCaughtUp({ appliedIndex, follower }: RaftState): boolean {
+function hasJustCaughtUp({ appliedIndex, follower }: RaftState): boolean {
   return (
     follower?.firstCommit !== undefined && follower.caughtUpAt === undefined && appliedIndex >= follower.firstCommit
   );

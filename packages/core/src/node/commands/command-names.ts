@@ -11,7 +11,7 @@ export interface CommandNames {
 }
 
 export function commandNamesOf(machine: object | undefined): CommandNames | undefined {
-  return (machine as { [COMMAND_NAMES]?: CommandNames } | undefined)?.[COMMAND_NAMES];
+  return Reflect.get(Object(machine), COMMAND_NAMES) as CommandNames | undefined;
 }
 
 /** The format of a member's record in {@link Configuration.commandNames}. */
