@@ -59,10 +59,12 @@ async function measure(count, directory) {
   const [{ term }] = await states();
   const emptyBytes = await heapBytes();
   // This leaves time to create the records, and then to watch the idle instances.
-  const dueAt = new Date(Date.now() + 5000 + 3 * count + idleMs);
+  const dueAt = new Date(Date.now() + 7000 + 3 * count + idleMs);
   const pattern = `${dueAt.getUTCSeconds()} ${dueAt.getUTCMinutes()} * * * *`;
   await Promise.all(all.map(({ call }) => call('register', { count, pattern })));
   const idleIndex = await quiet();
+  // The instances that did not create a record may still be reading it.
+  await sleep(Math.max(0, dueAt.getTime() - idleMs - 3000 - Date.now()));
   const kbPerJob = ((await heapBytes()) - emptyBytes) / count / 1000;
   const cpuBefore = cpu();
   await sleep(idleMs);

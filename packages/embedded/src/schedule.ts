@@ -26,7 +26,7 @@ class Cache<Value> {
 
 const zones = new Cache<string>(1024);
 /** An evicted schedule keeps working for its jobs. Later jobs just do not share it. */
-const schedules = new Cache<Schedule>(1024);
+const schedules = new Cache<Schedule>(20_000);
 /** Each instance has a table of 10,000 years, about 98 KB, so a schedule only borrows one and parses again if needed. */
 const croners = new Cache<Croner>(16);
 

@@ -32,7 +32,8 @@ const errorPauseMs = 1000;
 const maxStarting = 64;
 /** A job that waits this long for its lock no longer counts as starting. */
 const maxStartingMs = 1000;
-const maxStaggerMs = 500;
+/** How long an instance leaves a job to the one that ran it last, which needs longer if many jobs are due together. */
+const staggerMs = { min: 500, perJob: 15, max: 2000 };
 
 interface Visit {
   /** No attempt starts after this has aborted. */
@@ -176,9 +177,13 @@ export class CronScheduler {
 
   /** The instance that wrote the record last goes first. The others usually see its claim before their turn comes. */
   #plan(job: Registration): void {
-    const { random } = this.#dispatcher.options;
-    const staggerMs = Math.min(maxStaggerMs, job.settings.request.ttlMs / 4) * (0.2 + 0.8 * random());
-    this.#schedule(job, job.workAt() + (job.savedRevision === 0 ? Math.floor(staggerMs) : 0));
+    const at = job.workAt();
+    if (job.savedRevision !== 0 || at === Infinity) return this.#schedule(job, at);
+    const { request, schedule } = job.settings;
+    const wantedMs = Math.min(staggerMs.min + staggerMs.perJob * this.#size, staggerMs.max, request.ttlMs / 4);
+    // A frequent job must not miss a time because its last instance is gone.
+    const maxMs = Math.min(wantedMs, ((schedule.next(at) ?? Infinity) - at) / 2);
+    this.#schedule(job, at + Math.floor(maxMs * (0.25 + 0.75 * this.#dispatcher.options.random())));
   }
 
   #schedule(job: Registration, at: number): void {
