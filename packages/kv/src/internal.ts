@@ -6,7 +6,7 @@ export { totalMemoryBytes } from './state-machine/memory.js';
 export { extendedKvService } from './server/service.js';
 export { listCronJobs, listOnceRuns } from './runs/list.js';
 export type { PageReader } from './runs/list.js';
-export { cronPrefix, decodeCronRecord } from './runs/records.js';
+export { cronPrefix, decodeCronRecord, markerPrefix } from './runs/records.js';
 export type { CronRecord, OnceRecord } from './runs/records.js';
 export { resolveOwner } from './client/lease-owner.js';
 export { clientParts } from './client/parts.js';

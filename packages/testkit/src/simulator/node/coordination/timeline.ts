@@ -1,5 +1,5 @@
 import type { Applied, LogIndex, Term } from '@raft/core';
-import { cronPrefix } from '@raft/kv/internal';
+import { cronPrefix, markerPrefix } from '@raft/kv/internal';
 import type { StoreAnswer, StoreQuery, StoreResult } from '@raft/kv/internal';
 import { decodeMessage, kvV1 } from '@raft/proto';
 import { must } from '../../shared/violation.js';
@@ -137,7 +137,7 @@ export class Timeline {
   }
 
   #checkState(member: NodeMember): void {
-    const items = [cronPrefix, ONCE_PREFIX, PREFIX].flatMap(
+    const items = [cronPrefix, markerPrefix, ONCE_PREFIX, PREFIX].flatMap(
       (prefix) => (query(member, { type: 'list', prefix: bytesOf(prefix) }) as StoreAnswer & { type: 'list' }).items,
     );
     const { leases } = query(member, { type: 'listLeases', after: 0 }) as StoreAnswer & { type: 'listLeases' };
