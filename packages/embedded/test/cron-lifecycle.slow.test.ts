@@ -61,6 +61,16 @@ describe('removing a cron job', () => {
     expect([times(), await listed()]).toEqual([[1, 2, 6, 7], 1]);
   });
 
+  it('can be awaited by the job itself', async () => {
+    const { cluster, instance, advance, times, record } = await scene();
+    const job = (): Promise<void> => handle.remove();
+    const handle = instance('a', everySecond, { job });
+    await advance(1000);
+    expect(await record()).toMatchObject({ removed: true, running: [], totals: { completed: 1 } });
+    await advance(2000);
+    expect([times(), await cluster.leases()]).toEqual([[1], []]);
+  });
+
   it('lets a run on another instance finish, and remembers it after a rollback', async () => {
     const { cluster, instance, advance, times, record, sleep } = await scene();
     const old = instance('old', daily, { job: () => sleep(1000) });

@@ -42,7 +42,7 @@ export interface CronJob {
   readonly stop: () => Promise<void>;
   /**
    * Retires the job: stops it here like `stop`, and then on all other instances, until one of them registers it again.
-   * Rejects like a write if the cluster is unavailable.
+   * Does not wait for a run in progress, so the job may await it. Rejects like a write if the cluster is unavailable.
    */
   readonly remove: () => Promise<void>;
 }
@@ -93,7 +93,9 @@ export function startCron(kv: KvClient, { name, job, options, graceMs, ...defini
   return {
     stop: () => scheduler.stop(registration, graceMs),
     async remove() {
-      await scheduler.stop(registration, graceMs);
+      const stopped = scheduler.stop(registration, graceMs);
+      // A registration that is still being written would undo the removal. No run can have started before that write.
+      if (!registration.isConfirmed) await stopped;
       await removeCronJob(kv, request.lock);
     },
   };
