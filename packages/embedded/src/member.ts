@@ -74,7 +74,7 @@ export async function startLocalMember(options: LoadedOptions, resolved: Resolve
   }).catch((error: unknown) => explainStartError(error, options));
 
   const { node, handover } = member;
-  warnOfIgnoredOptions(options, clusterId, logger);
+  warnOfIgnoredOptions(options, resolved, clusterId);
   if (node.status().lastIndex === 0) warnOfWaitingToJoin(resolved, member.logger);
   // Unlike a server, an application neither waits for its peers nor exits because of them.
   void member.otherCluster.then((message) => message && logger('error', message, { event: 'other_cluster' }));

@@ -42,11 +42,16 @@ const networkOptions = [
 ] as const;
 
 /** These are not errors, so that the same call works where a variable turns off `discover` or `thread`. */
-export function warnOfIgnoredOptions(options: JoinOptions, clusterId: string, logger: Logger): void {
+export function warnOfIgnoredOptions(
+  options: JoinOptions,
+  { members, logger }: ResolvedOptions,
+  clusterId: string,
+): void {
   const warn = (names: readonly string[], reason: string): void =>
     logger('warn', `ignoring ${names.join(', ')}: ${reason}`, { event: 'option_ignored', names });
   if (options.maxBlockedMs !== undefined && options.thread !== true) warn(['maxBlockedMs'], 'thread is not true');
-  if (options.peers !== undefined || options.discover !== undefined) return;
+  // A worker thread gets `discover` only as part of `members`.
+  if (members !== undefined) return;
   const unused = networkOptions.filter((name) => options[name] !== undefined && options[name] !== false);
   if (unused.length > 0) warn(unused, 'without peers or discover, this instance is a cluster of one and opens no port');
   if (options.clusterId !== undefined && options.clusterId !== clusterId) {

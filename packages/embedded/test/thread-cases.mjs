@@ -81,6 +81,7 @@ const cases = {
     };
     const all = await Promise.all(addresses.map((listen) => start({ ...options, listen })));
     await Promise.all(all.map(({ ready }) => ready()));
+    assert.equal(all[0].events.includes('option_ignored'), false);
     const leads = ({ runs }) => runs.at(-1)?.isHeld() === true;
     let leader;
     await until(() => (leader = all.find(leads)));
