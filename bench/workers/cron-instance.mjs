@@ -6,9 +6,12 @@ import { serve } from '../harness/instances.mjs';
 const warnings = [];
 /** @type {{ job: number, delayMs: number }[]} */
 const starts = [];
-/** @type {import('@raft/embedded').Cluster} */
+/** @type {{ id: string, peers: Record<string, string>, directory: string }} */
+const { id, peers, directory } = JSON.parse(process.argv[2]);
 const cluster = await joinCluster({
-  ...JSON.parse(process.argv[2]),
+  id,
+  peers,
+  directory,
   logger(/** @type {string} */ level, /** @type {string} */ message) {
     if (level === 'warn' || level === 'error') warnings.push(message);
   },

@@ -212,7 +212,7 @@ describe('locks and jobs', () => {
 
   it('shows skipped runs, and removes a cron job', async () => {
     onTestFinished(async () => void (await kv.deletePrefix('__cron/')));
-    const record = JSON.parse(String(cronRecord(['completed'], -125_000))) as object;
+    const record = JSON.parse(cronRecord(['completed'], -125_000)) as object;
     await kv.set('__cron/old', JSON.stringify({ ...record, skipped: [0, 60_000] }));
     expect((await run('jobs old'))[1]).toContain('skipped from 1970-01-01T00:00:00Z until before 1970-01-01T00:01:00Z');
     expect((await run('jobs remove'))[1]).toBe('no jobs\n');
