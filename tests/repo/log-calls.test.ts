@@ -15,11 +15,15 @@ describe('log calls', () => {
   });
 
   it('use exactly the documented event names', () => {
-    // These names do not appear in a log call: they pass through `errorReporter`, or bypass the logger.
+    // These names do not appear in a log call: they pass through `errorReporter` or `Registration.warn`, or bypass the logger.
     const logged = new Set([
       'invalid_value',
       'mirror_failed',
       'log_dropped',
+      'job_duplicate',
+      'job_removed',
+      'job_repeated',
+      'job_skipped',
       ...calls.flatMap(({ event }) => event ?? []),
     ]);
     const documented = [...read('docs/logging.md').matchAll(/^\| `(\w+)`/gm)].map(([, name]) => name!);
