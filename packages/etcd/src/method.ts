@@ -43,7 +43,7 @@ export interface StreamHandler<Request> {
 }
 
 interface MethodBase<Request, Response> {
-  /** The gRPC path without `/etcdserverpb.`, such as `KV/Range`. */
+  /** The gRPC path, such as `v3lockpb.Lock/Lock`. The package `etcdserverpb` is left out, as in `KV/Range`. */
   readonly name: string;
   /** The gateway's paths without `/v3/`, such as `kv/range`. */
   readonly paths: readonly string[];
@@ -51,6 +51,8 @@ interface MethodBase<Request, Response> {
   readonly role: ClientRole | undefined;
   /** The method also works in a cluster that has no leader or cannot enable command version 2. */
   readonly isDiagnostic?: boolean;
+  /** A unary call that waits for as long as its client does. It is safe to retry, and ends when the server stops. */
+  readonly isWaiting?: boolean;
   /** Its requests go ahead of those in the server's queue. */
   readonly isUrgent?: boolean;
   readonly request: MessageType<Request>;

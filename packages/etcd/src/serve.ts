@@ -5,7 +5,7 @@ import { type ConnectionLimits, formatAddress, parseAddress, type TlsConfig } fr
 import { resolveLimits, TlsIdentity } from '@raft/net/internal';
 import { clusterMethods } from './cluster.js';
 import { EtcdContext } from './context.js';
-import { kvMethods } from './kv/methods.js';
+import { kvService } from './kv/methods.js';
 import { leaseMethods } from './lease.js';
 import { openListener } from './port/listener.js';
 import { watchMethods } from './watch/methods.js';
@@ -54,12 +54,8 @@ export async function serveEtcd(node: KvNode, options: EtcdOptions): Promise<Etc
   if (tls?.requiresCertificate === false && options.tokens === undefined) {
     throw new InvalidArgumentError('tls.clientAuth "token" requires tokens, or anyone could read and write');
   }
-  const methods = [
-    ...kvMethods(context),
-    ...watchMethods(context),
-    ...leaseMethods(context),
-    ...clusterMethods(context, url),
-  ];
+  const kv = kvService(context);
+  const methods = [...kv.methods, ...watchMethods(context), ...leaseMethods(context), ...clusterMethods(context, url)];
   const listener = await openListener(options.listen, context, methods, limits, tls).catch((error: unknown) => {
     const { code, message } = error as NodeJS.ErrnoException;
     const ownCode = code === 'EADDRINUSE' ? 'RAFT_ADDRESS_IN_USE' : 'RAFT_TRANSPORT';

@@ -14,7 +14,7 @@ import { encodeCommand, readable, Store } from '../../kv/test/store/store.js';
 import { Rng } from '../../testkit/src/simulator/shared/rng.js';
 import type { EtcdContext } from '../src/context.js';
 import { toEtcdError } from '../src/errors.js';
-import { kvMethods } from '../src/kv/methods.js';
+import { kvService } from '../src/kv/methods.js';
 import type { EtcdCall } from '../src/method.js';
 import { parseJson, toJson } from '../src/wire/json.js';
 import { decode, encode } from '../src/wire/protobuf.js';
@@ -98,7 +98,7 @@ test(
         return result;
       },
     };
-    const methods = kvMethods(context as unknown as EtcdContext);
+    const methods = kvService(context as unknown as EtcdContext);
 
     async function send(name: string, bytes: Uint8Array, isJson: boolean): Promise<boolean> {
       // The gateway passes only objects to the parser.

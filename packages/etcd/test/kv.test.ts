@@ -4,7 +4,7 @@ import type { StoreQuery, StoreResult } from '@raft/kv/internal';
 import { kvV1 } from '@raft/proto';
 import { describe, expect, it } from 'vitest';
 import type { EtcdContext } from '../src/context.js';
-import { kvMethods } from '../src/kv/methods.js';
+import { kvService } from '../src/kv/methods.js';
 import type { EtcdCall } from '../src/method.js';
 import { decode, encode } from '../src/wire/protobuf.js';
 import { type KeyValue, RangeRequest, type RangeResponse, type TxnResponse } from '../src/wire/schema.js';
@@ -37,7 +37,7 @@ class Member {
   constructor(options: KvStateMachineOptions = {}) {
     this.machine = new KvStateMachine(options);
     this.machine.upgraded(2);
-    this.#methods = kvMethods({
+    this.#methods = kvService({
       limits: defaultLimits,
       header: (revision: number) => ({ revision }),
       read: (query: StoreQuery, level: string) => {

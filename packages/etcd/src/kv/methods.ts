@@ -28,8 +28,11 @@ const largeReadBytes = 256 * 1024;
 /** The store's limit on the result of a command. */
 const largeWriteBytes = 4 * 1024 * 1024;
 
+/** Runs a transaction for another service. Rejects with the error that a client of the KV service would get. */
+export type RunTxn = (request: TxnRequest, call: EtcdCall) => Promise<EtcdResponse & { readonly type: 'txn' }>;
+
 /** etcd's KV service. */
-export function kvMethods(context: EtcdContext): Method[] {
+export function kvService(context: EtcdContext): { readonly methods: Method[]; readonly txn: RunTxn } {
   /**
    * Small reads finish as soon as their level is confirmed. Others run again once they can be sent, because all reads
    * that share a ReadIndex round would otherwise copy their results in one event-loop iteration.
@@ -58,13 +61,21 @@ export function kvMethods(context: EtcdContext): Method[] {
 
   function respond(result: StoreResult | StoreAnswer): object {
     if (result.type === 'set') return { header: context.header(result.revision) };
-    if (result.type !== 'etcd') throw errorOf(result.type === 'etcdFailure' ? result.reason : 'malformed');
-    return messageOf(result.response, context.header(result.response.revision));
+    const response = responseOf(result);
+    return messageOf(response, context.header(response.revision));
   }
 
   const validator = (): Validator => new Validator(context.limits);
 
-  return [
+  function runTxn(request: TxnRequest, call: EtcdCall): Promise<StoreResult | StoreAnswer> {
+    const checked = validator();
+    const operation = checked.txn(request);
+    if (!checked.writes) return read(operation, isSerializable(request), call);
+    call.authorize('write');
+    return write(operation, checked, call);
+  }
+
+  const methods = [
     method({
       name: 'KV/Range',
       paths: ['kv/range'],
@@ -107,13 +118,7 @@ export function kvMethods(context: EtcdContext): Method[] {
       role: 'read',
       request: TxnRequest,
       response: TxnResponse,
-      async handle(request, call) {
-        const checked = validator();
-        const operation = checked.txn(request);
-        if (!checked.writes) return respond(await read(operation, isSerializable(request), call));
-        call.authorize('write');
-        return respond(await write(operation, checked, call));
-      },
+      handle: async (request, call) => respond(await runTxn(request, call)),
     }),
     method({
       name: 'KV/Compact',
@@ -128,6 +133,14 @@ export function kvMethods(context: EtcdContext): Method[] {
       },
     }),
   ];
+  const txn: RunTxn = async (request, call) =>
+    responseOf(await runTxn(request, call)) as EtcdResponse & { type: 'txn' };
+  return { methods, txn };
+}
+
+function responseOf(result: StoreResult | StoreAnswer): EtcdResponse {
+  if (result.type !== 'etcd') throw errorOf(result.type === 'etcdFailure' ? result.reason : 'malformed');
+  return result.response;
 }
 
 function isOverLimit(answer: StoreAnswer): boolean {

@@ -184,7 +184,7 @@ export class Call implements EtcdStream<unknown>, OpenCall {
   }
 
   stop(isForced: boolean): void {
-    if (!this.#hasStarted) this.end(etcdError('stopped'));
+    if (!this.#hasStarted || this.#method.isWaiting === true) this.end(etcdError('stopped'));
     else if (isForced) this.end(this.#mayWrite ? unknownOutcome('the server is stopping') : etcdError('stopped'));
   }
 

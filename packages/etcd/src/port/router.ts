@@ -43,7 +43,9 @@ export class Router implements CallHost {
     this.limits = limits;
     this.#admission = admission;
     this.#log = log;
-    this.#byGrpcPath = new Map(methods.map((method) => [`/etcdserverpb.${method.name}`, method]));
+    this.#byGrpcPath = new Map(
+      methods.map((method) => [`/${method.name.includes('.') ? '' : 'etcdserverpb.'}${method.name}`, method]),
+    );
     this.#byGatewayPath = new Map(methods.flatMap((method) => method.paths.map((path) => [path, method])));
     const reject = ({ call }: QueuedRequest): void => call.reject(etcdError('tooManyRequests'));
     this.enqueue = queueCalls<QueuedRequest>(
