@@ -48,7 +48,7 @@ class Member {
         this.log.push(growthBytes > 0 ? 'propose growth' : 'propose');
         return Promise.resolve(this.apply(command));
       },
-    } as unknown as EtcdContext);
+    } as unknown as EtcdContext).methods;
   }
 
   apply(command: Uint8Array): StoreResult {
