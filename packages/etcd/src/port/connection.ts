@@ -23,6 +23,7 @@ const maxWaiting = 1024;
 export class Connection {
   readonly socket: Socket;
   readonly name: string;
+  readonly limits: PortLimits;
   readonly calls: Set<OpenCall> = new Set();
   /** False until the client has made a request with a valid token, if tokens are required. */
   isAdmitted = false;
@@ -32,7 +33,6 @@ export class Connection {
   drain: () => void = () => this.socket.destroySoon();
   /** The estimated size of the responses that are not built yet. `addReplyBytes` counts them too. */
   estimatedBytes = 0;
-  readonly #limits: PortLimits;
   readonly #waitingToRead = new Set<OpenCall>();
   readonly #waitingToWrite = new Set<OpenCall>();
   #requestBytes = 0;
@@ -43,7 +43,7 @@ export class Connection {
   constructor(socket: Socket, limits: PortLimits, now: number) {
     this.socket = socket;
     this.name = remoteName(socket);
-    this.#limits = limits;
+    this.limits = limits;
     this.activeAt = now;
     socket.once('close', () => {
       for (const call of this.calls) call.closed();
@@ -77,7 +77,7 @@ export class Connection {
 
   /** Whether the responses that the client has not read reach the limit on their own. */
   get isBacklogged(): boolean {
-    return this.#replyBytes - this.estimatedBytes >= this.#limits.maxClientReplyBytes;
+    return this.#replyBytes - this.estimatedBytes >= this.limits.maxClientReplyBytes;
   }
 
   /** Counts response bytes that are being built or that the client has not read. */
@@ -98,16 +98,16 @@ export class Connection {
   check(now: number): void {
     if (this.calls.size > 0) this.activeAt = now;
     for (const call of this.calls) call.check(now);
-    if (!this.#canWrite && now - (this.#fullSince ??= now) >= this.#limits.frameTimeoutMs) this.socket.destroy();
+    if (!this.#canWrite && now - (this.#fullSince ??= now) >= this.limits.frameTimeoutMs) this.socket.destroy();
   }
 
   get #canWrite(): boolean {
-    return this.#replyBytes < this.#limits.maxClientReplyBytes;
+    return this.#replyBytes < this.limits.maxClientReplyBytes;
   }
 
   get #canRead(): boolean {
     return (
-      this.#canWrite && this.#requestBytes < (this.isAdmitted ? this.#limits.maxClientRequestBytes : maxStrangerBytes)
+      this.#canWrite && this.#requestBytes < (this.isAdmitted ? this.limits.maxClientRequestBytes : maxStrangerBytes)
     );
   }
 

@@ -2,6 +2,9 @@ import type { Readable, Writable } from 'node:stream';
 import type { EtcdError } from '../errors.js';
 import type { MessageType } from '../wire/message.js';
 
+/** A stream stops reading, or reports that it is not writable, once it has buffered this much. */
+export const bufferBytes: number = 64 * 1024;
+
 /** The part of one call that differs between gRPC and the JSON gateway. */
 export interface Protocol {
   readonly input: Readable;

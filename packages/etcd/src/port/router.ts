@@ -4,7 +4,7 @@ import { type Admission, bearerToken, ConnectedCaller, type ThrottledLog } from 
 import { queueCalls } from '@raft/service/internal';
 import { etcdVersion, problemsOf } from '../cluster.js';
 import type { EtcdContext } from '../context.js';
-import { Code, EtcdError, etcdError, toEtcdError } from '../errors.js';
+import { Code, EtcdError, etcdError } from '../errors.js';
 import type { Method } from '../method.js';
 import { unimplemented } from '../unimplemented.js';
 import { Call, type CallHost, type QueuedRequest } from './call.js';
@@ -12,6 +12,7 @@ import type { Connection, PortLimits } from './connection.js';
 import { type Exchange, GatewayProtocol, sendJson } from './gateway.js';
 import { GrpcProtocol, parseTimeout } from './grpc.js';
 import type { Protocol } from './protocol.js';
+import { statusOf } from './status.js';
 
 /** etcd's default request limit. */
 const minRequestBytes = 1536 * 1024;
@@ -108,10 +109,7 @@ export class Router implements CallHost {
       const requiresLeader = (headers['hasleader'] ?? headers['grpc-metadata-hasleader']) === 'true';
       void new Call(this, connection, protocol, method, { caller, clientTimeoutMs, requiresLeader });
     } catch (error) {
-      const status = toEtcdError(error);
-      if (status === undefined)
-        this.context.service.logger('error', 'internal error in an etcd request', { event: 'internal_error', error });
-      protocol.end(status ?? new EtcdError(Code.internal, 'internal server error; see the server log'));
+      protocol.end(statusOf(error, this.context, false));
     }
   }
 

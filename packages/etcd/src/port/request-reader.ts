@@ -1,0 +1,117 @@
+import { DecodeError } from '@raft/proto';
+import { Code, EtcdError } from '../errors.js';
+import type { Connection, OpenCall } from './connection.js';
+import { bufferBytes, type Protocol } from './protocol.js';
+
+/** What a request costs beyond its size. This also bounds the requests that run on after their client has canceled. */
+const requestOverheadBytes = 1024;
+
+export interface RequestConsumer extends OpenCall {
+  /** A stream gets no further request while this is false. */
+  readonly isWritable: boolean;
+  /** `message` is undefined for an empty request body. The next request waits for {@link RequestReader.handled}. */
+  onRequest(message: Buffer | undefined): void;
+  /** The client of a stream will send no more requests. */
+  onRequestsEnd(): void;
+  end(error: unknown): void;
+}
+
+/** Reads the requests of one call one at a time, within the connection's memory limit. */
+export class RequestReader {
+  readonly #call: RequestConsumer;
+  readonly #connection: Connection;
+  readonly #protocol: Protocol;
+  readonly #isUnary: boolean;
+  /** `waiting` for capacity, `busy` while a request is queued or being handled, and `done` after the last one. */
+  #state: 'reading' | 'waiting' | 'busy' | 'done' = 'reading';
+  #hasAllInput = false;
+  #isStopped = false;
+  #reservedBytes = 0;
+  #silentSince: number | undefined;
+  #incompleteSince: number | undefined;
+
+  constructor(call: RequestConsumer, connection: Connection, protocol: Protocol, isUnary: boolean) {
+    this.#call = call;
+    this.#connection = connection;
+    this.#protocol = protocol;
+    this.#isUnary = isUnary;
+    protocol.input.on('data', (chunk: Buffer) => {
+      if (this.#isStopped || (isUnary && this.#state === 'busy')) return;
+      this.#silentSince = undefined;
+      protocol.reader.push(chunk);
+      this.#read();
+    });
+    protocol.input.on('end', () => {
+      this.#hasAllInput = true;
+      this.#read();
+    });
+  }
+
+  /** Releases the memory of the current request, and reads the next one. */
+  handled(): void {
+    this.#state = 'reading';
+    this.#release();
+    if (!this.#isStopped) this.#read();
+  }
+
+  wake(): void {
+    if (this.#state === 'waiting') this.#state = 'reading';
+    this.#read();
+  }
+
+  /** Ends the call if the client takes too long to send a request. */
+  check(now: number): void {
+    if (this.#state !== 'reading' || (this.#reservedBytes === 0 && !this.#isUnary)) return;
+    const { silenceTimeoutMs, frameTimeoutMs } = this.#connection.limits;
+    const isLate =
+      now - (this.#silentSince ??= now) >= silenceTimeoutMs || now - (this.#incompleteSince ??= now) >= frameTimeoutMs;
+    if (isLate) this.#call.end(new EtcdError(Code.deadlineExceeded, 'timed out waiting for the rest of the request'));
+  }
+
+  /** A request that is being handled keeps its memory until {@link handled}. */
+  stop(): void {
+    this.#isStopped = true;
+    if (this.#state !== 'busy') this.#release();
+    // Discard the rest of the request, so that the connection stays usable.
+    if (this.#protocol.input.isPaused()) this.#protocol.input.resume();
+  }
+
+  #read(): void {
+    const { input, reader } = this.#protocol;
+    try {
+      if (this.#state === 'reading' && !this.#isStopped) this.#readMessage();
+    } catch (error) {
+      this.#call.end(error);
+    }
+    const isReceiving = this.#state === 'reading' && this.#reservedBytes > 0;
+    if (!this.#isStopped && !isReceiving && reader.length >= bufferBytes) input.pause();
+    else if (input.isPaused()) input.resume();
+  }
+
+  #readMessage(): void {
+    const { reader } = this.#protocol;
+    if (!this.#isUnary && this.#reservedBytes === 0 && !this.#call.isWritable) return;
+    const size = reader.nextSize();
+    if (size !== undefined && this.#reservedBytes === 0) {
+      if (!this.#connection.reserve(this.#call, size + requestOverheadBytes)) return void (this.#state = 'waiting');
+      this.#reservedBytes = size + requestOverheadBytes;
+    }
+    const message = size === undefined ? undefined : reader.take();
+    if (message === undefined) {
+      if (!this.#hasAllInput) return;
+      if (reader.length > 0) throw new DecodeError('the request is truncated');
+      if (!this.#isUnary) {
+        this.#state = 'done';
+        return this.#call.onRequestsEnd();
+      }
+    }
+    this.#state = 'busy';
+    this.#incompleteSince = undefined;
+    this.#call.onRequest(message);
+  }
+
+  #release(): void {
+    this.#connection.release(this.#reservedBytes);
+    this.#reservedBytes = 0;
+  }
+}
