@@ -44,8 +44,8 @@ export function leaseMethods(context: EtcdContext): Method[] {
           throw new EtcdError(Code.unimplemented, 'cannot choose a lease ID; send 0 to be assigned one');
         if (request.ttl > maxTtl) throw etcdError('leaseTtlTooLarge');
         const ttl = Math.max(minTtl, request.ttl);
-        const result = await context.propose(commandOf({ grantLease: { ttlMs: ttl * 1000 } }), leaseBytes, call);
-        return { header: await headerAfterWrite(context, call), id: resultOf(result, 'grantLease').id, ttl };
+        const id = await grantLease(context, ttl, call);
+        return { header: await headerAfterWrite(context, call), id, ttl };
       },
     }),
     method({
@@ -122,6 +122,12 @@ export function leaseMethods(context: EtcdContext): Method[] {
       },
     }),
   ];
+}
+
+/** `ttl` is in seconds. */
+export async function grantLease(context: EtcdContext, ttl: number, call: EtcdCall): Promise<LogIndex> {
+  const result = await context.propose(commandOf({ grantLease: { ttlMs: ttl * 1000 } }), leaseBytes, call);
+  return resultOf(result, 'grantLease').id;
 }
 
 /** Requests that arrive while a renewal is being committed share the next command. */

@@ -4,6 +4,7 @@ import type { KvNode, KvServiceOptions } from '@raft/kv';
 import { type ConnectionLimits, formatAddress, parseAddress, type TlsConfig } from '@raft/net';
 import { resolveLimits, TlsIdentity } from '@raft/net/internal';
 import { clusterMethods } from './cluster.js';
+import { concurrencyMethods } from './concurrency/methods.js';
 import { EtcdContext } from './context.js';
 import { kvService } from './kv/methods.js';
 import { leaseMethods } from './lease.js';
@@ -55,7 +56,13 @@ export async function serveEtcd(node: KvNode, options: EtcdOptions): Promise<Etc
     throw new InvalidArgumentError('tls.clientAuth "token" requires tokens, or anyone could read and write');
   }
   const kv = kvService(context);
-  const methods = [...kv.methods, ...watchMethods(context), ...leaseMethods(context), ...clusterMethods(context, url)];
+  const methods = [
+    ...kv.methods,
+    ...concurrencyMethods(context, kv.txn),
+    ...watchMethods(context),
+    ...leaseMethods(context),
+    ...clusterMethods(context, url),
+  ];
   const listener = await openListener(options.listen, context, methods, limits, tls).catch((error: unknown) => {
     const { code, message } = error as NodeJS.ErrnoException;
     const ownCode = code === 'EADDRINUSE' ? 'RAFT_ADDRESS_IN_USE' : 'RAFT_TRANSPORT';

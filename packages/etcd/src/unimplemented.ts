@@ -8,7 +8,6 @@ const alternatives: readonly (readonly [RegExp, string])[] = [
   [/hash/i, 'use raft-client check'],
   [/MoveLeader|transfer-leadership/, 'use raft-client transfer-leader'],
   [/defragment/i, 'the store reclaims space automatically'],
-  [/lock|election/i, "use your client library's locks and elections, or raft-client lock"],
 ];
 
 export function unimplemented(path: string): EtcdError {

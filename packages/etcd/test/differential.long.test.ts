@@ -11,6 +11,7 @@ import { seed } from '../../../tests/support/seed.js';
 import { isLong } from '../../../tests/support/tier.js';
 import { Rng } from '../../testkit/src/simulator/shared/rng.js';
 import { Comparison } from './differential/comparison.js';
+import { Contention } from './differential/contention.js';
 import { Side } from './differential/side.js';
 
 const requests = isLong ? 20_000 : 500;
@@ -32,10 +33,16 @@ test(
     await comparison.start();
     for (let sent = 0; sent < requests; sent++) await comparison.step();
     await comparison.finish();
+    // The keys of locks contain lease IDs, whose order differs, so they must not meet the random ranges.
+    const contention = new Contention(comparison, new Rng(seed));
+    for (let sent = 0; sent < Math.max(500, requests / 4); sent++) await contention.step();
+    await contention.finish();
 
     const counts = Object.fromEntries(comparison.counts);
     console.log(`seed ${seed}:`, counts);
     for (const name of ['Range', 'Put', 'Txn', 'watch events']) expect(counts[name]).toBeGreaterThan(requests / 20);
+    for (const name of ['Lock', 'Unlock', 'Campaign', 'Proclaim', 'Resign', 'Leader', 'Observe', 'canceled waiters'])
+      expect(counts[name]).toBeGreaterThan(0);
   },
 );
 

@@ -1,21 +1,28 @@
-import { connect } from 'node:http2';
+import { connect, constants } from 'node:http2';
 import type { ClientHttp2Session, ClientHttp2Stream, IncomingHttpHeaders } from 'node:http2';
 import { decodeResponse, encodeRequest } from './schema.js';
 import type { Message } from './schema.js';
 
 /** The gRPC service and the gateway path of each method. Streams are tested only over gRPC. */
 const methods = {
-  Range: ['KV', 'kv/range'],
-  Put: ['KV', 'kv/put'],
-  DeleteRange: ['KV', 'kv/deleterange'],
-  Txn: ['KV', 'kv/txn'],
-  Compact: ['KV', 'kv/compaction'],
-  LeaseGrant: ['Lease', 'lease/grant'],
-  LeaseRevoke: ['Lease', 'lease/revoke'],
-  LeaseTimeToLive: ['Lease', 'lease/timetolive'],
-  LeaseLeases: ['Lease', 'lease/leases'],
-  LeaseKeepAlive: ['Lease'],
-  Watch: ['Watch'],
+  Range: ['etcdserverpb.KV', 'kv/range'],
+  Put: ['etcdserverpb.KV', 'kv/put'],
+  DeleteRange: ['etcdserverpb.KV', 'kv/deleterange'],
+  Txn: ['etcdserverpb.KV', 'kv/txn'],
+  Compact: ['etcdserverpb.KV', 'kv/compaction'],
+  LeaseGrant: ['etcdserverpb.Lease', 'lease/grant'],
+  LeaseRevoke: ['etcdserverpb.Lease', 'lease/revoke'],
+  LeaseTimeToLive: ['etcdserverpb.Lease', 'lease/timetolive'],
+  LeaseLeases: ['etcdserverpb.Lease', 'lease/leases'],
+  LeaseKeepAlive: ['etcdserverpb.Lease'],
+  Watch: ['etcdserverpb.Watch'],
+  Lock: ['v3lockpb.Lock', 'lock/lock'],
+  Unlock: ['v3lockpb.Lock', 'lock/unlock'],
+  Campaign: ['v3electionpb.Election', 'election/campaign'],
+  Proclaim: ['v3electionpb.Election', 'election/proclaim'],
+  Resign: ['v3electionpb.Election', 'election/resign'],
+  Leader: ['v3electionpb.Election', 'election/leader'],
+  Observe: ['v3electionpb.Election'],
 } as const;
 export type Method = keyof typeof methods;
 
@@ -30,14 +37,27 @@ export class Client {
     this.#session = connect(url).on('error', () => {});
   }
 
-  async call(method: Method, request: Message, useGateway = false): Promise<Message> {
+  async call(method: Method, request: Message, useGateway = false, signal?: AbortSignal): Promise<Message> {
     const path = methods[method][1];
     if (useGateway && path !== undefined) {
-      const response = await fetch(`${this.#url}/v3/${path}`, { method: 'POST', body: JSON.stringify(request) });
+      const options = { method: 'POST', body: JSON.stringify(request), signal: signal ?? null };
+      const response = await fetch(`${this.#url}/v3/${path}`, options).catch((error: unknown) => {
+        if (signal?.aborted !== true) throw error;
+      });
+      if (response === undefined) return { canceled: true };
       const body = (await response.json()) as Message;
       return response.ok ? body : { httpStatus: response.status, ...body };
     }
-    return new Promise((resolve) => this.#open(method, resolve).end(frame(method, request)));
+    return new Promise((resolve) => {
+      const stream = this.#open(method, (response) => {
+        resolve(response);
+        if (method === 'Observe') stream.close(constants.NGHTTP2_CANCEL);
+      }).end(frame(method, request));
+      signal?.addEventListener('abort', () => {
+        resolve({ canceled: true });
+        stream.close(constants.NGHTTP2_CANCEL);
+      });
+    });
   }
 
   /** Opens a watch stream and returns the function that sends its requests. */
@@ -53,7 +73,7 @@ export class Client {
   #open(method: Method, onResponse: (response: Message) => void): ClientHttp2Stream {
     const stream = this.#session.request({
       ':method': 'POST',
-      ':path': `/etcdserverpb.${methods[method][0]}/${method}`,
+      ':path': `/${methods[method][0]}/${method}`,
       'content-type': 'application/grpc',
       te: 'trailers',
     });

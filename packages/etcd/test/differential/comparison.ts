@@ -42,23 +42,23 @@ export class Comparison {
   }
 
   async start(): Promise<void> {
-    await this.#call('Range', everything);
+    await this.call('Range', everything);
     await this.#createWatch({ ...everything, prev_kv: true });
   }
 
   async step(): Promise<void> {
     const [rng, requests] = [this.#rng, this.#requests];
     const steps: [weight: number, run: () => Promise<unknown>][] = [
-      [24, async () => this.#call('Range', requests.range())],
-      [22, async () => this.#call('Put', requests.put())],
-      [5, async () => this.#call('DeleteRange', requests.deleteRange())],
-      [36, async () => this.#call('Txn', requests.txn())],
+      [24, async () => this.call('Range', requests.range())],
+      [22, async () => this.call('Put', requests.put())],
+      [5, async () => this.call('DeleteRange', requests.deleteRange())],
+      [36, async () => this.call('Txn', requests.txn())],
       [1, async () => this.#compact()],
       [2, async () => this.#grant()],
       [1, async () => this.#revoke()],
-      [1, async () => this.#call('LeaseKeepAlive', { ID: requests.lease() })],
-      [2, async () => this.#call('LeaseTimeToLive', { ID: requests.lease(), keys: rng.chance(0.7) })],
-      [1, async () => this.#call('LeaseLeases', {})],
+      [1, async () => this.call('LeaseKeepAlive', { ID: requests.lease() })],
+      [2, async () => this.call('LeaseTimeToLive', { ID: requests.lease(), keys: rng.chance(0.7) })],
+      [1, async () => this.call('LeaseLeases', {})],
       [5, async () => this.#replaceWatch()],
     ];
     let left = rng.whole(1, 100);
@@ -66,11 +66,11 @@ export class Comparison {
   }
 
   async finish(): Promise<void> {
-    await this.#call('Range', everything);
+    await this.call('Range', everything);
     for (const watch of this.#watches.toReversed()) await this.#closeWatch(watch);
   }
 
-  async #call(method: Method, request: Message): Promise<Message> {
+  async call(method: Method, request: Message): Promise<Message> {
     const [member, useGateway] = [this.#rng.whole(0, 2), this.#rng.chance(0.15)];
     const what = `${method} ${JSON.stringify(request)} over ${useGateway ? 'JSON' : 'gRPC'}`;
     const response = await this.#same(what, async (side) =>
@@ -81,14 +81,35 @@ export class Comparison {
     return response;
   }
 
+  /** Like {@link call}, for a request that waits for its turn. Resolves with `{ canceled: true }` if the signal aborts first. */
+  async callAndWait(method: Method, request: Message, signal: AbortSignal): Promise<Message> {
+    const [member, useGateway] = [this.#rng.whole(0, 2), this.#rng.chance(0.15)];
+    const [expected, actual] = await Promise.all(
+      this.#sides.map(async (side) => side.call(method, request, member, useGateway, signal)),
+    );
+    assert.deepEqual(actual, expected, `${method} ${JSON.stringify(request)} differs from etcd`);
+    this.#count(expected!['canceled'] ? 'canceled waiters' : method);
+    return expected!;
+  }
+
+  /** Repeats a Range until its response satisfies the condition on both clusters. */
+  async poll(request: Message, isDone: (response: Message) => boolean): Promise<Message> {
+    return this.#same(`Range ${JSON.stringify(request)}`, async (side) => {
+      for (;;) {
+        const response = await side.call('Range', request);
+        if (isDone(response)) return response;
+      }
+    });
+  }
+
   async #grant(): Promise<void> {
-    const { ID } = await this.#call('LeaseGrant', { TTL: this.#rng.chance(0.05) ? 9_000_000_001 : leaseSeconds });
+    const { ID } = await this.call('LeaseGrant', { TTL: this.#rng.chance(0.05) ? 9_000_000_001 : leaseSeconds });
     if (typeof ID === 'number') this.#state.leases.push(ID);
   }
 
   async #revoke(): Promise<void> {
     const { revision } = this.#state;
-    await this.#call('LeaseRevoke', { ID: this.#requests.lease() });
+    await this.call('LeaseRevoke', { ID: this.#requests.lease() });
     if (this.#state.revision > revision) this.#revocations.add(this.#state.revision);
   }
 
@@ -97,7 +118,7 @@ export class Comparison {
     for (const watch of this.#watches.filter(({ replays }) => replays)) await this.#closeWatch(watch);
     for (const watch of this.#watches) await this.#compareEvents(watch);
     const revision = Math.max(1, this.#requests.revision());
-    const { header } = await this.#call('Compact', { revision, physical: this.#rng.chance(0.5) });
+    const { header } = await this.call('Compact', { revision, physical: this.#rng.chance(0.5) });
     if (header) this.#state.compacted = revision;
   }
 

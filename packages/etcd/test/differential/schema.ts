@@ -59,6 +59,21 @@ message LeaseTimeToLiveRequest { int64 ID = 1; bool keys = 2; }
 message LeaseTimeToLiveResponse { Header header = 1; int64 ID = 2; int64 TTL = 3; int64 grantedTTL = 4; repeated bytes keys = 5; }
 message LeaseLeasesRequest {}
 message LeaseLeasesResponse { message Lease { int64 ID = 1; } Header header = 1; repeated Lease leases = 2; }
+message LockRequest { bytes name = 1; int64 lease = 2; }
+message LockResponse { Header header = 1; bytes key = 2; }
+message UnlockRequest { bytes key = 1; }
+message UnlockResponse { Header header = 1; }
+message Candidate { bytes name = 1; bytes key = 2; int64 rev = 3; int64 lease = 4; }
+message CampaignRequest { bytes name = 1; int64 lease = 2; bytes value = 3; }
+message CampaignResponse { Header header = 1; Candidate leader = 2; }
+message ProclaimRequest { Candidate leader = 1; bytes value = 2; }
+message ProclaimResponse { Header header = 1; }
+message ResignRequest { Candidate leader = 1; }
+message ResignResponse { Header header = 1; }
+message LeaderRequest { bytes name = 1; }
+message LeaderResponse { Header header = 1; Record kv = 2; }
+message ObserveRequest { bytes name = 1; }
+message ObserveResponse { Header header = 1; Record kv = 2; }
 message WatchRequest {
   enum Filter { NOPUT = 0; NODELETE = 1; }
   message Create {

@@ -37,11 +37,11 @@ export class Side {
     return this.#revisions.length - 1;
   }
 
-  async call(method: Method, request: Message, member = 0, useGateway = false): Promise<Message> {
+  async call(method: Method, request: Message, member = 0, useGateway = false, signal?: AbortSignal): Promise<Message> {
     const client = this.#clients[member % this.#clients.length]!;
     // A member may serve these from a stale state, so let it catch up first.
     if (JSON.stringify(request).includes('serializable')) await catchUp(client);
-    const response = await client.call(method, this.#toCluster(request) as Message, useGateway);
+    const response = await client.call(method, this.#toCluster(request) as Message, useGateway, signal);
     const revision = Number((response['header'] as Message | undefined)?.['revision']);
     if (revision > this.#revisions.at(-1)!) this.#revisions.push(revision);
     if (method === 'LeaseGrant' && typeof response['ID'] === 'string') this.#leases.push(response['ID']);
@@ -98,9 +98,10 @@ export class Side {
 
   #toCluster(request: Value): Value | undefined {
     return mapFields(request, (field, value) => {
+      if (field === 'key') return mapLeaseOfKey(value, (lease) => BigInt(this.#leases[parseInt(lease, 16)]!));
       if (typeof value !== 'number' || value <= 0) return value;
       if (field === 'lease' || field === 'ID') return this.#leases[value] ?? String(value);
-      if (!field.endsWith('revision')) return value;
+      if (!isRevision(field)) return value;
       // Clients resume a watch one revision after the last that they saw, which may be in a gap.
       if (field === 'start_revision') return this.#revisions[value - 1]! + 1;
       return this.#revisions[value] ?? this.#revisions.at(-1)! + 1_000_000;
@@ -110,8 +111,9 @@ export class Side {
   #fromCluster(response: Value | undefined): Value | undefined {
     return mapFields(response, (field, value) => {
       if (['cluster_id', 'member_id', 'raft_term'].includes(field)) return undefined;
+      if (field === 'key') return mapLeaseOfKey(value, (lease) => this.#leases.indexOf(String(BigInt(`0x${lease}`))));
       const isLease = field === 'lease' || field === 'ID';
-      if (!(isLease || field.endsWith('revision')) || value === String(unknownLease)) return value;
+      if (!(isLease || isRevision(field)) || value === String(unknownLease)) return value;
       const number = isLease ? this.#leases.indexOf(String(value)) : this.#revisions.lastIndexOf(Number(value));
       return number === -1 ? `unknown: ${value}` : number;
     });
@@ -119,6 +121,17 @@ export class Side {
 }
 
 export const revisionOf = (event: Message): number => Number((event['kv'] as Message)['mod_revision']);
+
+const isRevision = (field: string): boolean => field === 'rev' || field.endsWith('revision');
+
+export const contenderKey = (name: string, lease: number | bigint): string =>
+  Buffer.from(`${name}/${lease.toString(16)}`).toString('base64');
+
+/** The key of a lock or an election ends with a lease ID in hexadecimal. */
+function mapLeaseOfKey(key: string | number | boolean, translate: (hex: string) => number | bigint): Value {
+  const [, name, lease] = /^([LM])\/([\da-f]+)$/.exec(Buffer.from(String(key), 'base64').toString('latin1')) ?? [];
+  return name === undefined ? key : contenderKey(name, translate(lease!));
+}
 
 const catchUp = async (client: Client): Promise<Message> => client.call('Range', { key: 'AA==' });
 

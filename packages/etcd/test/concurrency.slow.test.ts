@@ -1,0 +1,88 @@
+import { expect, it } from 'vitest';
+import { CampaignRequest, LeaderResponse } from '../src/concurrency/schema.js';
+import { Client, frame, messages, post, serve } from './port-support.js';
+
+const base64 = (text: string): string => Buffer.from(text).toString('base64');
+const name = base64('job');
+
+async function scene() {
+  const server = await serve();
+  const call = async (path: string, body: object, signal?: AbortSignal) =>
+    (await post(server, `/v3/${path}`, body, { signal })).body;
+  const contenders = async () =>
+    Number((await call('kv/range', { key: name, range_end: base64('joc') }))['count'] ?? 0);
+  const grant = async () => (await call('lease/grant', { TTL: 600 }))['ID'] as string;
+  /** Resolves once the call is in the queue. */
+  async function queue(lease: string, path = 'lock/lock', value = '') {
+    const cancel = new AbortController();
+    const key = base64(`job/${BigInt(lease).toString(16)}`);
+    const version = async () =>
+      ((await call('kv/range', { key }))['kvs'] as { version: string }[] | undefined)?.[0]?.version;
+    const before = await version();
+    const turn = call(path, { name, lease, value: base64(value) }, cancel.signal).catch(() => ({ canceled: true }));
+    await expect.poll(version).not.toBe(before);
+    return { lease, key, turn, cancel };
+  }
+  return { server, call, contenders, grant, queue };
+}
+
+it('passes a lock on in order, and never to a waiter whose lease has ended', async () => {
+  const { call, grant, queue } = await scene();
+  const [holder, expired, next] = [await queue(await grant()), await queue(await grant()), await queue(await grant())];
+  expect(await holder.turn).toMatchObject({ key: holder.key });
+  await call('lease/revoke', { ID: expired.lease });
+  expect(await expired.turn).toMatchObject({ message: 'mutex: session is expired' });
+  const { header } = await call('lock/unlock', { key: holder.key });
+  expect(await next.turn).toMatchObject({ key: next.key, header });
+});
+
+it('removes a canceled waiter, unless its client has retried', async () => {
+  const { call, contenders, grant, queue } = await scene();
+  const [holder, abandoned, canceled] = [
+    await queue(await grant()),
+    await queue(await grant()),
+    await queue(await grant()),
+  ];
+  const retried = await queue(abandoned.lease);
+  abandoned.cancel.abort();
+  await abandoned.turn;
+  canceled.cancel.abort();
+  await expect.poll(contenders).toBe(2);
+  await call('lock/unlock', { key: holder.key });
+  expect(await retried.turn).toMatchObject({ key: retried.key });
+});
+
+it('tells a waiter to retry when the server stops', async () => {
+  const { server, grant, queue } = await scene();
+  const [, waiter] = [await queue(await grant()), await queue(await grant())];
+  await server.close();
+  expect(await waiter.turn).toMatchObject({ code: 14 });
+});
+
+it('gives a lock without a lease one of 60 seconds', async () => {
+  const { call } = await scene();
+  const { key } = await call('lock/lock', { name });
+  const ID = String(
+    BigInt(
+      `0x${Buffer.from(key as string, 'base64')
+        .toString()
+        .slice(4)}`,
+    ),
+  );
+  expect(await call('lease/timetolive', { ID })).toMatchObject({ grantedTTL: '60' });
+});
+
+it('lets an observer see each value of each leader', async () => {
+  const { server, call, grant, queue } = await scene();
+  const { stream } = new Client(server).open('', { ':path': '/v3electionpb.Election/Observe' });
+  const observed = messages(stream.end(frame(CampaignRequest, { name: Buffer.from('job') })), LeaderResponse);
+  const next = async () => String(((await observed.next()).value as { kv: { value: Buffer } }).kv.value);
+  const first = await queue(await grant(), 'election/campaign', 'first');
+  expect(await next()).toBe('first');
+  await queue(await grant(), 'election/campaign', 'second');
+  const { leader } = (await first.turn) as { leader: object };
+  for (const value of ['a', 'b']) await call('election/proclaim', { leader, value: base64(value) });
+  await call('election/resign', { leader });
+  expect([await next(), await next(), await next()]).toEqual(['a', 'b', 'second']);
+  expect(await call('election/proclaim', { leader })).toMatchObject({ message: 'election: not leader' });
+});
