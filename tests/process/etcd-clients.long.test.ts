@@ -217,3 +217,45 @@ it('keeps a lock waiter and a watch through a leader kill and a restart from a s
   const [acquired] = await waiter.says(/^deploy\/\w+$/m);
   expect(acquired).toBe(queue[1]);
 });
+
+it("the Lock service excludes etcdctl's lock, and keeps its waiters through a leader kill", async (context) => {
+  context.skip(!hasEtcdctl, 'needs etcdctl (Debian: etcd-client)');
+  const { cluster } = servers;
+  const leader = await cluster.leader();
+  const follower = leader === '1' ? '2' : '1';
+  const client = connect(follower);
+  const call = async (id: string, path: string, body: object) => {
+    const url = `http://${servers.endpoint(id)}/v3/${path}`;
+    return (await (await fetch(url, { method: 'POST', body: JSON.stringify(body) })).json()) as Record<string, string>;
+  };
+  const grant = async (TTL: number) => (await call(follower, 'lease/grant', { TTL }))['ID'];
+  const lock = async (id: string, lease: string | undefined) => call(id, 'lock/lock', { name: btoa('build'), lease });
+  const turns: string[] = [];
+
+  const holder = startEtcdctl(follower, ['lock', '--ttl=120', 'build']);
+  await holder.says(/^build\/\w+$/m);
+  const movedLease = await grant(120);
+  const interrupted = lock(leader, movedLease).catch(() => 'the connection broke');
+  await queued(client, 'build', 2);
+  const stayed = lock(follower, await grant(120)).finally(() => turns.push('stayed'));
+  await queued(client, 'build', 3);
+  const expired = lock(follower, await grant(2));
+
+  expect(await expired).toMatchObject({ message: 'mutex: session is expired' });
+  await cluster.kill(leader);
+  expect(await interrupted).toBe('the connection broke');
+  await expect.poll(async () => cluster.leader()).not.toBe(leader);
+  const moved = lock(follower, movedLease).finally(() => turns.push('moved'));
+  const last = startEtcdctl(follower, ['lock', '--ttl=120', 'build']);
+  await queued(client, 'build', 4);
+  expect(turns).toEqual([]);
+
+  holder.kill('SIGINT');
+  await call(follower, 'lock/unlock', { key: (await moved)['key'] });
+  const { key } = await stayed;
+  expect([turns, last.output()]).toEqual([['moved', 'stayed'], expect.not.stringMatching(/^build\//m)]);
+  await call(follower, 'lock/unlock', { key });
+  await last.says(/^build\/\w+$/m);
+  servers.restart(leader);
+  await cluster.converged();
+});

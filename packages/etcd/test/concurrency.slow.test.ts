@@ -76,7 +76,8 @@ it('lets an observer see each value of each leader', async () => {
   const { server, call, grant, queue } = await scene();
   const { stream } = new Client(server).open('', { ':path': '/v3electionpb.Election/Observe' });
   const observed = messages(stream.end(frame(CampaignRequest, { name: Buffer.from('job') })), LeaderResponse);
-  const next = async () => String(((await observed.next()).value as { kv: { value: Buffer } }).kv.value);
+  const next = async () =>
+    Buffer.from(((await observed.next()).value as { kv: { value: Buffer } }).kv.value).toString();
   const first = await queue(await grant(), 'election/campaign', 'first');
   expect(await next()).toBe('first');
   await queue(await grant(), 'election/campaign', 'second');
