@@ -16,7 +16,7 @@ const retryPauseMs = 100;
 /** How long a waiter's reads and its cleanup are retried. It outlasts an election, but not a partition. */
 const maxOutageMs = 10_000;
 
-const transientCodes: readonly unknown[] = [Code.unavailable, Code.resourceExhausted, Code.dataLoss];
+const transientCodes: ReadonlySet<unknown> = new Set([Code.unavailable, Code.resourceExhausted, Code.dataLoss]);
 
 export interface Turn extends LeaderKey {
   /** The store's revision when the call joined the queue, and when it was found to be first. */
@@ -95,7 +95,7 @@ export class Queues {
       try {
         return await this.#txn(request, call);
       } catch (error) {
-        const isTransient = transientCodes.includes(toEtcdError(error)?.code);
+        const isTransient = transientCodes.has(toEtcdError(error)?.code);
         if (!isTransient || call.signal.aborted || clock.now() >= giveUpAt) throw error;
       }
     }
