@@ -6,6 +6,7 @@ import type { ClientRole } from '@raft/service';
 import { ServiceContext } from '@raft/service/internal';
 import { etcdNoop } from './kv/commands.js';
 import { etcdError } from './errors.js';
+import { LargeJobs } from './large-jobs.js';
 import type { Method } from './method.js';
 import type { ResponseHeader } from './wire/schema.js';
 
@@ -18,6 +19,7 @@ export class EtcdContext {
   readonly service: ServiceContext;
   readonly limits: KvLimits;
   readonly options: KvServiceOptions;
+  readonly largeJobs: LargeJobs = new LargeJobs();
   readonly #clusterId: number;
   readonly #memberId: number;
   #term: number;

@@ -9,6 +9,8 @@ export interface EtcdCall {
   readonly waitedMs?: number;
   /** Aborts when the call ends. It is created on first use and is costly, so avoid it in short calls. */
   readonly signal: AbortSignal;
+  /** If false, {@link whenRoom} would wait for the client to read earlier responses. */
+  readonly isWritable?: boolean;
   /** Throws unless the caller has this role now. A token can be revoked during a call. */
   authorize(role: ClientRole): void;
   /** Logs a failed authentication with the client's address. */

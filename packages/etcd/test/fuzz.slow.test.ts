@@ -8,6 +8,8 @@ import { mutate } from '../../../tests/fuzz/mutate.js';
 import { seed } from '../../../tests/support/seed.js';
 import { isLong } from '../../../tests/support/tier.js';
 import { applyCommand } from '../../kv/src/state-machine/commands.js';
+import { startLargeRead } from '../../kv/src/state-machine/etcd/evaluation.js';
+import { finish } from '../../kv/src/state-machine/etcd/steps.js';
 import { runQuery } from '../../kv/src/state-machine/queries.js';
 import { KvStore } from '../../kv/src/state-machine/store.js';
 import { encodeCommand, readable, Store } from '../../kv/test/store/store.js';
@@ -60,6 +62,17 @@ class Replicas {
     return first!;
   }
 
+  /** Also checks that a large read, which uses a frozen view of the store, has the same result. */
+  query(query: StoreQuery): unknown {
+    if (query.type === 'etcd') {
+      const large = startLargeRead(this.#lazy, query.operation);
+      const expected = runQuery(this.#lazy, { type: 'etcd', operation: query.operation });
+      assert.deepEqual(finish(large.steps), expected);
+      large.close();
+    }
+    return this.stores[0].query(query);
+  }
+
   async compareAfterRestart(): Promise<void> {
     const [first, second] = this.stores;
     assert.deepEqual(contentsOf(second), contentsOf(first), 'the replicas diverged');
@@ -85,7 +98,7 @@ test(
       limits: resolveLimits({}),
       options: {},
       header: (revision: number) => ({ revision }),
-      read: async (query: StoreQuery) => replicas.stores[0].query(query),
+      read: async (query: StoreQuery) => replicas.query(query),
       async propose(command: Uint8Array) {
         const result = replicas.apply(command);
         const isMalformed =
@@ -98,7 +111,7 @@ test(
         return result;
       },
     };
-    const methods = kvService(context as unknown as EtcdContext);
+    const { methods } = kvService(context as unknown as EtcdContext);
 
     async function send(name: string, bytes: Uint8Array, isJson: boolean): Promise<boolean> {
       // The gateway passes only objects to the parser.

@@ -5,6 +5,7 @@ import { kvV1 } from '@raft/proto';
 import { describe, expect, it } from 'vitest';
 import type { EtcdContext } from '../src/context.js';
 import { kvService } from '../src/kv/methods.js';
+import { LargeJobs } from '../src/large-jobs.js';
 import type { EtcdCall } from '../src/method.js';
 import { decode, encode } from '../src/wire/protobuf.js';
 import { type KeyValue, RangeRequest, type RangeResponse, type TxnResponse } from '../src/wire/schema.js';
@@ -39,6 +40,7 @@ class Member {
     this.machine.upgraded(2);
     this.#methods = kvService({
       limits: defaultLimits,
+      largeJobs: new LargeJobs(),
       header: (revision: number) => ({ revision }),
       read: (query: StoreQuery, level: string) => {
         this.log.push(level);
@@ -59,6 +61,7 @@ class Member {
     const method = this.#methods.find((one) => one.name === `KV/${name}`);
     assert(method !== undefined && 'handle' in method);
     const call = {
+      signal: new AbortController().signal,
       authorize: (role: string) => void this.log.push(`role ${role}`),
       whenRoom: () => Promise.resolve(void this.log.push('wait')),
     } as unknown as EtcdCall;

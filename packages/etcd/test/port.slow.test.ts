@@ -355,7 +355,7 @@ describe('limits', () => {
     const calls = Array.from({ length: 16 }, () => client.open('KV/Range'));
     for (const { stream } of calls) stream.end(frame(RangeRequest, { key, rangeEnd: Buffer.from('l') }));
     for (let round = 0; round < 40; round++) await client.sync();
-    const copies = read.mock.calls.filter(([, options]) => options?.level === 'local');
+    const copies = read.mock.calls.filter(([query]) => (query.type as string) === 'etcdLargeRead');
     expect(copies.length).toBeGreaterThan(0);
     expect(copies.length).toBeLessThanOrEqual(4);
     for (const { stream } of calls) stream.resume();

@@ -1,5 +1,5 @@
 import type { LogIndex } from '@raft/core';
-import type { EtcdQuery, EtcdResult } from './state-machine/etcd/types.js';
+import type { EtcdLargeQuery, EtcdLargeRead, EtcdQuery, EtcdResult } from './state-machine/etcd/types.js';
 
 /**
  * The change that one command made to one key, with binary strings (see bytes.ts). It is immutable, because watches
@@ -176,6 +176,7 @@ export type StoreResult =
 
 export type StoreQuery =
   | EtcdQuery
+  | EtcdLargeQuery
   | { readonly type: 'getMany'; readonly keys: readonly Uint8Array[] }
   /** Lists at most 1000 leases whose id is greater than `after`. `withLabels` adds owners and ages, which vary by replica. */
   | { readonly type: 'listLeases'; readonly after: LogIndex; readonly withLabels?: boolean }
@@ -260,6 +261,7 @@ export interface HistoryBounds {
 
 export type StoreAnswer =
   | HistoryBounds
+  | EtcdLargeRead
   | EtcdResult
   | ({ readonly type: 'getMany' } & GetManyResult)
   | { readonly type: 'listLeases'; readonly leases: readonly LeaseInfo[]; readonly more: boolean }

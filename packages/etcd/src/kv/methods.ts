@@ -2,6 +2,7 @@ import { encodeSet } from '@raft/kv';
 import type { EtcdFailure, EtcdOperation, EtcdResponse, StoreAnswer, StoreResult } from '@raft/kv/internal';
 import type { EtcdContext } from '../context.js';
 import { Code, EtcdError, etcdError } from '../errors.js';
+import { runSteps } from '../large-jobs.js';
 import { type EtcdCall, type Method, method } from '../method.js';
 import {
   CompactionRequest,
@@ -42,7 +43,23 @@ export function kvService(context: EtcdContext): { readonly methods: Method[]; r
     const answer = await context.read({ type: 'etcd', operation, onlyIfSmall: true }, level, call);
     if (!isOverLimit(answer)) return answer;
     await call.whenRoom(largeReadBytes);
-    return context.read({ type: 'etcd', operation }, 'local', call);
+    const larger = await context.read({ type: 'etcd', operation }, 'local', call);
+    return isOverLimit(larger) ? readInSteps(operation, call) : larger;
+  }
+
+  /** Reads the state at one revision over several event-loop iterations, while writes continue. */
+  async function readInSteps(operation: EtcdOperation, call: EtcdCall): Promise<StoreAnswer> {
+    for (;;) {
+      await call.whenRoom(0);
+      const answer = await context.largeJobs.run('read', async () => {
+        // Earlier results may have filled the connection. Other clients must not wait until this one has read them.
+        if (call.isWritable === false) return undefined;
+        const started = await context.read({ type: 'etcdLargeRead', operation }, 'local', call);
+        const large = started as StoreAnswer & { type: 'etcdLargeRead' };
+        return runSteps(large.steps, call.signal).finally(() => large.close());
+      });
+      if (answer !== undefined) return answer;
+    }
   }
 
   /**

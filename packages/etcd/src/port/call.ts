@@ -3,7 +3,9 @@ import { realTime } from '@raft/core/internal';
 import type { ClientRole } from '@raft/service';
 import type { EtcdContext } from '../context.js';
 import { etcdError, unknownOutcome } from '../errors.js';
+import { runSteps } from '../large-jobs.js';
 import type { EtcdStream, Method, StreamHandler } from '../method.js';
+import { isLarge } from '../wire/large.js';
 import type { Connection } from './connection.js';
 import type { Protocol } from './protocol.js';
 import { type RequestConsumer, RequestReader } from './request-reader.js';
@@ -180,9 +182,20 @@ export class Call implements EtcdStream<unknown>, RequestConsumer {
   }
 
   #respond(response: unknown): void {
+    const type = this.#method.response;
+    if (this.#isEnded || !isLarge(type, response)) return this.#endWith(() => [this.#protocol.encode(type, response)]);
+    this.#host.context.largeJobs
+      .run('encode', () => runSteps(this.#protocol.encodeInSteps(type, response), this.signal))
+      .then(
+        (chunks) => this.#endWith(() => chunks),
+        (error: unknown) => this.reject(error),
+      );
+  }
+
+  #endWith(encode: () => Uint8Array[]): void {
     this.#guard(() => {
       if (this.#isEnded) return;
-      this.#responses.end(undefined, this.#protocol.encode(this.#method.response, response));
+      this.#responses.end(undefined, encode());
       this.#ended();
     });
     this.#requests.handled();

@@ -3,8 +3,9 @@ import type { Readable, Writable } from 'node:stream';
 import { DecodeError } from '@raft/proto';
 import { Code, type EtcdError, etcdError } from '../errors.js';
 import { parseJson, toJson } from '../wire/json.js';
+import { encodeJsonInSteps, type Encoding } from '../wire/large.js';
 import type { MessageType } from '../wire/message.js';
-import { MessageReader, type Protocol } from './protocol.js';
+import { endAfter, MessageReader, type Protocol } from './protocol.js';
 
 /** One request and its response, over HTTP/1.1 or HTTP/2. */
 export interface Exchange {
@@ -113,15 +114,19 @@ export class GatewayProtocol implements Protocol {
     return Buffer.from(this.#isStream ? `${JSON.stringify({ result })}\n` : JSON.stringify(result));
   }
 
+  encodeInSteps(type: MessageType<unknown>, response: unknown): Encoding {
+    return encodeJsonInSteps(type, response);
+  }
+
   begin(): void {
     if (!this.#hasBegun) this.#exchange.respond(200, headers);
     this.#hasBegun = true;
   }
 
-  end(error: EtcdError | undefined, last?: Buffer): void {
+  end(error: EtcdError | undefined, last?: readonly Uint8Array[]): void {
     if (error === undefined) {
       this.begin();
-      return void this.output.end(last);
+      return endAfter(this.output, last);
     }
     const { code, message } = error;
     const status = httpStatus[code] ?? 500;

@@ -1,8 +1,9 @@
 import type { ServerHttp2Stream } from 'node:http2';
 import { Code, EtcdError, etcdError } from '../errors.js';
+import { encodeInSteps, type Encoding, lengthOf } from '../wire/large.js';
 import type { MessageType } from '../wire/message.js';
 import { decode, encode } from '../wire/protobuf.js';
-import { MessageReader, type Protocol } from './protocol.js';
+import { endAfter, MessageReader, type Protocol } from './protocol.js';
 
 /** Each message follows a compression flag and a 32-bit length. */
 const prefixBytes = 5;
@@ -54,18 +55,25 @@ export class GrpcProtocol implements Protocol {
     return frame;
   }
 
+  *encodeInSteps(type: MessageType<unknown>, response: unknown): Encoding {
+    const chunks = yield* encodeInSteps(type, response);
+    const prefix = Buffer.alloc(prefixBytes);
+    prefix.writeUInt32BE(lengthOf(chunks), 1);
+    return [prefix, ...chunks];
+  }
+
   begin(): void {
     if (!this.output.headersSent && !this.#isGone) this.output.respond(headers, withTrailers);
   }
 
-  end(error: EtcdError | undefined, last?: Buffer): void {
+  end(error: EtcdError | undefined, last?: readonly Uint8Array[]): void {
     const stream = this.output;
     if (this.#isGone) return;
     const status = error ? { 'grpc-status': String(error.code), 'grpc-message': percentEncode(error.message) } : ok;
     if (error && !stream.headersSent) return stream.respond({ ...headers, ...status }, { endStream: true });
     this.begin();
     stream.on('wantTrailers', () => stream.sendTrailers(status));
-    stream.end(last);
+    endAfter(stream, last);
   }
 
   get #isGone(): boolean {

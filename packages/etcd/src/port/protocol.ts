@@ -1,5 +1,6 @@
 import type { Readable, Writable } from 'node:stream';
 import type { EtcdError } from '../errors.js';
+import type { Encoding } from '../wire/large.js';
 import type { MessageType } from '../wire/message.js';
 
 /** A stream stops reading, or reports that it is not writable, once it has buffered this much. */
@@ -13,10 +14,22 @@ export interface Protocol {
   /** Throws {@link DecodeError}. */
   decode(type: MessageType<unknown>, bytes: Buffer): unknown;
   encode(type: MessageType<unknown>, response: unknown): Buffer;
+  /** Like {@link encode}, for a large response to a unary call. */
+  encodeInSteps(type: MessageType<unknown>, response: unknown): Encoding;
   /** Sends the headers of a successful response, unless they have been sent. */
   begin(): void;
   /** Ends the response, after `last` if given. */
-  end(error: EtcdError | undefined, last?: Buffer): void;
+  end(error: EtcdError | undefined, last?: readonly Uint8Array[]): void;
+}
+
+/** Ends `output` after the chunks. Writes one per event-loop iteration, because TLS encrypts a whole write at once. */
+export function endAfter(output: Writable, chunks: readonly Uint8Array[] = [], next: number = 0): void {
+  if (output.destroyed || output.writableEnded) return;
+  if (next >= chunks.length - 1) return void output.end(chunks[next]);
+  output.write(chunks[next]!, (error) => {
+    // A failed write closes the output, which ends the call.
+    if (!error) setImmediate(endAfter, output, chunks, next + 1);
+  });
 }
 
 /** Splits a request body into messages. */

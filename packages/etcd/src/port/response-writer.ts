@@ -1,6 +1,7 @@
 import { AbortedError } from '@raft/core';
 import type { EtcdContext } from '../context.js';
 import type { EtcdError } from '../errors.js';
+import { lengthOf } from '../wire/large.js';
 import type { Connection, OpenCall } from './connection.js';
 import { bufferBytes, type Protocol } from './protocol.js';
 
@@ -54,8 +55,8 @@ export class ResponseWriter {
   }
 
   /** Ends the response, after `last` if given. */
-  end(error: EtcdError | undefined, last?: Buffer): void {
-    if (last !== undefined) this.#addUnread(last.length);
+  end(error: EtcdError | undefined, last?: readonly Uint8Array[]): void {
+    if (last !== undefined) this.#addUnread(lengthOf(last));
     this.#protocol.end(error, last);
   }
 

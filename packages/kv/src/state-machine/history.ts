@@ -193,15 +193,20 @@ export class History {
   }
 
   /**
-   * Yields the selected changes after `revision`, which must be at least `oldestDetailed - 1`. The `previous` of a key's
-   * first change is its record at `revision`, unless a large deletion has omitted it. The history must not change during
-   * the iteration.
+   * Yields the changes after `revision`, which must be at least `oldestDetailed - 1`, or undefined for each one that is
+   * not selected. The `previous` of a key's first change is its record at `revision`, unless a large deletion has omitted
+   * it. The history must not change during the iteration.
    */
-  *after(revision: LogIndex, isSelected: (key: string) => boolean): Generator<DetailedChange, void, void> {
-    for (let nth = this.#find(revision + 1); nth < this.#count; nth++) {
-      const key = this.#keyOf(nth);
-      if (isSelected(key)) yield readChange(this.#data, this.#startOf(nth), key);
-    }
+  after(revision: LogIndex, isSelected: (key: string) => boolean): Iterable<DetailedChange | undefined> {
+    return changesIn(this.#data, this.#startOf(this.#find(revision + 1)), isSelected);
+  }
+
+  /** Returns a version of {@link after} for these revisions that later changes and evictions do not affect. */
+  freeze(revisions: readonly LogIndex[]): Pick<History, 'after'> {
+    const starts = new Map(revisions.map((revision) => [revision, this.#startOf(this.#find(revision + 1))]));
+    // A view keeps the queue from reusing its chunks.
+    const data = revisions.length > 0 ? this.#data.view() : new ByteQueue();
+    return { after: (revision, isSelected) => changesIn(data, starts.get(revision)!, isSelected) };
   }
 
   /** Returns the detailed changes without copying them. Later changes and evictions do not affect the view. */
@@ -306,6 +311,19 @@ export class History {
       else high = middle;
     }
     return low;
+  }
+}
+
+function* changesIn(
+  data: ByteQueue,
+  start: number,
+  isSelected: (key: string) => boolean,
+): Generator<DetailedChange | undefined, void, void> {
+  for (let at = start; at < data.end;) {
+    const { keyBytes, bytes } = summaryAt(data, at);
+    const key = data.read(at + changeHeaderBytes, at + changeHeaderBytes + keyBytes);
+    yield isSelected(key) ? readChange(data, at, key) : undefined;
+    at += bytes;
   }
 }
 

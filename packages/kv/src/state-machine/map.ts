@@ -2,6 +2,7 @@ import type { LogIndex } from '@raft/core';
 import { fromBinary } from '../bytes.js';
 import type { KvValue } from '../types.js';
 import { Arena } from './arena/arena.js';
+import { FrozenMap, type LiveMap } from './arena/frozen-map.js';
 import { HashIndex } from './arena/hash-index.js';
 import { type HashSeed, processSeed } from './arena/hash.js';
 import { type Cursor, OrderedIndex } from './arena/ordered-index.js';
@@ -48,7 +49,9 @@ export class KvMap {
   #arena!: Arena;
   #byHash!: HashIndex;
   #byOrder!: OrderedIndex;
-  #views: readonly MapView[] = [];
+  #views: readonly (MapView | FrozenMap)[] = [];
+  /** Increases whenever a record may have moved. */
+  #generation = 0;
   /** The highest revision that any record has had. */
   #latest: LogIndex = 0;
 
@@ -118,6 +121,26 @@ export class KvMap {
     return this.#byOrder.seek(lowestKey, 0, lowestKey.length, this.tombstones > 0 ? this.#tombstones : undefined);
   }
 
+  /** Returns a cursor at the start of the range. It does not stop at the end. */
+  cursorAt(range: KeyRange): Cursor {
+    return this.#seekFirst(range);
+  }
+
+  /** For each bound of a range, returns the number of keys between the lowest bound and it. Undefined is above all keys. */
+  ranksOf(bounds: readonly (string | undefined)[]): Map<string | undefined, number> {
+    const ranks = new Map<string | undefined, number>();
+    let previous: Cursor | undefined;
+    let rank = 0;
+    // Sorting puts undefined last.
+    for (const bound of [...new Set(bounds)].toSorted((a, b) => (a! < b! ? -1 : 1))) {
+      const cursor = bound === undefined ? undefined : this.seek(fromBinary(bound));
+      rank += previous?.countBefore(cursor) ?? 0;
+      ranks.set(bound, rank);
+      previous = cursor;
+    }
+    return ranks;
+  }
+
   count(keys: KeySelection): number {
     return this.#seekFirst(keys).countBefore(this.#seekPast(keys));
   }
@@ -136,6 +159,7 @@ export class KvMap {
 
   /** Adds a key that the map does not have, not even with a tombstone. */
   add(pair: Pair, metadata: Metadata): Handle {
+    this.#generation++;
     const handle = this.#arena.add(pair, metadata);
     this.#byHash.add(handle, pair);
     this.#byOrder.add(handle, pair);
@@ -146,6 +170,7 @@ export class KvMap {
   /** Replaces a record with one that has the same key. */
   replace(stored: Stored, pair: Pair, metadata: Metadata): void {
     for (const view of this.#views) view.preserve(stored);
+    this.#generation++;
     this.#arena.replace(stored, pair, metadata);
     this.#latest = Math.max(this.#latest, metadata.revision);
   }
@@ -161,6 +186,7 @@ export class KvMap {
 
   delete(stored: Stored): void {
     for (const view of this.#views) view.preserve(stored);
+    this.#generation++;
     if (this.#tombstones.has(stored.handle)) this.#tombstones.remove(stored.handle);
     this.#byHash.remove(stored.handle);
     this.#byOrder.remove(stored);
@@ -170,15 +196,28 @@ export class KvMap {
 
   /** Returns a view of the current contents, copying no record. Later writes must have higher revisions than these. */
   view(): MapView {
-    const hadTombstone = this.#tombstones.freeze();
-    const source = {
-      seek: (lowestKey: Uint8Array) => this.#byOrder.seek(lowestKey, 0, lowestKey.length),
-      wasDeleted: ({ handle }: Stored) => hadTombstone(handle),
-      closed: (closed: MapView) => void (this.#views = this.#views.filter((other) => other !== closed)),
-    };
-    const view = new MapView(source, this.size, this.#latest);
+    const view = new MapView(this.#viewSource(), this.size, this.#latest);
     this.#views = [...this.#views, view];
     return view;
+  }
+
+  /** Like {@link view}, for random access. */
+  freeze(): FrozenMap {
+    const frozen = new FrozenMap(this.#viewSource(), this.#latest);
+    this.#views = [...this.#views, frozen];
+    return frozen;
+  }
+
+  #viewSource(): LiveMap {
+    const hadTombstone = this.#tombstones.freeze();
+    return {
+      at: (handle) => this.at(handle),
+      find: (bytes, start, end) => this.#byHash.find(bytes, start, end),
+      seek: (lowestKey) => this.#byOrder.seek(lowestKey, 0, lowestKey.length),
+      wasDeleted: ({ handle }) => hadTombstone(handle),
+      generation: () => this.#generation,
+      closed: (closed) => void (this.#views = this.#views.filter((other) => other !== closed)),
+    };
   }
 
   #seekFirst(keys: KeySelection): Cursor {

@@ -13,7 +13,7 @@ import type {
 } from '../types.js';
 import { noLease, ownTtl } from './arena/record.js';
 import { cloneSpan, compareSpans } from './arena/spans.js';
-import { queryEtcd } from './etcd/evaluation.js';
+import { queryEtcd, startLargeRead } from './etcd/evaluation.js';
 import { changeOf, type History } from './history.js';
 import { keyTime, leaseTime } from './lease-time.js';
 import type { Lease } from './leases.js';
@@ -50,6 +50,8 @@ export function runQuery(store: KvStore, query: StoreQuery): StoreAnswer {
       return listLocks(store, query);
     case 'etcd':
       return queryEtcd(store, query);
+    case 'etcdLargeRead':
+      return startLargeRead(store, query.operation);
     case 'lockChanges':
       return store.lockChanges.since(query.from);
     case 'lockDelay':

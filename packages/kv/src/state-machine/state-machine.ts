@@ -64,6 +64,7 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
         Math.min(defaultHistoryLimits.maxBytes, (options.memory?.limitBytes ?? Infinity) / 16),
     });
     this.#memory = options.memory;
+    this.#store.onFreed = () => this.#reportFreed();
   }
 
   /** Number of keys in the store. */

@@ -38,6 +38,8 @@ export class KvStore {
   baseRevision: LogIndex = 0;
   /** Called when there are new keys to {@link purge}. */
   onTombstones: (() => void) | undefined;
+  /** Called when a large read has released its copies of records. */
+  onFreed: (() => void) | undefined;
   /** Called after a key with a TTL is written, with the key as a binary string. Must not throw. */
   onTtlWrite: ((key: string) => void) | undefined;
   lockObserver: LockObserver | undefined;

@@ -4,14 +4,26 @@ import type { Pair } from '../arena/record.js';
 import { compareSpans, copySpan } from '../arena/spans.js';
 import { pairOf } from '../map.js';
 import type { KvStore } from '../store.js';
-import { Abort, Budget, type BudgetLimits, commandLimits, readLimits, smallReadLimits } from './budget.js';
+import {
+  Abort,
+  Budget,
+  type BudgetLimits,
+  commandLimits,
+  oneStepLimits,
+  readLimits,
+  smallReadLimits,
+} from './budget.js';
 import { contains, type Item, KeyView, rangeOf } from './key-view.js';
 import { countOf, itemsOf, keyValueOf, readRange } from './range.js';
+import { frozenState, liveState, type ReadState, revisionOf } from './read-state.js';
+import { finish, type Steps } from './steps.js';
 import {
   CompareResult,
   CompareTarget,
   type EtcdCompare,
   type EtcdDeleteRange,
+  type EtcdKeyValue,
+  type EtcdLargeRead,
   type EtcdOperation,
   type EtcdPut,
   type EtcdQuery,
@@ -23,11 +35,18 @@ import {
 
 /** Applies all of an operation, or nothing. */
 export function applyEtcd(store: KvStore, operation: EtcdOperation, index: LogIndex): EtcdResult {
-  return new Evaluation(store, commandLimits, index).run(operation);
+  return finish(new Evaluation(store, liveState(store), commandLimits, index).run(operation));
 }
 
 export function queryEtcd(store: KvStore, { operation, onlyIfSmall }: EtcdQuery): EtcdResult {
-  return new Evaluation(store, onlyIfSmall === true ? smallReadLimits : readLimits, undefined).run(operation);
+  const limits = onlyIfSmall === true ? smallReadLimits : oneStepLimits;
+  return finish(new Evaluation(store, liveState(store), limits, undefined).run(operation));
+}
+
+export function startLargeRead(store: KvStore, operation: EtcdOperation): EtcdLargeRead {
+  const state = frozenState(store, operation);
+  const steps = new Evaluation(store, state, readLimits, undefined).run(operation);
+  return { type: 'etcdLargeRead', steps, close: () => state.close() };
 }
 
 export function compactEtcd(store: KvStore, revision: LogIndex): EtcdResult {
@@ -40,14 +59,11 @@ export function compactEtcd(store: KvStore, revision: LogIndex): EtcdResult {
   return { type: 'etcd', response: { type: 'compact', revision: current } };
 }
 
-/** An empty etcd has revision 1. No write gets that revision here, because a log begins with a configuration. */
-function revisionOf(store: KvStore): LogIndex {
-  return Math.max(1, store.history.latest);
-}
-
 /** Evaluates one request against a view of the store, and changes the store only when nothing can fail anymore. */
 class Evaluation {
+  /** Only for writes. */
   readonly #store: KvStore;
+  readonly #state: ReadState;
   readonly #budget: Budget;
   /** Undefined in a query. */
   readonly #index: LogIndex | undefined;
@@ -56,19 +72,20 @@ class Evaluation {
   readonly #writes: (() => void)[] = [];
   #items = 0;
 
-  constructor(store: KvStore, limits: BudgetLimits, index: LogIndex | undefined) {
+  constructor(store: KvStore, state: ReadState, limits: BudgetLimits, index: LogIndex | undefined) {
     this.#store = store;
+    this.#state = state;
     this.#budget = new Budget(limits);
     this.#index = index;
-    this.#view = new KeyView(store.map, this.#budget);
+    this.#view = new KeyView(state.keys, this.#budget);
   }
 
-  run(operation: EtcdOperation): EtcdResult {
+  *run(operation: EtcdOperation): Steps<EtcdResult> {
     let response: EtcdResponse;
     try {
       // If both the lease and the key are missing, etcd reports the lease, except in a transaction.
       if (operation.put) this.#checkLease(operation.put);
-      response = this.#evaluate(operation);
+      response = yield* this.#evaluate(operation);
     } catch (error) {
       if (error instanceof Abort) return { type: 'etcdFailure', reason: error.reason };
       throw error;
@@ -78,16 +95,22 @@ class Evaluation {
   }
 
   get #revision(): LogIndex {
-    return this.#writes.length > 0 ? this.#index! : revisionOf(this.#store);
+    return this.#writes.length > 0 ? this.#index! : this.#state.revision;
   }
 
-  #evaluate({ range, put, deleteRange, txn }: EtcdOperation): EtcdResponse {
-    if (range) return readRange(this.#viewFor(range), range, this.#budget, this.#revision);
+  *#evaluate({ range, put, deleteRange, txn }: EtcdOperation): Steps<EtcdResponse> {
+    if (this.#budget.endsStep()) yield;
+    if (range) {
+      const view = range.revision > 0 ? yield* this.#pastView(range) : this.#view;
+      return yield* readRange(view, range, this.#budget, this.#revision);
+    }
     if (txn) {
       this.#items += txn.compare.length + txn.success.length + txn.failure.length;
       if (this.#items > maxEtcdItems) throw Abort.for('malformed');
-      const succeeded = txn.compare.every((compare) => this.#holds(compare));
-      const responses = (succeeded ? txn.success : txn.failure).map((operation) => this.#evaluate(operation));
+      let succeeded = true;
+      for (const compare of txn.compare) succeeded &&= yield* this.#holds(compare);
+      const responses: EtcdResponse[] = [];
+      for (const operation of succeeded ? txn.success : txn.failure) responses.push(yield* this.#evaluate(operation));
       return { type: 'txn', revision: this.#revision, succeeded, responses };
     }
     if (this.#index !== undefined && put?.key.length) return this.#put(put, this.#index);
@@ -96,10 +119,12 @@ class Evaluation {
   }
 
   /** Comparisons at every depth see the state before the transaction. */
-  #holds(compare: EtcdCompare): boolean {
+  *#holds(compare: EtcdCompare): Steps<boolean> {
     const { target, result, value, number } = compare;
     let isEmpty = true;
-    for (const item of itemsOf(new KeyView(this.#store.map, this.#budget), compare)) {
+    for (const item of itemsOf(new KeyView(this.#state.keys, this.#budget), compare)) {
+      if (item === undefined || this.#budget.endsStep()) yield;
+      if (item === undefined) continue;
       isEmpty = false;
       this.#budget.visit(0, Math.min(value.length, item.valueEnd - item.valueStart));
       const order =
@@ -113,22 +138,25 @@ class Evaluation {
   }
 
   /** A past revision is the current state with the previous record of each key's first later change. */
-  #viewFor(request: EtcdRange): KeyView {
+  *#pastView(request: EtcdRange): Steps<KeyView> {
     const { revision } = request;
-    if (!(revision > 0)) return this.#view;
     // Replicas keep different amounts of history, so no command may read it.
     if (this.#index !== undefined) throw Abort.for('malformed');
-    const store = this.#store;
-    if (revision > revisionOf(store)) throw Abort.for('futureRevision');
-    if (revision < store.oldestReadable) throw Abort.for('compacted');
-    const view = new KeyView(store.map, this.#budget);
+    const state = this.#state;
+    if (revision > state.revision) throw Abort.for('futureRevision');
+    if (revision < state.oldestReadable) throw Abort.for('compacted');
+    const view = new KeyView(state.keys, this.#budget);
     const range = rangeOf(request);
     const isNeeded = (key: string): boolean => {
       // Skipping a change is much cheaper than examining a key.
       this.#budget.visit(1 / 8, key.length);
       return range !== undefined && contains(range, key) && !view.isOverridden(key);
     };
-    for (const { key, value, previous } of store.history.after(revision, isNeeded)) {
+    for (const change of state.history.after(revision, isNeeded)) {
+      this.#budget.work(change === undefined ? 1 : 4);
+      if (this.#budget.endsStep()) yield;
+      if (change === undefined) continue;
+      const { key, value, previous } = change;
       if (value === undefined && previous === undefined) throw Abort.for('compacted');
       this.#budget.visit(0, (value?.length ?? 0) + (previous?.value.length ?? 0));
       view.set(key, previous && { ...previous, ...pairOf(key, previous.value) });
@@ -167,10 +195,11 @@ class Evaluation {
   #delete(request: EtcdDeleteRange, index: LogIndex): EtcdResponse {
     const store = this.#store;
     const { key } = request;
-    const deleted = countOf(this.#view, request);
-    const prevKvs = request.prevKv
-      ? Array.from(itemsOf(this.#view, request), (item) => keyValueOf(item, this.#budget))
-      : [];
+    const deleted = finish(countOf(this.#view, request));
+    const prevKvs: EtcdKeyValue[] = [];
+    for (const item of request.prevKv ? itemsOf(this.#view, request) : []) {
+      if (item !== undefined) prevKvs.push(keyValueOf(item, this.#budget));
+    }
     if (deleted > 0 && request.rangeEnd.length === 0) {
       this.#view.set(toBinary(key), undefined);
       this.#writes.push(() => store.delete(store.map.find(key, 0, key.length)!, index));

@@ -1,11 +1,21 @@
-import { fromBinary, toBinary } from '../../bytes.js';
+import { toBinary } from '../../bytes.js';
 import type { Metadata, Pair } from '../arena/record.js';
 import { compareBinary } from '../arena/spans.js';
-import type { KeyRange, KvMap } from '../map.js';
+import type { KeyRange } from '../map.js';
 import type { Budget } from './budget.js';
+import { sortInSteps, type Steps } from './steps.js';
 import type { EtcdKeys } from './types.js';
 
 export type Item = Pair & Metadata;
+
+/** The store's keys, either live or frozen. */
+export interface KeySource {
+  find(bytes: Uint8Array, start: number, end: number): Item | undefined;
+  get(key: string): Item | undefined;
+  count(range: KeyRange): number;
+  /** The cursor may continue past the range. It returns null when it has only skipped a record. */
+  cursorAt(range: KeyRange): { next(): Item | null | undefined };
+}
 
 /** Returns undefined if the range is empty. */
 export function rangeOf({ key, rangeEnd }: EtcdKeys): KeyRange | undefined {
@@ -19,19 +29,23 @@ export function contains({ start, end }: KeyRange, key: string): boolean {
   return key >= start && (end === undefined || key < end);
 }
 
+function compareKey(key: string, { bytes, keyStart, keyEnd }: Item): number {
+  return compareBinary(key, bytes, keyStart, keyEnd);
+}
+
 /**
  * The store's keys with some changes on top: the pending writes of a transaction, or the records that undo everything
- * after a past revision. The map must not change while the view or its items are in use.
+ * after a past revision. A live map must not change while the view or its items are in use.
  */
 export class KeyView {
-  readonly #map: KvMap;
+  readonly #map: KeySource;
   readonly #budget: Budget;
   /** Undefined for an absent key. These take precedence over `#deleted`. */
   #overrides: Map<string, Item | undefined> | undefined;
   /** The ranges in which the map's keys are hidden, sorted by start. They may overlap. */
   readonly #deleted: KeyRange[] = [];
 
-  constructor(map: KvMap, budget: Budget) {
+  constructor(map: KeySource, budget: Budget) {
     this.#map = map;
     this.#budget = budget;
   }
@@ -56,28 +70,44 @@ export class KeyView {
     this.#deleted.splice(this.#deleted.findLastIndex(({ start }) => start < range.start) + 1, 0, range);
   }
 
-  count(range: KeyRange): number {
+  *count(range: KeyRange): Steps<number> {
     let count = 0;
     for (const part of this.#visibleParts(range)) count += this.#map.count(part);
+    this.#budget.counted(count);
     for (const key of this.#overriddenIn(range)) {
       count += Number(this.#overrides!.get(key) !== undefined) - Number(this.#underlying(key) !== undefined);
+      this.#budget.work(2, 4 * key.length);
+      if (this.#budget.endsStep()) yield;
     }
     return count;
   }
 
-  /** Yields the items in key order. */
-  *scan(range: KeyRange): Generator<Item, void, void> {
-    const overridden = this.#overriddenIn(range).toSorted();
+  /** Yields the items in key order, and undefined at the end of each step. */
+  *scan(range: KeyRange): Generator<Item | undefined, void, void> {
+    const budget = this.#budget;
+    const byKey = (a: string, b: string): number => {
+      budget.work(1 / 8, a.length);
+      return a < b ? -1 : 1;
+    };
+    let overridden = this.#overriddenIn(range);
+    if (overridden.length > 1) overridden = yield* sortInSteps(overridden, byKey, budget);
     let next = 0;
-    for (const { start, end } of this.#visibleParts(range)) {
-      const cursor = this.#map.seek(fromBinary(start));
+    for (const part of this.#visibleParts(range)) {
+      const { end } = part;
+      const cursor = this.#map.cursorAt(part);
       for (let stored = cursor.next(); stored !== undefined; stored = cursor.next()) {
-        const { bytes, keyStart, keyEnd } = stored;
-        if (end !== undefined && compareBinary(end, bytes, keyStart, keyEnd) <= 0) break;
-        this.#budget.visit(1, keyEnd - keyStart);
+        if (budget.endsStep()) yield;
+        if (stored === null) {
+          budget.work(1);
+          continue;
+        }
+        if (end !== undefined && compareKey(end, stored) <= 0) break;
+        budget.visit(1, stored.keyEnd - stored.keyStart);
         let order = -1;
         while (order < 0 && next < overridden.length) {
-          order = compareBinary(overridden[next]!, bytes, keyStart, keyEnd);
+          budget.work(1, overridden[next]!.length);
+          if (budget.endsStep()) yield;
+          order = compareKey(overridden[next]!, stored);
           const item = order <= 0 ? this.#overrides!.get(overridden[next++]!) : undefined;
           if (item !== undefined) yield item;
         }
@@ -85,6 +115,8 @@ export class KeyView {
       }
     }
     for (; next < overridden.length; next++) {
+      budget.work(1);
+      if (budget.endsStep()) yield;
       const item = this.#overrides!.get(overridden[next]!);
       if (item !== undefined) yield item;
     }

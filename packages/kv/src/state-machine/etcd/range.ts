@@ -2,6 +2,7 @@ import type { LogIndex } from '@raft/core';
 import { cloneSpan, compareSpans } from '../arena/spans.js';
 import type { Budget } from './budget.js';
 import { type Item, type KeyView, rangeOf } from './key-view.js';
+import { sortInSteps, type Steps } from './steps.js';
 import { type EtcdKeys, type EtcdKeyValue, type EtcdRange, type EtcdResponse, SortOrder, SortTarget } from './types.js';
 
 const noBytes = new Uint8Array(0);
@@ -20,8 +21,8 @@ export function keyValueOf(item: Item, budget: Budget, keysOnly: boolean = false
   };
 }
 
-/** The selected items in key order. A single key needs only the hash index. */
-export function itemsOf(view: KeyView, keys: EtcdKeys): Iterable<Item> {
+/** The selected items in key order, and undefined at the end of each step. A single key needs only the hash index. */
+export function itemsOf(view: KeyView, keys: EtcdKeys): Iterable<Item | undefined> {
   if (keys.rangeEnd.length === 0) {
     const item = view.get(keys.key);
     return item === undefined ? [] : [item];
@@ -30,15 +31,15 @@ export function itemsOf(view: KeyView, keys: EtcdKeys): Iterable<Item> {
   return range === undefined ? [] : view.scan(range);
 }
 
-export function countOf(view: KeyView, keys: EtcdKeys): number {
+export function* countOf(view: KeyView, keys: EtcdKeys): Steps<number> {
   if (keys.rangeEnd.length === 0) return view.get(keys.key) === undefined ? 0 : 1;
   const range = rangeOf(keys);
-  return range === undefined ? 0 : view.count(range);
+  return range === undefined ? 0 : yield* view.count(range);
 }
 
 /** As in etcd, `count` ignores the limit and the revision filters. */
-export function readRange(view: KeyView, request: EtcdRange, budget: Budget, revision: LogIndex): EtcdResponse {
-  if (request.countOnly) return { type: 'range', revision, kvs: [], more: false, count: countOf(view, request) };
+export function* readRange(view: KeyView, request: EtcdRange, budget: Budget, revision: LogIndex): Steps<EtcdResponse> {
+  if (request.countOnly) return { type: 'range', revision, kvs: [], more: false, count: yield* countOf(view, request) };
   const { sortOrder, sortTarget } = request;
   // The limit is a double, and a command that did not pass through the etcd port can have a fractional one.
   const limit = request.limit > 0 ? Math.ceil(request.limit) : Infinity;
@@ -53,23 +54,26 @@ export function readRange(view: KeyView, request: EtcdRange, budget: Budget, rev
   const items: Item[] = [];
   let count = 0;
   for (const item of itemsOf(view, request)) {
+    if (item === undefined) {
+      yield;
+      continue;
+    }
     count++;
     if (!isFiltered || passesFilters(item, request)) items.push(item);
     if (stopsEarly && items.length > limit) {
-      count = countOf(view, request);
+      count = yield* countOf(view, request);
       break;
     }
   }
-  const sorted = isInKeyOrder ? items : sort(items, request, budget);
+  const sorted = isInKeyOrder ? items : yield* sort(items, request, budget);
   const more = sorted.length > limit;
   if (more) sorted.length = limit;
-  return {
-    type: 'range',
-    revision,
-    kvs: sorted.map((item) => keyValueOf(item, budget, request.keysOnly)),
-    more,
-    count,
-  };
+  const kvs: EtcdKeyValue[] = [];
+  for (const item of sorted) {
+    kvs.push(keyValueOf(item, budget, request.keysOnly));
+    if (budget.endsStep()) yield;
+  }
+  return { type: 'range', revision, kvs, more, count };
 }
 
 function passesFilters({ revision, createRevision }: Item, request: EtcdRange): boolean {
@@ -82,23 +86,32 @@ function passesFilters({ revision, createRevision }: Item, request: EtcdRange): 
 }
 
 /** Equal items stay in key order. */
-function sort(items: Item[], { sortOrder, sortTarget }: EtcdRange, budget: Budget): Item[] {
+function* sort(items: Item[], { sortOrder, sortTarget }: EtcdRange, budget: Budget): Steps<Item[]> {
   if (sortTarget === SortTarget.key) return items.toReversed();
   const sign = sortOrder === SortOrder.descend ? -1 : 1;
   if (sortTarget === SortTarget.value) {
-    // The number of comparisons depends on the JavaScript engine, so charge an upper bound.
+    // Charge an upper bound, which does not depend on the sorting algorithm.
     const rounds = 32 - Math.clz32(items.length);
-    if (items.length > 1)
-      for (const item of items) budget.visit(rounds / 4, rounds * (item.valueEnd - item.valueStart));
-    return items.toSorted(
-      (a, b) => sign * compareSpans(a.bytes, a.valueStart, a.valueEnd, b.bytes, b.valueStart, b.valueEnd),
-    );
+    for (const item of items.length > 1 ? items : []) {
+      budget.visit(rounds / 4, rounds * (item.valueEnd - item.valueStart));
+      if (budget.endsStep()) yield;
+    }
+    const byValue = ({ bytes, valueStart, valueEnd }: Item, other: Item): number => {
+      budget.work(1 / 2, valueEnd - valueStart);
+      return sign * compareSpans(bytes, valueStart, valueEnd, other.bytes, other.valueStart, other.valueEnd);
+    };
+    return yield* sortInSteps(items, byValue, budget);
   }
   const field =
     sortTarget === SortTarget.version ? 'version' : sortTarget === SortTarget.create ? 'createRevision' : 'revision';
   // Read each record once, because they are scattered in memory.
-  return items
-    .map((item) => ({ item, rank: sign * item[field] }))
-    .toSorted((a, b) => a.rank - b.rank)
-    .map(({ item }) => item);
+  const ranks: number[] = [];
+  const positions: number[] = [];
+  for (const item of items) {
+    positions.push(ranks.push(sign * item[field]) - 1);
+    budget.work(1 / 2);
+    if (budget.endsStep()) yield;
+  }
+  const sorted = yield* sortInSteps(positions, (a, b) => ranks[a]! - ranks[b]!, budget);
+  return sorted.map((position) => items[position]!);
 }

@@ -94,10 +94,25 @@ export type EtcdResult =
   | { readonly type: 'etcd'; readonly response: EtcdResponse }
   | { readonly type: 'etcdFailure'; readonly reason: EtcdFailure };
 
-/** Runs an operation that does not write. */
+/** Runs an operation that does not write. It fails with a limit if it would take more than a few milliseconds. */
 export interface EtcdQuery {
   readonly type: 'etcd';
   readonly operation: EtcdOperation;
   /** Applies much lower limits, so that the caller can schedule a large read separately. */
   readonly onlyIfSmall?: boolean;
+}
+
+/** Starts an operation that does not write, with the full limits of a read. */
+export interface EtcdLargeQuery {
+  readonly type: 'etcdLargeRead';
+  readonly operation: EtcdOperation;
+}
+
+/** A read of the state at the time of its query. Commands may be applied between its steps. */
+export interface EtcdLargeRead {
+  readonly type: 'etcdLargeRead';
+  /** Each step takes a few milliseconds. */
+  readonly steps: Iterator<undefined, EtcdResult, void>;
+  /** Must be called, because the store copies the records that change until then. */
+  close(): void;
 }
