@@ -38,7 +38,17 @@ function bodyOf(message: SmallMessage): raftV1.Message.$Properties {
     case 'requestVote': {
       const { preVote, transfer, lastLogIndex, lastLogTerm, storeId } = message;
       checkIntegers(lastLogIndex, lastLogTerm);
-      return { requestVote: { preVote, transfer, lastLogIndex, lastLogTerm, storeId, ...versionsOf(message) } };
+      return {
+        requestVote: {
+          preVote,
+          transfer,
+          lastLogIndex,
+          lastLogTerm,
+          storeId,
+          ...versionsOf(message),
+          ...(message.fromClock === true && { fromClock: true }),
+        },
+      };
     }
     case 'requestVoteResponse': {
       const { preVote, granted, storeId, removedBy = 0 } = message;
@@ -120,6 +130,7 @@ export function fromProto(message: raftV1.Message): Message {
       lastLogIndex,
       lastLogTerm,
       storeId,
+      ...(body.fromClock && { fromClock: true }),
       ...versionsOf(body),
     };
   }

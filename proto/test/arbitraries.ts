@@ -94,6 +94,7 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
     transfer: fc.boolean(),
     lastLogIndex: integer,
     lastLogTerm: integer,
+    fromClock: fc.constantFrom(true, undefined),
     memberVersions,
     storeId: text,
   }),

@@ -43,6 +43,8 @@ export interface RequestVote extends Header {
   readonly storeId: string;
   /** While a cluster is new: the command versions of the sender and of the other members that it knows about. */
   readonly memberVersions?: readonly MemberVersion[] | undefined;
+  /** The sender's log is empty, and it has the option `bootstrapFromClock`. */
+  readonly fromClock?: boolean | undefined;
 }
 
 export interface MemberVersion {

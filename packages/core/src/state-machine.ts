@@ -156,7 +156,8 @@ export interface StateMachine<
    * cluster acknowledged may be lost, and the log continues after `index`, which is above every index that it used.
    * Invalidate whatever assumes an unbroken history, such as a change feed. The node then takes a snapshot and restores
    * it, and other members receive that snapshot instead of this call. A crash may cause a second call. The founding
-   * members of a cluster that is formed by discovery also get this call, because it may replace a cluster that was lost.
+   * members of a cluster that is formed by discovery or with `bootstrapFromClock` also get this call,
+   * because it may replace a cluster that was lost.
    * So does the survivor from which an ephemeral cluster continues after it has lost its majority.
    */
   recovered?(index: LogIndex, context?: RecoveryContext): void;

@@ -283,6 +283,9 @@ export namespace raft {
             /** RequestVote memberVersions. */
             memberVersions: raft.v1.MemberVersion.$Properties[];
 
+            /** RequestVote fromClock. */
+            fromClock: boolean;
+
             /**
              * Encodes the specified RequestVote message. Does not implicitly {@link raft.v1.RequestVote.verify|verify} messages.
              * @param message RequestVote message or plain object to encode
@@ -324,6 +327,9 @@ export namespace raft {
 
                 /** RequestVote memberVersions */
                 memberVersions?: (raft.v1.MemberVersion.$Properties[]|null);
+
+                /** RequestVote fromClock */
+                fromClock?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

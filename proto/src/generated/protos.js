@@ -408,6 +408,7 @@ export const raft = $root.raft = (() => {
             RequestVote.prototype.lastLogTerm = 0;
             RequestVote.prototype.storeId = "";
             RequestVote.prototype.memberVersions = $util.emptyArray;
+            RequestVote.prototype.fromClock = false;
 
             RequestVote.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -429,6 +430,8 @@ export const raft = $root.raft = (() => {
                 if (message.memberVersions != null && message.memberVersions.length)
                     for (let i = 0; i < message.memberVersions.length; ++i)
                         $root.raft.v1.MemberVersion.encode(message.memberVersions[i], writer.uint32(50).fork(), _depth + 1).ldelim();
+                if (message.fromClock != null && $Object.hasOwnProperty.call(message, "fromClock") && message.fromClock !== false)
+                    writer.uint32(56).bool(message.fromClock);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -512,6 +515,15 @@ export const raft = $root.raft = (() => {
                             if (!(message.memberVersions && message.memberVersions.length))
                                 message.memberVersions = [];
                             message.memberVersions.push($root.raft.v1.MemberVersion.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.fromClock = value;
+                            else
+                                delete message.fromClock;
                             continue;
                         }
                     }

@@ -193,6 +193,7 @@ export function requestVote(state: RaftState, to: NodeId, preVote: boolean): voi
     lastLogTerm: state.log.lastTerm,
     storeId: state.options.storeId,
     ...initialVersions(state),
+    ...(state.founding?.fromClock !== undefined && { fromClock: true }),
   });
 }
 

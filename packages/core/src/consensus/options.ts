@@ -66,6 +66,8 @@ export interface InitialState {
    * a cluster.
    */
   readonly founding?: Configuration | undefined;
+  /** See the node option `bootstrapFromClock`. */
+  readonly foundsFromClock?: boolean | undefined;
   /** Set if no other node can ever reach this one (`Transport.standalone`). */
   readonly standalone?: boolean | undefined;
 }

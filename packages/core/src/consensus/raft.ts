@@ -66,7 +66,7 @@ import { receiveTimeoutNow, transferAway, transferIfReady, transferLeadership } 
 export class Raft extends RaftStatus {
   constructor(options: RaftOptions, initial: InitialState, now: number) {
     super(new RaftState(options, initial, now));
-    if (initial.founding !== undefined) startFounding(this.state, initial.founding);
+    if (initial.founding !== undefined) startFounding(this.state, initial.founding, initial.foundsFromClock === true);
     campaignIfSoleVoter(this.state, initial.standalone === true);
   }
 

@@ -68,6 +68,11 @@ export class RaftStatus {
     return this.state.currentTerm > 0 && this.state.isHardStateDurable;
   }
 
+  /** The configuration of the cluster that the host must start from the clock (`extensions/founding.ts`). */
+  get firstSnapshot(): Configuration | undefined {
+    return this.state.founding?.firstSnapshot;
+  }
+
   get commitIndex(): LogIndex {
     return this.state.log.commitIndex;
   }

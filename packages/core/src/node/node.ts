@@ -175,7 +175,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   }
 
   async #prepare(): Promise<Startup> {
-    const { clock, clusterId, groupId, bootstrap, logger } = this.#options;
+    const { clock, clusterId, groupId, bootstrap, bootstrapFromClock, logger } = this.#options;
     const restored = await this.#storage.open({ clusterId, nodeId: this.id, groupId }, (error) =>
       this.#fail('the storage failed', error),
     );
@@ -186,6 +186,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     const startup = await prepareStartup(this.#storage, restored, {
       id: this.id,
       bootstrap,
+      bootstrapFromClock,
       logger,
       commandNames: this.#commandNames,
       codec: this.codecs.codec,

@@ -34,13 +34,17 @@ function versionOf(state: RaftState, id: NodeId): number | undefined {
 }
 
 /** The highest command version that every member is known to support. */
-function commonCommandVersion(state: Leader): number {
+function commonCommandVersion(state: RaftState): number {
   let common = state.options.commandVersion ?? 0;
   for (const id of membersOf(state.configuration)) common = commonVersion(common, versionOf(state, id) ?? 0);
   return common;
 }
 
 const automaticVersion = ({ options }: RaftState): number => options.automaticVersion ?? options.commandVersion ?? 0;
+
+/** The version for a cluster that one member bootstraps alone, after all the others have reported theirs. */
+export const initialCommandVersion = (state: RaftState): number =>
+  commonVersion(commonCommandVersion(state), automaticVersion(state));
 
 /** Returns the configuration with a higher command version, or the same object if the version cannot rise. */
 export function withCommonCommandVersion(state: Leader): Configuration {

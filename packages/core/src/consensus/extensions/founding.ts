@@ -6,29 +6,50 @@ import type { Configuration, NodeId } from '../../types.js';
 import { encodeConfiguration } from '../configuration.js';
 import { requestVote, requestVotes } from '../election.js';
 import type { RaftState } from '../state.js';
+import { expectCluster } from './cluster-uuid.js';
+import { initialCommandVersion } from './command-version.js';
 import type { Founding } from './state.js';
+import { newUuid } from './uuid.js';
 
 // A cluster is bootstrapped by writing the same first entry on every node. Before a node with an empty log writes that
 // entry, it uses a pre-vote to check whether the other nodes already belong to a cluster. Otherwise, a second cluster
 // could replace the existing one and hide its data.
+//
+// A log that starts from the clock begins with a snapshot instead. The members' clocks differ, so only the first voter
+// writes it, after every other voter has asked for that in a poll. The others stay empty, elect the first voter and
+// receive its snapshot. If any voter polls without asking, as earlier releases do, all of them write the first entry.
+// The snapshot has its own cluster UUID, so it never mixes with a log that a majority has started after giving up on it.
 
 /** The number of election timeouts after which a majority bootstraps the cluster without the unresponsive members. */
 const BOOTSTRAP_TIMEOUTS = 300;
 /** The number of unsuccessful request rounds after which the node reports what it is waiting for. */
 const ROUNDS_UNTIL_NOTICE = 5;
 
-export function startFounding(state: RaftState, configuration: Configuration): void {
+export function startFounding(state: RaftState, configuration: Configuration, fromClock: boolean): void {
   const majorityFoundsAt = state.now + BOOTSTRAP_TIMEOUTS * state.options.electionTimeoutMs.max;
   const newcomers = new Set([state.id]);
-  state.founding = { configuration, newcomers, established: undefined, majorityFoundsAt, rounds: 0, notice: undefined };
+  state.founding = {
+    configuration,
+    newcomers,
+    established: undefined,
+    majorityFoundsAt,
+    fromClock: fromClock ? new Map([[state.id, true]]) : undefined,
+    firstSnapshot: undefined,
+    rounds: 0,
+    notice: undefined,
+  };
   state.electionDeadline = state.now;
-  if (configuration.voters.length === 1) found(state);
+  if (configuration.voters.length > 1) return;
+  // A node with the snapshot ignores other clusters, so the wait that `sole-voter.ts` explains must come before it.
+  if (fromClock) state.drawElectionTimeout();
+  else found(state);
 }
 
 /** Polls the other members once per election timeout. */
 export function continueFounding(state: RaftState, founding: Founding): void {
   if (state.now < state.electionDeadline) return;
   const { configuration, established, newcomers, majorityFoundsAt } = founding;
+  if (foundsFromClock(state, founding)) return state.drawElectionTimeout();
   const isMajority = newcomers.size > configuration.voters.length / 2;
   if (isMajority && established === undefined && state.now >= majorityFoundsAt) return found(state);
   state.drawElectionTimeout();
@@ -47,6 +68,8 @@ export function pollMember(state: RaftState, id: NodeId): void {
 
 /** Returns true if the message needs no further handling. */
 export function receiveWhileFounding(state: RaftState, founding: Founding, message: Message): boolean {
+  if (founding.firstSnapshot !== undefined) return true;
+  if (message.type === 'requestVote' && message.lastLogIndex === 0) recordPoll(state, founding, message);
   // Only a node that is polling asks about term 1. Its response makes it a newcomer, which ends the exchange.
   if (message.type === 'requestVote' && message.term === 1) pollMember(state, message.from);
   else if (message.type === 'requestVote') foundWith(state, founding, message);
@@ -54,15 +77,39 @@ export function receiveWhileFounding(state: RaftState, founding: Founding, messa
   return message.type === 'requestVoteResponse';
 }
 
+function recordPoll(state: RaftState, founding: Founding, { from, fromClock }: RequestVote): void {
+  if (founding.fromClock === undefined || !founding.configuration.voters.includes(from)) return;
+  founding.fromClock.set(from, fromClock === true);
+  if (!foundsFromClock(state, founding)) foundIfAllAreNew(state, founding);
+}
+
+/** Asks the host for the first snapshot, if it is this node's turn to write one. Returns whether it has. */
+function foundsFromClock(state: RaftState, founding: Founding): boolean {
+  const { configuration, fromClock } = founding;
+  if (founding.firstSnapshot !== undefined) return true;
+  const { voters } = configuration;
+  if (voters[0] !== state.id || !voters.every((id) => fromClock?.get(id) === true)) return false;
+  const clusterUuid = newUuid(state.options.random);
+  const commandVersion = initialCommandVersion(state);
+  founding.firstSnapshot = { ...configuration, clusterUuid, ...(commandVersion > 0 && { commandVersion }) };
+  expectCluster(state, clusterUuid);
+  state.rareEffects.founded = true;
+  return true;
+}
+
 /**
  * Classifies the sender as new if it granted the pre-vote (its log is empty) or its term is at most 1 (it has seen no
  * election).
  */
 function recordBootstrapResponse(state: RaftState, founding: Founding, message: RequestVoteResponse): void {
-  const { configuration, newcomers } = founding;
-  if (message.granted || message.term <= 1) newcomers.add(message.from);
+  if (message.granted || message.term <= 1) founding.newcomers.add(message.from);
   else founding.established = message.from;
+  foundIfAllAreNew(state, founding);
+}
+
+function foundIfAllAreNew(state: RaftState, { configuration, fromClock, newcomers }: Founding): void {
   if (!configuration.voters.every((id) => newcomers.has(id))) return;
+  if (fromClock !== undefined && ![...fromClock.values()].includes(false)) return;
   found(state);
   campaignSoon(state);
 }
@@ -104,7 +151,9 @@ function explainWait(state: RaftState, { configuration, established, newcomers, 
     state.rareEffects.founding = describeSuggestion(suggestion);
     return;
   }
-  const silent = voters.filter((id) => !newcomers.has(id)).map(label);
+  const missing = voters.filter((id) => !newcomers.has(id));
+  // If all have responded, the first voter has yet to start the log from the clock.
+  const silent = (missing.length > 0 ? missing : voters.filter((id) => id !== state.id)).map(label);
   const seconds = Math.max(0, Math.round((majorityFoundsAt - state.now) / 1000));
   state.rareEffects.founding =
     `cannot bootstrap the cluster yet: no response from ${silent.join(', ')}, which may already belong to a cluster; ` +

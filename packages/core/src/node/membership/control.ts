@@ -56,6 +56,7 @@ export class MembershipControl {
   #peersKey = '';
   /** The number of running operations that send messages to every member. */
   #broadcasts = 0;
+  #isFoundingFromClock = false;
 
   constructor(host: ControlHost) {
     this.#host = host;
@@ -125,6 +126,16 @@ export class MembershipControl {
     if (!(await snapshots.found({ index, term, configuration, configurationIndex: index }, context))) return;
     // The snapshot replaces the log in the next step. Until then, the caller would found the cluster again.
     await new Promise<void>((resolve) => steps.enqueue((now) => resolve(raft.campaignSoon(now))));
+  }
+
+  /** Called after each step. Stores the first snapshot for `bootstrapFromClock` when the Raft core asks for it. */
+  foundFromClock(): void {
+    const { raft, options } = this.#host;
+    const configuration = raft.firstSnapshot;
+    if (configuration === undefined || this.#isFoundingFromClock || !raft.hasDurableTerm) return;
+    this.#isFoundingFromClock = true;
+    const index = Math.max(2, Math.floor((options.clock.wallNow?.() ?? options.clock.now()) * 1000));
+    void this.found(index, configuration, { hasPredecessor: false });
   }
 
   /** Like `RaftNode.changeMembership` on the leader, for addresses that the caller has checked. */

@@ -13,6 +13,7 @@ export const optionNames: Readonly<
   service: true,
   stateMachine: true,
   bootstrap: true,
+  bootstrapFromClock: true,
   heartbeatIntervalMs: true,
   electionTimeoutMs: true,
   preVote: true,

@@ -40,6 +40,13 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    * @defaultValue none: the node waits to be added to a cluster.
    */
   readonly bootstrap?: Readonly<Record<NodeId, Address>>;
+  /**
+   * Starts the log of a new cluster at the Unix time in microseconds, so that it does not reuse the indexes of a cluster
+   * whose data was lost. It takes effect only if every voter in `bootstrap` sets it and takes part in the bootstrap. The
+   * state machine must support snapshots.
+   * @defaultValue false: the log starts at index 1.
+   */
+  readonly bootstrapFromClock?: boolean;
 
   // Elections (paper, section 5.2).
 

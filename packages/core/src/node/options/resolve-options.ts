@@ -19,6 +19,7 @@ export interface ResolvedOptions {
   readonly clusterId: string;
   readonly groupId: string;
   readonly bootstrap: Readonly<Record<NodeId, Address>> | undefined;
+  readonly bootstrapFromClock: boolean;
   readonly maxEntryBytes: number;
   readonly maxPending: number;
   readonly forward: boolean;
@@ -77,6 +78,7 @@ export function resolveOptions(
     clusterId: name('clusterId', options.clusterId ?? 'raft'),
     groupId: name('groupId', options.groupId ?? 'default'),
     bootstrap: bootstrapOf(options.bootstrap, name('id', options.id)),
+    bootstrapFromClock: checkFlag('bootstrapFromClock', options.bootstrapFromClock, false),
     maxEntryBytes: count('maxEntryBytes', options.maxEntryBytes ?? 4 * MiB),
     maxPending: count('maxPending', options.maxPending ?? 100_000),
     forward: checkFlag('forward', options.forward, true),

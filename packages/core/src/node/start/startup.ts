@@ -15,6 +15,7 @@ import type { Restorable } from '../snapshots/restore.js';
 export interface StartupOptions extends Restorable {
   readonly id: NodeId;
   readonly bootstrap: Readonly<Record<NodeId, Address>> | undefined;
+  readonly bootstrapFromClock?: boolean | undefined;
   /** The highest command version that this node supports. */
   readonly commandVersion?: number | undefined;
   readonly commandNames?: CommandNames | undefined;
@@ -69,15 +70,20 @@ export async function prepareStartup(storage: Storage, opened: Restored, options
       snapshot,
       needsSnapshot: !isRestored,
       founding: newClusterOf(restored, options),
+      foundsFromClock: options.bootstrapFromClock,
     },
     appliedIndex: isRestored ? appliedIndex : 0,
   };
 }
 
 /** Returns the configuration to bootstrap a new cluster with, if the storage is new and `bootstrap` is set. */
-function newClusterOf(restored: Restored, { bootstrap, logger }: StartupOptions): Configuration | undefined {
+function newClusterOf(
+  restored: Restored,
+  { bootstrap, bootstrapFromClock, logger }: StartupOptions,
+): Configuration | undefined {
   if (restored.lastIndex > 0 || restored.snapshot !== undefined || bootstrap === undefined) return undefined;
-  if (restored.hardState.term === 0) return bootstrapConfiguration(bootstrap);
+  // A node that starts the log from the clock stores term 1 before its first snapshot, and may have crashed in between.
+  if (restored.hardState.term <= (bootstrapFromClock === true ? 1 : 0)) return bootstrapConfiguration(bootstrap);
   // An empty log with a nonzero term is left by a repair that could not salvage any entries. The original cluster may
   // still be running, so do not bootstrap a second one.
   logger(

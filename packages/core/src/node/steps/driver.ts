@@ -294,6 +294,7 @@ export class Driver<Command, Result, Query, Answer> {
     if (effects.messages.length > 0) transport.send(options.groupId, effects.messages);
     for (const request of effects.loads) this.#log.load(request);
     this.snapshots.execute(effects);
+    this.control.foundFromClock();
     if (effects.transfer !== undefined) this.transfers.settle(effects.transfer);
     incidents.report(effects, raft);
     incidents.reportApply(raft.isApplyStalled, this.appliedIndex);
