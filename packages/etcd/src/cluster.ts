@@ -49,6 +49,12 @@ export function clusterMethods(context: EtcdContext, ownUrl: () => string): Meth
     }
   }
 
+  /** Clients parse these as URLs. The address of a custom transport may not be a valid host. */
+  function peerUrlsOf(address: Address): string[] {
+    const url = address.includes('://') ? address : `${ownUrl().split(':', 1)[0]}://${address}`;
+    return URL.canParse(url) ? [url] : [];
+  }
+
   /** An unreachable member keeps its last known URL, because it usually restarts with the same one. */
   async function refresh(): Promise<void> {
     const { id: self, membership } = node.status();
@@ -97,7 +103,13 @@ export function clusterMethods(context: EtcdContext, ownUrl: () => string): Meth
         const members = Object.entries(membership.addresses).map(([id, address]) => {
           const url = id === self ? ownUrl() : urls.get(id);
           const isLearner = membership.learners.includes(id);
-          return { id: numericId(id), name: id, peerUrls: [address], clientUrls: url ? [url] : [], isLearner };
+          return {
+            id: numericId(id),
+            name: id,
+            peerUrls: peerUrlsOf(address),
+            clientUrls: url ? [url] : [],
+            isLearner,
+          };
         });
         return { header: await context.localHeader(call), members };
       },

@@ -137,14 +137,22 @@ function keepAlive(context: EtcdContext, stream: EtcdStream<LeaseResponse>): Str
 
   async function renew(batch: readonly Id[]): Promise<void> {
     const ids = batch.filter(isPossible);
-    const result = ids.length > 0 && (await context.propose(commandOf({ renewLeases: { ids } }), 0, stream, false));
+    // A revocation may be applied together with the renewal, so read the TTLs first, without delaying the command.
+    const [before, result] = await Promise.all([
+      Promise.all(batch.map(async (id) => readLease(context, id, 'local', stream))),
+      ids.length > 0 && context.propose(commandOf({ renewLeases: { ids } }), 0, stream, false),
+    ]);
     const missing = new Set<Id>(result ? resultOf(result, 'renewLeases').missing : []);
     const header = await context.localHeader(stream);
-    const leases = await Promise.all(
-      batch.map(async (id) => (missing.has(id) ? undefined : readLease(context, id, 'local', stream))),
+    const ttls = await Promise.all(
+      batch.map(async (id, at) => {
+        if (!isPossible(id) || missing.has(id)) return 0;
+        // This member may not have applied the grant at the first read.
+        const lease = before[at] ?? (await readLease(context, id, 'local', stream));
+        return seconds(lease?.ttlMs ?? 0);
+      }),
     );
-    for (const [at, lease] of leases.entries())
-      stream.send({ header, id: batch[at]!, ttl: lease ? seconds(lease.ttlMs) : 0 });
+    for (const [at, ttl] of ttls.entries()) stream.send({ header, id: batch[at]!, ttl });
   }
 
   async function renewAll(): Promise<void> {
