@@ -51,7 +51,16 @@ it("protects the etcd port with the main port's certificates and tokens, and lis
     const list = async () => post({ url }, '/v3/cluster/member/list', {}, { ...certificate, headers });
     await expect
       .poll(async () => (await list()).body['members'])
-      .toMatchObject(urls.map((each, at) => ({ name: `${at + 1}`, clientURLs: [each] })));
+      .toMatchObject(
+        urls.map((each, at) => ({
+          name: `${at + 1}`,
+          peerURLs: [`https://127.0.0.1:${port + at}`],
+          clientURLs: [each],
+        })),
+      );
+    // The log has started from the clock, so no later cluster reuses this lease ID.
+    const { body } = await post({ url }, '/v3/lease/grant', { TTL: 60 }, { ...certificate, headers });
+    expect(Number(body['ID'])).toBeGreaterThan(1e15);
   }
 
   const taken = urls[0]!.replace('https://', '');

@@ -1,5 +1,5 @@
 import { type LogIndex, RaftError, UnknownOutcomeError } from '@raft/core';
-import type { StoreAnswer, StoreResult } from '@raft/kv/internal';
+import { minUniqueId, type StoreAnswer, type StoreResult } from '@raft/kv/internal';
 import { kvV1 } from '@raft/proto';
 import type { EtcdContext } from './context.js';
 import { Code, EtcdError, etcdError } from './errors.js';
@@ -32,6 +32,18 @@ const commandOf = (command: kvV1.Command.$Properties): Uint8Array => kvV1.Comman
 const seconds = (ms: number): number => Math.max(1, Math.floor(ms / 1000));
 
 export function leaseMethods(context: EtcdContext): Method[] {
+  let hasWarned = false;
+
+  function warnIfReusable(id: LogIndex): void {
+    if (hasWarned || id >= minUniqueId) return;
+    hasWarned = true;
+    const message =
+      'the log of this cluster did not start from the clock, so if all members lose their data, etcd clients may see ' +
+      'their lease IDs and revisions reused; bootstrap the next cluster with all members running, and with ' +
+      '--etcd-listen or bootstrapFromClock on each';
+    context.service.logger('warn', message, { event: 'etcd_ids_reusable' });
+  }
+
   return [
     method({
       name: 'Lease/LeaseGrant',
@@ -45,6 +57,7 @@ export function leaseMethods(context: EtcdContext): Method[] {
         if (request.ttl > maxTtl) throw etcdError('leaseTtlTooLarge');
         const ttl = Math.max(minTtl, request.ttl);
         const id = await grantLease(context, ttl, call);
+        warnIfReusable(id);
         return { header: await headerAfterWrite(context, call), id, ttl };
       },
     }),

@@ -20,11 +20,12 @@ import { decode, encode } from '../src/wire/protobuf.js';
 import { PutRequest } from '../src/wire/schema.js';
 
 /** Starts node 1. With more than one voter, it never finds a leader. */
-export async function startStore(voters = ['1']): Promise<KvNode> {
+export async function startStore(voters = ['1'], bootstrapFromClock = false): Promise<KvNode> {
   const standalone = voters.length === 1;
   const node = await startNode({
     id: '1',
     bootstrap: Object.fromEntries(voters.map((id) => [id, id])),
+    bootstrapFromClock,
     storage: memoryStorage(),
     transport: Object.assign(memoryNetwork().transport({ nodeId: '1' }), { standalone }),
     stateMachine: new KvStateMachine(),

@@ -17,7 +17,7 @@ export type { CronContext, CronJob, CronOptions } from './runs/cron.js';
 export type { Schedule } from './runs/plan.js';
 export { isFailing, isOverdue } from './runs/state.js';
 export type { JobOverview, LockOverview, RunOverview, StoreOverview } from './monitoring/types.js';
-export { defaultMaxWatches, resolveLimits } from './limits.js';
+export { defaultMaxWatches, minUniqueId, resolveLimits } from './limits.js';
 export type { StoreNode } from './server/node.js';
 export { CompareResult, CompareTarget, maxEtcdItems, SortOrder, SortTarget } from './state-machine/etcd/types.js';
 export type { EtcdCompare, EtcdFailure, EtcdOperation, EtcdResponse } from './state-machine/etcd/types.js';

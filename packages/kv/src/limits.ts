@@ -66,3 +66,6 @@ export const markerLock = '__recovery';
 
 /** Limits the delay for a holder that may not exist. A holder that the cluster knows of gets its whole TTL. */
 export const maxDelayMs = 60_000;
+
+/** Higher log indexes come from the clock in microseconds, so no later history reuses them as lease ids or revisions. */
+export const minUniqueId = 1e15;

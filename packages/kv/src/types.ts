@@ -257,6 +257,8 @@ export interface HistoryBounds {
   readonly oldest: LogIndex;
   /** Details begin after this revision. */
   readonly base: LogIndex;
+  /** The store is known to have had no keys at `base`. */
+  readonly isBaseEmpty: boolean;
 }
 
 export type StoreAnswer =

@@ -1,5 +1,5 @@
 import { RaftError } from '@raft/core';
-import type { HistoryBounds } from '@raft/kv/internal';
+import { type HistoryBounds, minUniqueId } from '@raft/kv/internal';
 import type { EtcdContext } from '../context.js';
 import type { EtcdStream, StreamHandler } from '../method.js';
 import type { Id } from '../wire/message.js';
@@ -50,7 +50,8 @@ export class WatchStream implements StreamHandler<WatchRequest> {
   }
 
   async #create(request: WatchCreateRequest): Promise<void> {
-    const { latest, oldest, base } = await this.#bounds();
+    const bounds = await this.#bounds();
+    const { latest, oldest } = bounds;
     if (this.#isClosed) return;
     const header = this.#context.header(latest);
     const selection = selectionOf(request);
@@ -59,10 +60,7 @@ export class WatchStream implements StreamHandler<WatchRequest> {
       this.#stream.send({ header, watchId: noWatchId, created: true, canceled: true, cancelReason: cancelReason! });
       return;
     }
-    const { startRevision } = request;
-    // Clients watch from the revision in a response header. The changes of `base` itself have no details, but every
-    // state that an etcd client can have read includes them.
-    const from = startRevision === 0 ? latest + 1 : startRevision === base ? base + 1 : startRevision;
+    const from = firstRevision(request.startRevision, bounds);
     const watch: Watch = {
       ...selection,
       id: request.watchId === 0 ? this.#unusedId() : request.watchId,
@@ -142,4 +140,16 @@ export class WatchStream implements StreamHandler<WatchRequest> {
       return (await this.#context.read(query, 'local', { timeoutMs })) as HistoryBounds;
     }
   }
+}
+
+/** Returns the first revision that a watch must report. One below `oldest` cancels the watch as compacted. */
+function firstRevision(requested: number, { latest, base, isBaseEmpty }: HistoryBounds): number {
+  if (requested === 0) return latest + 1;
+  // Clients watch from the revision in a response header. The changes of `base` itself have no details, but every
+  // state that an etcd client can have read includes them.
+  if (requested === base) return base + 1;
+  // In etcd, revision 1 is the empty store, so clients use it to ask for every change.
+  if (requested === 1 && base >= minUniqueId && isBaseEmpty) return base + 1;
+  // The revision is from an earlier history that started from the clock, and this log will never reach it.
+  return latest < minUniqueId && requested >= minUniqueId && requested <= Number.MAX_SAFE_INTEGER ? 0 : requested;
 }

@@ -2,6 +2,7 @@ import { TimeoutError, UnknownOutcomeError } from '@raft/core';
 import { MAX_TIMER_MS } from '@raft/core/internal';
 import type { Dispatcher } from '@raft/service/internal';
 import { LeaseLostError } from '../errors.js';
+import { minUniqueId } from '../limits.js';
 import type { KeyValueResponse } from '../wire/response.js';
 import { attemptMsFor, idempotentWrite, isFull, maxOutageMs, revokeRequest } from './lease-requests.js';
 import type { HeldLease } from './lease.js';
@@ -9,9 +10,6 @@ import type { Shutdown } from './shutdown.js';
 
 /** How long a canceled call waits for its cleanup, which then continues in the background. */
 const cleanupWaitMs = 250;
-
-/** Higher log indexes come from the clock in microseconds, so no later history gives them to another lease. */
-const minUniqueId = 1e15;
 
 /** Revokes the client's own leases. */
 export class Revoker {

@@ -40,9 +40,9 @@ export function runQuery(store: KvStore, query: StoreQuery): StoreAnswer {
     case 'detailedChanges':
       return detailedChanges(store.history, query);
     case 'historyBounds': {
-      const { history, compactedRevision, baseRevision: base } = store;
+      const { history, compactedRevision, baseRevision: base, isBaseEmpty } = store;
       const oldest = Math.max(compactedRevision, history.oldestDetailed);
-      return { type: 'historyBounds', latest: history.latest, oldest, base };
+      return { type: 'historyBounds', latest: history.latest, oldest, base, isBaseEmpty };
     }
     case 'listLeases':
       return listLeases(store, query);

@@ -36,6 +36,8 @@ export class KvStore {
   compactedRevision: LogIndex = 0;
   /** The latest revision at the switch to command version 2, or at a later recovery. Details begin after it. */
   baseRevision: LogIndex = 0;
+  /** This replica knows that there were no keys at `baseRevision`. Not replicated state. */
+  isBaseEmpty = false;
   /** Called when there are new keys to {@link purge}. */
   onTombstones: (() => void) | undefined;
   /** Called when a large read has released its copies of records. */
@@ -92,6 +94,7 @@ export class KvStore {
 
   #beginDetails(): void {
     this.baseRevision = this.history.latest;
+    this.isBaseEmpty = this.map.size === 0;
     this.history.enableDetails();
   }
 
@@ -288,6 +291,7 @@ export class KvStore {
     if (this.#version >= 2) this.history.enableDetails();
     this.compactedRevision = contents.compactedRevision;
     this.baseRevision = contents.baseRevision;
+    this.isBaseEmpty = contents.latest === contents.baseRevision && this.map.size === 0;
     this.expirations.replaceWith(contents.expirations);
   }
 
