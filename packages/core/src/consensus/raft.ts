@@ -89,6 +89,11 @@ export class Raft extends RaftStatus {
     this.#at(now).configure(settings);
   }
 
+  /** Changes `automaticVersion`. Unlike {@link configure}, it leaves the election timer alone. */
+  setAutomaticVersion(automaticVersion: number, now: number): void {
+    Object.assign(this.#atBusy(now).options, { automaticVersion });
+  }
+
   receive(message: Message, now: number): void {
     const state = this.#at(now);
     if (message.to !== state.id || message.from === state.id || isFromOtherCluster(state, message)) return;

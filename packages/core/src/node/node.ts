@@ -18,6 +18,7 @@ import { describeThrown } from '../thrown.js';
 import type { Transport } from '../transport.js';
 import { EntryType } from '../types.js';
 import type { LogIndex, NodeId } from '../types.js';
+import { commonVersion, coveringVersion } from '../version-pairs.js';
 import type {
   CallOptions,
   CheckResult,
@@ -120,6 +121,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       clock,
       logger,
       hasStopped: () => this.#state === 'stopped',
+      raiseAutomaticVersion: (version) => this.#raiseAutomaticVersion(version),
       connector: () => options.transport.connector?.(),
     });
     this.#storage = this.#instruments.observer.storage(options.storage);
@@ -486,6 +488,15 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       this.#options.logger('info', 'settings changed until the next restart', { event: 'configured', ...settings });
     }
     return settings;
+  }
+
+  #raiseAutomaticVersion(version: number): void {
+    const { commandVersion: latest = 0, automaticVersion = latest } = this.#options.raft;
+    const automatic = commonVersion(coveringVersion(automaticVersion, version), latest);
+    this.#given = { ...this.#given, commandVersions: { ...this.#given.commandVersions!, latest, automatic } };
+    applySettings(this.#options, this.#given);
+    const driver = this.#state === 'running' ? this.#driver : undefined;
+    driver?.steps.enqueue((now) => driver.raft.setAutomaticVersion(automatic, now));
   }
 
   /** Throws if the node cannot take a call now. */
