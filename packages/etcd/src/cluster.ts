@@ -1,8 +1,9 @@
-import type { Address, NodeId, NodeStatus } from '@raft/core';
+import type { Address, NodeId } from '@raft/core';
 import { decodeMessage, kvV1 } from '@raft/proto';
 import { protoRequest } from '@raft/service/internal';
 import { type EtcdContext, numericId } from './context.js';
 import { Code, EtcdError, etcdError } from './errors.js';
+import { problemsOf } from './health.js';
 import { type Method, method } from './method.js';
 import {
   AlarmRequest,
@@ -19,15 +20,6 @@ export const etcdVersion = '3.5.13';
 
 /** How long MemberList waits for another member. */
 const askTimeoutMs = 500;
-
-export function problemsOf({ leaderId, removed, healthy, diskFull }: NodeStatus): string[] {
-  return [
-    leaderId === undefined && 'etcdserver: no leader',
-    removed && 'this member was removed',
-    !healthy && 'this member is stalled',
-    diskFull && 'the disk is full',
-  ].filter((problem) => problem !== false);
-}
 
 /** Status, MemberList, Alarm and Authenticate. */
 export function clusterMethods(context: EtcdContext, ownUrl: () => string): Method[] {
@@ -85,7 +77,7 @@ export function clusterMethods(context: EtcdContext, ownUrl: () => string): Meth
           raftIndex: status.commitIndex,
           raftTerm: status.term,
           raftAppliedIndex: status.appliedIndex,
-          errors: problemsOf(status),
+          errors: problemsOf(context),
           isLearner: status.membership.learners.includes(status.id),
         };
       },

@@ -1,34 +1,33 @@
 import { createHash } from 'node:crypto';
-import { type Caller, type CallOptions, type LogIndex, RaftError, type ReadLevel } from '@raft/core';
+import { type Caller, type CallOptions, type LogIndex, type ReadLevel } from '@raft/core';
 import type { KvLimits, KvServiceOptions } from '@raft/kv';
 import { resolveLimits, type StoreAnswer, type StoreNode, type StoreQuery, type StoreResult } from '@raft/kv/internal';
 import type { ClientRole } from '@raft/service';
 import { ServiceContext } from '@raft/service/internal';
-import { etcdNoop } from './kv/commands.js';
 import { etcdError } from './errors.js';
 import { LargeJobs } from './large-jobs.js';
-import type { Method } from './method.js';
+import { MemberState } from './member-state.js';
 import type { ResponseHeader } from './wire/schema.js';
 
 /** The cheapest query: it returns only the next revision. */
 const nextRevision = { type: 'changes', from: 0 } as const;
 
-/** What all handlers share. They run only after the cluster has enabled command version 2. */
+/** What all handlers share. They run only after `state` has admitted their request. */
 export class EtcdContext {
   readonly node: StoreNode;
   readonly service: ServiceContext;
+  readonly state: MemberState;
   readonly limits: KvLimits;
   readonly options: KvServiceOptions;
   readonly largeJobs: LargeJobs = new LargeJobs();
   readonly #clusterId: number;
   readonly #memberId: number;
   #term: number;
-  #isEnabled = false;
-  #enabling: Promise<void> | undefined;
 
   constructor(node: StoreNode, options: KvServiceOptions) {
     this.service = new ServiceContext(node, options, { barrier: (granted) => node.read(nextRevision, granted) });
     this.node = node;
+    this.state = new MemberState(node, this.service);
     this.limits = resolveLimits(options);
     this.options = options;
     const { id, clusterId, term } = node.status();
@@ -45,29 +44,6 @@ export class EtcdContext {
     } catch (error) {
       // Clients authenticate when they get this error.
       throw caller?.token === undefined ? etcdError('noUser') : error;
-    }
-  }
-
-  /** Switches the cluster to command version 2. Returns undefined if the method can run immediately. */
-  enable({ role, isDiagnostic }: Method): Promise<void> | undefined {
-    if (this.#isEnabled || role === undefined) return undefined;
-    const { commandVersion = 0, appliedIndex, commitIndex } = this.node.status();
-    this.#isEnabled = commandVersion >= 2 && appliedIndex >= commitIndex;
-    if (this.#isEnabled || (isDiagnostic === true && !this.service.role.hasLeader)) return undefined;
-    this.#enabling ??= this.#switchVersion();
-    // Diagnostics must work while the switch is blocked. Every other request reports why it failed.
-    return isDiagnostic === true ? this.#enabling.catch(() => {}) : this.#enabling;
-  }
-
-  async #switchVersion(): Promise<void> {
-    try {
-      await this.propose(etcdNoop, 0, { timeoutMs: this.service.timeout(0) });
-      this.#isEnabled = true;
-    } catch (error) {
-      // The client's own request has not started, so it is safe to retry.
-      throw error instanceof RaftError && error.maybeDone ? etcdError('timeout') : error;
-    } finally {
-      this.#enabling = undefined;
     }
   }
 
@@ -91,7 +67,7 @@ export class EtcdContext {
   }
 
   read(query: StoreQuery, level: ReadLevel, { timeoutMs }: CallOptions): Promise<StoreAnswer> {
-    this.service.role.checkMember();
+    if (this.state.phase === 'removed') throw etcdError('stopped');
     return this.node.read(query, { timeoutMs, level });
   }
 

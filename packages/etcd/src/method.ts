@@ -51,7 +51,7 @@ interface MethodBase<Request, Response> {
   readonly paths: readonly string[];
   /** Checked before the request is read. Undefined if no token is needed. */
   readonly role: ClientRole | undefined;
-  /** The method also works in a cluster that has no leader or cannot enable command version 2. */
+  /** The method also works before the member has caught up, and in a cluster that cannot enable command version 2. */
   readonly isDiagnostic?: boolean;
   /** A unary call that waits for as long as its client does. It is safe to retry, and ends when the server stops. */
   readonly isWaiting?: boolean;

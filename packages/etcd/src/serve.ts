@@ -38,8 +38,9 @@ export interface EtcdServer {
 }
 
 /**
- * Serves a node's key-value store to etcd v3 clients. Rejects with {@link InvalidArgumentError} for invalid options, and
- * with {@link TransportError} if it cannot listen.
+ * Serves a node's key-value store to etcd v3 clients, and switches its cluster to command version 2, which cannot be
+ * undone. Rejects with {@link InvalidArgumentError} for invalid options, and with {@link TransportError} if it cannot
+ * listen.
  */
 export async function serveEtcd(node: KvNode, options: EtcdOptions): Promise<EtcdServer> {
   checkObject('options', options);
@@ -69,6 +70,8 @@ export async function serveEtcd(node: KvNode, options: EtcdOptions): Promise<Etc
     throw new TransportError(ownCode, `cannot listen on ${options.listen}: ${message}`, { cause: error });
   });
 
+  context.state.open();
+
   function url(): string {
     const { id, membership } = node.status();
     const ownHost = /^\[?(.+?)\]?:\d+$/.exec(membership.addresses[id] ?? '')?.[1];
@@ -83,6 +86,9 @@ export async function serveEtcd(node: KvNode, options: EtcdOptions): Promise<Etc
     get url() {
       return url();
     },
-    close: async () => (closing ??= listener.close()),
+    async close() {
+      context.state.close();
+      return (closing ??= listener.close());
+    },
   };
 }

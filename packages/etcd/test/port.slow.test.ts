@@ -62,14 +62,6 @@ describe('protocols', () => {
     });
   });
 
-  it('enables command version 2 on the first request, even a read', async () => {
-    const node = await startStore();
-    const client = new Client(await serve({}, node));
-    await vi.waitFor(() => expect(node.status().commandVersion).toBe(1));
-    expect(await client.call('KV/Range', range)).toEqual(ok);
-    expect(node.status().commandVersion).toBe(2);
-  });
-
   it('streams JSON in both directions, however the objects are split', async () => {
     const server = await serve();
     const sending = request(`${server.url}/v3/watch`, { method: 'POST', agent: false });
@@ -111,21 +103,6 @@ describe('protocols', () => {
     expect(await client.call('KV/Put', Buffer.from([1, 0, 0, 0, 0]))).toMatchObject({ code: 12 });
     expect((await client.call('Maintenance/HashKV')).message).toContain('raft-client check');
     expect(await client.put()).toEqual(ok);
-  });
-
-  it('reports its status without a leader, and ends calls that require one', async () => {
-    const server = await serve(
-      { limits: { silenceTimeoutMs: 100 }, defaultTimeoutMs: 30_000 },
-      await startStore(['1', '2']),
-    );
-    expect((await post(server, '/v3/maintenance/status')).body).toMatchObject({ errors: ['etcdserver: no leader'] });
-    expect(await post(server, '/health', '', { method: 'GET' })).toMatchObject({ status: 503 });
-    const client = new Client(server);
-    const { stream, outcome } = client.open('Watch/Watch', { hasleader: 'true' });
-    stream.write(watch);
-    const noLeader = { code: 14, message: 'etcdserver: no leader' };
-    expect(await client.put(undefined, { hasleader: 'true' })).toEqual(noLeader);
-    expect(await outcome).toEqual(noLeader);
   });
 });
 

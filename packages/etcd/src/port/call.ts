@@ -117,10 +117,12 @@ export class Call implements EtcdStream<unknown>, RequestConsumer {
   /** Handles a request that has left the server's queue. `message` is undefined for an empty request body. */
   start({ message }: QueuedRequest, waitedMs: number): void {
     this.waitedMs = waitedMs;
-    if (this.#lacksLeader && 'handle' in this.#method) return this.reject(etcdError('noLeader'));
-    const enabling = this.#isEnded ? undefined : this.#host.context.enable(this.#method);
-    if (enabling === undefined) return this.#handle(message);
-    enabling.then(
+    if (this.#lacksLeader && this.#handler === undefined) return this.reject(etcdError('noLeader'));
+    const { role, isDiagnostic } = this.#method;
+    const admitting =
+      this.#isEnded || role === undefined ? undefined : this.#host.context.state.admit(this.timeoutMs, isDiagnostic);
+    if (admitting === undefined) return this.#handle(message);
+    admitting.then(
       () => this.#handle(message),
       (error: unknown) => this.reject(error),
     );

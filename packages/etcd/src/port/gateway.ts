@@ -138,8 +138,10 @@ export class GatewayProtocol implements Protocol {
   }
 }
 
-export function sendJson(exchange: Exchange, status: number, body: object): void {
-  exchange.respond(status, headers);
+/** Sends a string as plain text. */
+export function sendJson(exchange: Exchange, status: number, body: object | string): void {
+  const isText = typeof body === 'string';
+  exchange.respond(status, isText ? { ...headers, 'content-type': 'text/plain; charset=utf-8' } : headers);
   // The response to a HEAD request over HTTP/2 ends with its headers.
-  if (!exchange.output.writableEnded) exchange.output.end(JSON.stringify(body));
+  if (!exchange.output.writableEnded) exchange.output.end(isText ? body : JSON.stringify(body));
 }

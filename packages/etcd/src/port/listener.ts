@@ -35,6 +35,7 @@ export async function openListener(
 ): Promise<Listener> {
   const log = throttledLog(context.service.logger, systemClock());
   const connections = new Map<Socket, Connection>();
+  const sessions = new Set<ServerHttp2Session>();
   const evictIdle = (): boolean => {
     const cutoff = realTime.now() - limits.idleTimeoutMs;
     for (const { socket, isAdmitted, calls, activeAt } of connections.values()) {
@@ -69,6 +70,7 @@ export async function openListener(
 
   function serveHttp2(connection: Connection, session: ServerHttp2Session): void {
     session.on('error', ignore).setLocalWindowSize(windowBytes);
+    sessions.add(session.once('close', () => sessions.delete(session)));
     connection.drain = () => session.close();
     session.on('stream', (stream, headers) => {
       // An error also closes the stream, which ends its call.
@@ -99,6 +101,8 @@ export async function openListener(
       deadline.cancel();
       socket.off('readable', detect).unshift(first);
       if (first.toString('latin1') !== preface) return void http1.emit('connection', socket);
+      // A gRPC client keeps using every member that it can connect to.
+      if (context.state.isGone) return void socket.destroy();
       http2.once('session', (session) => serveHttp2(connection, session)).emit('connection', socket);
     });
   }
@@ -112,9 +116,15 @@ export async function openListener(
     spareConnections: 1,
     accepted,
   });
+  /** Sends clients to the other members. HTTP/1.1 connections stay open for health checks. */
+  const dismissClients = (): void => {
+    for (const call of calls()) call.stop(false);
+    for (const session of sessions) session.close();
+  };
   const checkAll = (): void => {
     const now = realTime.now();
     for (const connection of connections.values()) connection.check(now);
+    if (context.state.isGone) dismissClients();
   };
   const timer = realTime.setInterval(checkAll, Math.min(1000, limits.silenceTimeoutMs), { ref: false });
   const calls = () => [...connections.values()].flatMap((connection) => [...connection.calls]);

@@ -2,9 +2,10 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { ServerHttp2Stream } from 'node:http2';
 import { type Admission, bearerToken, ConnectedCaller, type ThrottledLog } from '@raft/net/internal';
 import { queueCalls } from '@raft/service/internal';
-import { etcdVersion, problemsOf } from '../cluster.js';
+import { etcdVersion } from '../cluster.js';
 import type { EtcdContext } from '../context.js';
 import { Code, EtcdError, etcdError } from '../errors.js';
+import { Health } from '../health.js';
 import type { Method } from '../method.js';
 import { unimplemented } from '../unimplemented.js';
 import { Call, type CallHost, type QueuedRequest } from './call.js';
@@ -27,6 +28,7 @@ export class Router implements CallHost {
   readonly enqueue: (request: QueuedRequest) => void;
   isStopping = false;
   readonly #admission: Admission;
+  readonly #health: Health;
   readonly #log: ThrottledLog;
   readonly #byGrpcPath: ReadonlyMap<string, Method>;
   readonly #byGatewayPath: ReadonlyMap<string, Method>;
@@ -43,6 +45,7 @@ export class Router implements CallHost {
     this.context = context;
     this.limits = limits;
     this.#admission = admission;
+    this.#health = new Health(context);
     this.#log = log;
     this.#byGrpcPath = new Map(
       methods.map((method) => [`/${method.name.includes('.') ? '' : 'etcdserverpb.'}${method.name}`, method]),
@@ -65,11 +68,10 @@ export class Router implements CallHost {
 
   gateway(connection: Connection, exchange: Exchange, verb: string, url: string, headers: IncomingHttpHeaders): void {
     const path = url.split('?', 1)[0]!;
-    if (verb === 'GET' && (path === '/version' || path === '/health')) {
-      if (path === '/version') return sendJson(exchange, 200, { etcdserver: etcdVersion, etcdcluster: '3.5.0' });
-      const reason = problemsOf(this.context.node.status()).join('; ');
-      return sendJson(exchange, reason === '' ? 200 : 503, { health: String(reason === ''), reason });
-    }
+    if (verb === 'GET' && path === '/version')
+      return sendJson(exchange, 200, { etcdserver: etcdVersion, etcdcluster: '3.5.0' });
+    const health = verb === 'GET' ? this.#health.respond(url) : undefined;
+    if (health !== undefined) return void health.then(({ status, body }) => sendJson(exchange, status, body));
     const name = /^\/v3(?:beta)?\/(.*)/.exec(path)?.[1];
     const method = this.#byGatewayPath.get(name ?? '');
     if (name === undefined || verb !== 'POST') {
