@@ -169,8 +169,8 @@ export class KvMap {
 
   /** Replaces a record with one that has the same key. */
   replace(stored: Stored, pair: Pair, metadata: Metadata): void {
-    for (const view of this.#views) view.preserve(stored);
     this.#generation++;
+    for (const view of this.#views) view.preserve(stored);
     this.#arena.replace(stored, pair, metadata);
     this.#latest = Math.max(this.#latest, metadata.revision);
   }
@@ -185,8 +185,8 @@ export class KvMap {
   }
 
   delete(stored: Stored): void {
-    for (const view of this.#views) view.preserve(stored);
     this.#generation++;
+    for (const view of this.#views) view.preserve(stored);
     if (this.#tombstones.has(stored.handle)) this.#tombstones.remove(stored.handle);
     this.#byHash.remove(stored.handle);
     this.#byOrder.remove(stored);
