@@ -81,6 +81,10 @@ export class Call implements EtcdStream<unknown>, RequestConsumer {
     return this.#responses.isWritable;
   }
 
+  get isBacklogged(): boolean {
+    return this.#responses.isBacklogged;
+  }
+
   authorize(role: ClientRole): void {
     this.#host.context.authorize(role, this.#caller);
   }

@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import type { ConnectionLimits } from '@raft/net';
 import { maxStrangerBytes, remoteName } from '@raft/net/internal';
 import { etcdError } from '../errors.js';
+import { type HttpRequest, OpenRequests } from './open-requests.js';
 
 export type PortLimits = Required<ConnectionLimits> & { readonly maxClientReplyBytes: number };
 
@@ -18,6 +19,10 @@ export interface OpenCall {
 
 /** A call that waits for capacity can buffer a flow-control window of 64 KiB. */
 const maxWaiting = 1024;
+/** Only Authenticate needs no token. */
+const maxAnonymousCalls = 64;
+/** Requests that may be open beyond the limit for calls, so that the client learns why they are refused. */
+const maxExtraRequests = 256;
 
 /** Tracks the calls and the memory of one client connection. */
 export class Connection {
@@ -31,8 +36,11 @@ export class Connection {
   activeAt: number;
   /** Tells the client to start no more calls, and closes the connection after the current ones. */
   drain: () => void = () => this.socket.destroySoon();
+  /** Called about once per second. Node.js enforces this deadline itself for HTTP/1.1. */
+  hasLateHeaders: (now: number) => boolean = () => false;
   /** The estimated size of the responses that are not built yet. `addReplyBytes` counts them too. */
   estimatedBytes = 0;
+  readonly #requests = new OpenRequests();
   readonly #waitingToRead = new Set<OpenCall>();
   readonly #waitingToWrite = new Set<OpenCall>();
   #requestBytes = 0;
@@ -48,6 +56,18 @@ export class Connection {
     socket.once('close', () => {
       for (const call of this.calls) call.closed();
     });
+  }
+
+  get maxCalls(): number {
+    return this.isAdmitted ? this.limits.maxClientRequests : maxAnonymousCalls;
+  }
+
+  /** Counts a request before it is routed. Aborts it and returns false if even a refusal would exceed the limit. */
+  accept(request: HttpRequest): boolean {
+    const isAccepted = this.#requests.size < this.maxCalls + maxExtraRequests;
+    if (isAccepted) this.#requests.add(request);
+    else request.abort();
+    return isAccepted;
   }
 
   /** Reserves memory for a request, or returns false and wakes the call later. Throws if too many calls are waiting. */
@@ -98,6 +118,9 @@ export class Connection {
   check(now: number): void {
     if (this.calls.size > 0) this.activeAt = now;
     for (const call of this.calls) call.check(now);
+    // Only an admitted client gets large responses, which can take long on a slow link.
+    this.#requests.check(now, this.isAdmitted ? this.limits.frameTimeoutMs : this.limits.silenceTimeoutMs);
+    if (this.hasLateHeaders(now)) this.socket.destroy();
     if (!this.#canWrite && now - (this.#fullSince ??= now) >= this.limits.frameTimeoutMs) this.socket.destroy();
   }
 

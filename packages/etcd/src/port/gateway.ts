@@ -128,7 +128,9 @@ export class GatewayProtocol implements Protocol {
       this.begin();
       return endAfter(this.output, last);
     }
-    const { code, message } = error;
+    const { code } = error;
+    // A message can quote the request, and does not count toward the limit for responses.
+    const message = error.message.slice(0, 1024);
     const status = httpStatus[code] ?? 500;
     const body = this.#isStream
       ? { error: { grpc_code: code, http_code: status, message, http_status: STATUS_CODES[status] } }

@@ -1,12 +1,19 @@
-import { createServer as createHttp1Server } from 'node:http';
-import { createServer as createHttp2Server, type ServerHttp2Session } from 'node:http2';
+import { createServer as createHttp1Server, type RequestListener } from 'node:http';
+import { constants, createServer as createHttp2Server, type ServerHttp2Session } from 'node:http2';
 import type { Socket } from 'node:net';
 import { systemClock } from '@raft/core';
 import { realTime } from '@raft/core/internal';
-import { Admission, type Limits, listen, throttledLog, type TlsIdentity } from '@raft/net/internal';
+import {
+  Admission,
+  type Limits,
+  listen,
+  throttledLog,
+  type TlsIdentity,
+} from '@raft/net/internal';
 import type { EtcdContext } from '../context.js';
 import type { Method } from '../method.js';
 import { Connection, type PortLimits } from './connection.js';
+import { headerDeadline } from './header-deadline.js';
 import { Router } from './router.js';
 
 export interface Listener {
@@ -48,11 +55,13 @@ export async function openListener(
   const admission = new Admission(limits, log, { maxConnections: limits.maxClients, evictIdle });
   const router = new Router(context, methods, limits, admission, log);
 
-  // Neither server listens. They get their sockets through the `connection` event.
-  const http1 = createHttp1Server({ maxHeaderSize: limits.maxHeaderBytes, keepAliveTimeout: 0 }, (input, output) => {
+  const checkIntervalMs = Math.min(1000, limits.silenceTimeoutMs);
+
+  const serveHttp1: RequestListener = (input, output) => {
     const connection = connections.get(input.socket);
     if (connection === undefined) return;
     connection.activeAt = realTime.now();
+    if (!connection.accept({ input, output, abort: () => connection.socket.destroy() })) return;
     const respond = output.writeHead.bind(output);
     router.gateway(
       connection,
@@ -61,7 +70,18 @@ export async function openListener(
       input.url!,
       input.headers,
     );
+  };
+  // Neither server listens. They get their sockets through the `connection` event.
+  const http1 = createHttp1Server({
+    maxHeaderSize: limits.maxHeaderBytes,
+    keepAliveTimeout: 0,
+    headersTimeout: Math.ceil(limits.silenceTimeoutMs),
+    // The request of a stream never ends. `RequestReader` has a deadline for each message.
+    requestTimeout: 0,
+    connectionsCheckingInterval: Math.ceil(checkIntervalMs),
   });
+  // Node.js would refuse an unknown `Expect` header itself, without a deadline for the body.
+  http1.on('request', serveHttp1).on('checkExpectation', serveHttp1);
   const http2 = createHttp2Server({
     settings: { maxConcurrentStreams: limits.maxClientRequests, maxHeaderListSize: limits.maxHeaderBytes },
     // `Connection` limits memory with backpressure. This limit, in megabytes, would reset streams instead.
@@ -72,10 +92,17 @@ export async function openListener(
     session.on('error', ignore).setLocalWindowSize(windowBytes);
     sessions.add(session.once('close', () => sessions.delete(session)));
     connection.drain = () => session.close();
+    connection.hasLateHeaders = headerDeadline(session, limits.silenceTimeoutMs);
     session.on('stream', (stream, headers) => {
       // An error also closes the stream, which ends its call.
       stream.on('error', ignore);
       connection.activeAt = realTime.now();
+      const abort = (): void => {
+        // REFUSED_STREAM tells the client that a retry is safe, which is only true of a request that was not routed.
+        stream.close(stream.headersSent ? constants.NGHTTP2_CANCEL : constants.NGHTTP2_REFUSED_STREAM);
+        stream.destroy();
+      };
+      if (!connection.accept({ input: stream, output: stream, abort })) return;
       const { ':method': verb = '', ':path': path = '', 'content-type': type } = headers;
       if (verb === 'POST' && type?.startsWith('application/grpc'))
         return router.grpc(connection, stream, path, headers);
@@ -98,12 +125,18 @@ export async function openListener(
       const first = socket.read(preface.length) as Buffer | null;
       if (first === null) return;
       if (first.length < preface.length) return void socket.destroy();
-      deadline.cancel();
       socket.off('readable', detect).unshift(first);
-      if (first.toString('latin1') !== preface) return void http1.emit('connection', socket);
+      if (first.toString('latin1') !== preface) {
+        deadline.cancel();
+        return void http1.emit('connection', socket);
+      }
       // A gRPC client keeps using every member that it can connect to.
       if (context.state.isGone) return void socket.destroy();
-      http2.once('session', (session) => serveHttp2(connection, session)).emit('connection', socket);
+      http2.once('session', (session) => {
+        session.once('remoteSettings', () => deadline.cancel());
+        serveHttp2(connection, session);
+      });
+      http2.emit('connection', socket);
     });
   }
 
@@ -121,12 +154,14 @@ export async function openListener(
     for (const call of calls()) call.stop(false);
     for (const session of sessions) session.close();
   };
+  // This event starts the timer that enforces `headersTimeout`, and `close` stops it.
+  http1.emit('listening');
   const checkAll = (): void => {
     const now = realTime.now();
     for (const connection of connections.values()) connection.check(now);
     if (context.state.isGone) dismissClients();
   };
-  const timer = realTime.setInterval(checkAll, Math.min(1000, limits.silenceTimeoutMs), { ref: false });
+  const timer = realTime.setInterval(checkAll, checkIntervalMs, { ref: false });
   const calls = () => [...connections.values()].flatMap((connection) => [...connection.calls]);
 
   return {
@@ -143,6 +178,7 @@ export async function openListener(
       for (const call of calls()) call.stop(true);
       for (const connection of connections.values()) connection.drain();
       await listener.close();
+      http1.close();
     },
   };
 }

@@ -7,8 +7,8 @@ import { bufferBytes, type Protocol } from './protocol.js';
 const requestOverheadBytes = 1024;
 
 export interface RequestConsumer extends OpenCall {
-  /** A stream gets no further request while this is false. */
-  readonly isWritable: boolean;
+  /** A stream gets no further request while this is true. */
+  readonly isBacklogged: boolean;
   /** `message` is undefined for an empty request body. The next request waits for {@link RequestReader.handled}. */
   onRequest(message: Buffer | undefined): void;
   /** The client of a stream will send no more requests. */
@@ -61,10 +61,13 @@ export class RequestReader {
 
   /** Ends the call if the client takes too long to send a request. */
   check(now: number): void {
-    if (this.#state !== 'reading' || (this.#reservedBytes === 0 && !this.#isUnary)) return;
+    if (!this.#isIncomplete) return;
     const { silenceTimeoutMs, frameTimeoutMs } = this.#connection.limits;
+    // A client cannot send while its request waits for capacity.
+    this.#silentSince = this.#state === 'waiting' ? undefined : (this.#silentSince ?? now);
+    this.#incompleteSince ??= now;
     const isLate =
-      now - (this.#silentSince ??= now) >= silenceTimeoutMs || now - (this.#incompleteSince ??= now) >= frameTimeoutMs;
+      now - (this.#silentSince ?? now) >= silenceTimeoutMs || now - this.#incompleteSince >= frameTimeoutMs;
     if (isLate) this.#call.end(new EtcdError(Code.deadlineExceeded, 'timed out waiting for the rest of the request'));
   }
 
@@ -74,6 +77,12 @@ export class RequestReader {
     if (this.#state !== 'busy') this.#release();
     // Discard the rest of the request, so that the connection stays usable.
     if (this.#protocol.input.isPaused()) this.#protocol.input.resume();
+  }
+
+  /** A stream may be idle between requests. */
+  get #isIncomplete(): boolean {
+    if (this.#state !== 'reading') return this.#state === 'waiting';
+    return this.#isUnary || this.#reservedBytes > 0 || (this.#protocol.reader.length > 0 && !this.#call.isBacklogged);
   }
 
   #read(): void {
@@ -90,7 +99,7 @@ export class RequestReader {
 
   #readMessage(): void {
     const { reader } = this.#protocol;
-    if (!this.#isUnary && this.#reservedBytes === 0 && !this.#call.isWritable) return;
+    if (!this.#isUnary && this.#reservedBytes === 0 && this.#call.isBacklogged) return;
     const size = reader.nextSize();
     if (size !== undefined && this.#reservedBytes === 0) {
       if (!this.#connection.reserve(this.#call, size + requestOverheadBytes)) return void (this.#state = 'waiting');
@@ -106,7 +115,7 @@ export class RequestReader {
       }
     }
     this.#state = 'busy';
-    this.#incompleteSince = undefined;
+    this.#silentSince = this.#incompleteSince = undefined;
     this.#call.onRequest(message);
   }
 

@@ -23,9 +23,14 @@ export class ResponseWriter {
     this.#protocol = protocol;
   }
 
+  /** Whether this call alone has too many unread responses. */
+  get isBacklogged(): boolean {
+    return this.#unreadBytes >= bufferBytes;
+  }
+
   /** If false, the call is woken when it may have changed. */
   get isWritable(): boolean {
-    const isWritable = !this.#isStopped && this.#unreadBytes < bufferBytes && this.#connection.mayWrite(this.#call);
+    const isWritable = !this.#isStopped && !this.isBacklogged && this.#connection.mayWrite(this.#call);
     this.#needsDrain ||= !isWritable;
     return isWritable;
   }
@@ -46,7 +51,7 @@ export class ResponseWriter {
   write(bytes: Buffer): void {
     this.#addUnread(bytes.length);
     this.#reserve(0);
-    this.#needsDrain ||= this.#unreadBytes >= bufferBytes;
+    this.#needsDrain ||= this.isBacklogged;
     this.#protocol.begin();
     this.#protocol.output.write(bytes, () => {
       this.#addUnread(-bytes.length);

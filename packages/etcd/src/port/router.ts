@@ -17,9 +17,8 @@ import { statusOf } from './status.js';
 
 /** etcd's default request limit. */
 const minRequestBytes = 1536 * 1024;
-/** Limits for Authenticate, which needs no token. */
+/** The limit for Authenticate, which needs no token. */
 const anonymousRequestBytes = 4096;
-const maxAnonymousCalls = 64;
 
 /** Finds the method of each request, checks that the client may call it, and starts the call. */
 export class Router implements CallHost {
@@ -105,8 +104,7 @@ export class Router implements CallHost {
         this.context.authorize(method.role, caller);
         if (!connection.isAdmitted) this.#admit(connection);
       }
-      const maxCalls = connection.isAdmitted ? this.limits.maxClientRequests : maxAnonymousCalls;
-      if (connection.calls.size >= maxCalls) throw etcdError('tooManyRequests');
+      if (connection.calls.size >= connection.maxCalls) throw etcdError('tooManyRequests');
       const clientTimeoutMs = parseTimeout(headers['grpc-timeout']);
       const requiresLeader = (headers['hasleader'] ?? headers['grpc-metadata-hasleader']) === 'true';
       void new Call(this, connection, protocol, method, { caller, clientTimeoutMs, requiresLeader });
