@@ -32,6 +32,7 @@ export { IdleClients } from './server/idle-clients.js';
 export { InboundConnections } from './server/inbound.js';
 export type { Inbound } from './server/inbound.js';
 export { listen, socketOptions } from './server/listener.js';
+export { drainBeforeResetLimit } from './server/reset-limit.js';
 export { maxBytesPerIteration, ServedClient } from './server/served-client.js';
 export type { ClientContext } from './server/served-client.js';
 export { isStranger, maxStrangerBytes, strangerIdleMs } from './server/unauthenticated.js';

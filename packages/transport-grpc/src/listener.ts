@@ -5,7 +5,14 @@ import type { ConnectionInjector } from '@grpc/grpc-js';
 import type { Address, Clock, Timer } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import type { PipeListener } from '@raft/net';
-import { Admission, checksPerTimeout, IdleClients, listen, remoteName } from '@raft/net/internal';
+import {
+  Admission,
+  checksPerTimeout,
+  drainBeforeResetLimit,
+  IdleClients,
+  listen,
+  remoteName,
+} from '@raft/net/internal';
 import type { ThrottledLog, TlsIdentity } from '@raft/net/internal';
 import { AcceptedConnection } from './accepted-connection.js';
 import type { ConnectionContext } from './accepted-connection.js';
@@ -148,6 +155,7 @@ export class Listener {
     const connection = this.#byName.get(name);
     if (connection === undefined) return session.destroy();
     session.setLocalWindowSize(windowBytes);
+    drainBeforeResetLimit(session);
     session.once('remoteSettings', () => connection.established(session));
     session.on('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders, _: number, raw: string[] = []) => {
       const { maxHeaderBytes } = this.#context.limits;

@@ -5,6 +5,7 @@ import { systemClock } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import {
   Admission,
+  drainBeforeResetLimit,
   type Limits,
   listen,
   throttledLog,
@@ -92,6 +93,7 @@ export async function openListener(
     session.on('error', ignore).setLocalWindowSize(windowBytes);
     sessions.add(session.once('close', () => sessions.delete(session)));
     connection.drain = () => session.close();
+    drainBeforeResetLimit(session);
     connection.hasLateHeaders = headerDeadline(session, limits.silenceTimeoutMs);
     session.on('stream', (stream, headers) => {
       // An error also closes the stream, which ends its call.

@@ -1,0 +1,19 @@
+import { once } from 'node:events';
+import { constants } from 'node:http2';
+import { expect, test } from 'vitest';
+import { CancelingClient } from '../../../tests/support/canceled-calls.js';
+import { startNode } from './support/nodes.js';
+
+const path = '/test.v1.Test/Run';
+
+test('finishes a running call after its client has canceled many others', async () => {
+  let respond!: (response: Uint8Array) => void;
+  const response = new Promise<Uint8Array>((resolve) => (respond = resolve));
+  const { address } = await startNode({ services: [{ name: 'test.v1.Test', methods: { Run: async () => response } }] });
+  const client = new CancelingClient(address);
+  const running = client.open(path).end(Buffer.alloc(5)).resume();
+  for (let round = 0; round < 30 && client.goaways.length === 0; round++) await client.cancel(path, 100);
+  expect(new Set(client.goaways)).toEqual(new Set([constants.NGHTTP2_NO_ERROR]));
+  respond(Uint8Array.of(1));
+  expect((await once(running, 'trailers'))[0]).toMatchObject({ 'grpc-status': '0' });
+});

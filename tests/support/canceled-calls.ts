@@ -1,0 +1,42 @@
+import { once } from 'node:events';
+import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from 'node:http2';
+import { setImmediate } from 'node:timers/promises';
+import { onTestFinished } from 'vitest';
+
+/** A gRPC client that cancels its calls. Like real clients, it makes no new call on a connection after a GOAWAY. */
+export class CancelingClient {
+  /** The error code of each GOAWAY frame. */
+  readonly goaways: number[] = [];
+  readonly session: ClientHttp2Session;
+
+  constructor(address: string) {
+    this.session = connect(`http://${address}`).on('error', () => {});
+    this.session.on('goaway', (code) => this.goaways.push(code));
+    onTestFinished(async () => {
+      // Node.js 20 can loop forever if a session is destroyed while it handles a reset.
+      await setImmediate();
+      this.session.destroy();
+    });
+  }
+
+  open(path: string): ClientHttp2Stream {
+    const headers = { ':method': 'POST', ':path': path, 'content-type': 'application/grpc', te: 'trailers' };
+    return this.session.request(headers).on('error', () => {});
+  }
+
+  /** Opens `count` calls and cancels them together. Resolves once the server has processed the cancellations. */
+  async cancel(path: string, count: number): Promise<void> {
+    const streams = Array.from({ length: count }, () => this.open(path));
+    await this.#sync();
+    for (const stream of streams) stream.close(constants.NGHTTP2_CANCEL);
+    await Promise.all(streams.map(async (stream) => stream.destroyed || once(stream, 'close').catch(() => {})));
+    await this.#sync();
+  }
+
+  /** A ping can overtake other frames, but not those from before the previous ping. */
+  async #sync(): Promise<void> {
+    for (let round = 0; round < 3 && !this.session.destroyed; round++) {
+      await new Promise((resolve) => this.session.ping(resolve));
+    }
+  }
+}
