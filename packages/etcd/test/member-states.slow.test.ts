@@ -9,6 +9,8 @@ import type { EtcdServer } from '../src/index.js';
 import { WatchCreateRequest, WatchRequest } from '../src/wire/schema.js';
 import { Client, frame, post, serve } from './port-support.js';
 
+type Member = KvNode & { start(): Promise<void>; stop(): Promise<void> };
+
 skipStalls();
 
 const key = Buffer.from('k');
@@ -41,7 +43,7 @@ function createCluster({ latestOfNode2 = 2 } = {}) {
     });
     onTestFinished(async () => node.stop());
     return node;
-  }) as unknown as [KvNode, KvNode, KvNode];
+  }) as unknown as [Member, Member, Member];
   const start = async (): Promise<void> => {
     await Promise.all(transports.map(async (transport) => transport.start()));
     await Promise.all(nodes.map(async (node) => node.start()));

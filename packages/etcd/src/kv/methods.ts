@@ -197,7 +197,10 @@ function responseOpOf(response: EtcdResponse): Partial<ResponseOp> {
 function errorOf(reason: EtcdFailure): EtcdError {
   switch (reason) {
     case 'tooManyKeys':
-      return new EtcdError(Code.invalidArgument, 'the request examines too many keys; use a limit or a smaller range');
+      return new EtcdError(
+        Code.invalidArgument,
+        'the request examines too many keys; use a smaller range, or a limit without sorting',
+      );
     case 'responseTooLarge':
       return new EtcdError(Code.invalidArgument, 'the response would be too large; use a limit or a smaller range');
     case 'malformed':
