@@ -41,8 +41,12 @@ export const semaphoreOptionNames: readonly string[] = [...lockOptionNames, 'per
 
 export type TryLockResult<Result> = { readonly acquired: true; readonly result: Result } | { readonly acquired: false };
 
-/** An internal job, which also gets the lease that holds the lock. */
-type LeaseJob<Result> = (context: JobContext, lease: HeldLease) => Result | PromiseLike<Result>;
+/** An internal job, which also gets the lease that holds the lock, and can start the release just before it ends. */
+type LeaseJob<Result> = (
+  context: JobContext,
+  lease: HeldLease,
+  startRelease: () => void,
+) => Result | PromiseLike<Result>;
 
 /** Runs jobs under locks, and reports a lock that was lost before its job ended. */
 export class Locks {
@@ -87,12 +91,14 @@ export class Locks {
     const request = this.#request(name, options);
     return new Promise((resolve, reject) => {
       let token: number | undefined;
-      const job = (context: JobContext, lease: HeldLease): Promise<void> =>
+      const job = (context: JobContext, lease: HeldLease, startRelease: () => void): Promise<void> =>
         new Promise((endJob) => {
           token = context.token;
           let isReleased = false;
           const release = (): Promise<void> => {
             isReleased = true;
+            // Sent now, the release precedes the caller's next request for this lock, and they share one commit.
+            startRelease();
             endJob();
             return released;
           };
@@ -139,15 +145,17 @@ export class Locks {
     const isHeld = (): boolean => lease.isHeld() && !running.signal.aborted;
     let outcome: { readonly result: Result } | { readonly error: unknown };
     const endJob = this.#shutdown.startJob();
+    let started: Promise<LeaseLostError | undefined> | undefined;
+    const release = (): Promise<LeaseLostError | undefined> => (started ??= this.#release(lock, lease));
     try {
       this.closing.throwIfAborted();
       if (!isHeld()) throw lease.endReason ?? abortedError(running.signal);
-      outcome = { result: await job({ signal: running.signal, token: lease.id, isHeld }, lease) };
+      outcome = { result: await job({ signal: running.signal, token: lease.id, isHeld }, lease, () => void release()) };
     } catch (error) {
       outcome = { error };
     }
     // Start the release first, or a client that is closing would end the lease and report the lock as lost.
-    const releasing = this.#release(lock, lease);
+    const releasing = release();
     endJob();
     const lost = await releasing;
     running.unlink();
