@@ -38,7 +38,10 @@ export class Dispatcher<Own extends Answer> {
     );
     const discovery = new Discovery(servers, options, (to, limits) => this.callServer(to, statusRequest, limits));
 
-    const batching: BatchingStage = new BatchingStage(options, (call) => session.send(call));
+    const batching: BatchingStage = new BatchingStage(options, (call) => {
+      if (call.size > 1) connection.expectsBatches = true;
+      session.send(call);
+    });
     const session: SessionStage = new SessionStage(options.sessions ? keeper : undefined, lifetime, {
       send: (call) => history.send(call),
       respond: (call, outcome) => batching.receive(call, outcome),

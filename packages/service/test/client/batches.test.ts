@@ -1,6 +1,7 @@
 import {
   type CallOptions,
   InvalidArgumentError,
+  NotLeaderError,
   OverloadedError,
   type RaftError,
   SessionExpiredError,
@@ -153,6 +154,24 @@ describe('commands in one tick', () => {
     applies()(servers.asked[1]!);
     await clock.settle();
     expect(codes(outcomes)).toEqual(['RAFT_UNKNOWN_OUTCOME', 'RAFT_UNKNOWN_OUTCOME', 'done', 'done', 'RAFT_ABORTED']);
+  });
+});
+
+describe('the first commands of a new client', () => {
+  it.each([
+    ['stay in batches', ['a', 'b'], [64, 64, 64, 8]],
+    ['go one by one to an older leader', ['a'], Array.from({ length: 200 }, () => 1)],
+  ])('%s', async (_title, batchingServers, sizes) => {
+    const { client, servers } = batchingWorld({ sessions: true });
+    for (const address of batchingServers) servers.batching.add(address);
+    servers.on('a', ({ error }) => error(new NotLeaderError(undefined, undefined)));
+    servers.on('b', (asked) =>
+      asked.request.openSession ? asked.answer({ openSession: { id: 1 } }) : applies()(asked),
+    );
+    const sequences = Array.from({ length: 200 }, (_, at) => String(at + 1));
+    expect(await Promise.all(sequences.map(() => client.propose('k')))).toEqual(sequences);
+    const writes = servers.asked.filter(({ request }) => !request.openSession);
+    expect(writes.map((asked) => commandsOf(asked).length)).toEqual(sizes);
   });
 });
 

@@ -48,6 +48,8 @@ export interface SentAttempt {
 
 /** The last stage. It makes one attempt, at the server that is most likely the leader. */
 export class ConnectionStage {
+  /** Set once the application has issued commands that can share a request. */
+  expectsBatches = false;
   readonly #parts: ConnectionParts;
   readonly #respond: (sent: Readonly<SentAttempt>, outcome: Outcome) => void;
   readonly #batchSupport: BatchSupport;
@@ -129,6 +131,8 @@ export class ConnectionStage {
     const timeoutMs = attempt.serverTimeoutMs - (attempt.leftMs - leftMs);
     const header = { timeoutMs, session: slot?.position, forward, historyId: call.history.id };
     const channel = servers.channel(address);
+    // The probe needs no commit, so it returns before the session opens, and the waiting commands can stay in batches.
+    if (this.expectsBatches && request.type === 'openSession') this.#batchSupport.check(channel, this.#parts.timeoutMs);
     sent.wasOldest = slot?.isOldest === true;
     if (slot !== undefined) this.#fillGap(channel, slot, header);
     // A node reports when it may have lost a command of a session. Retrying sooner at the node in this process would only
