@@ -50,9 +50,7 @@ export function discoveringConnector(connector: Connector, discover: Discover, c
 
   return {
     connect: (address, options) => (address === noInstance ? waiting : connector.connect(address, options)),
-    seeds() {
-      void refresh();
-      return found;
-    },
+    seeds: () => found,
+    lookUp: refresh,
   };
 }

@@ -64,7 +64,7 @@ export class Discovery {
       ({ status }) => {
         if (status.role !== 'leader' || !this.#servers.isRelay(relay)) return;
         this.#servers.setReached(address);
-        this.#servers.useLeader(address);
+        this.#servers.use(address);
       },
       () => 'tried again after seekLeaderMs',
     );

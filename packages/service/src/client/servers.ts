@@ -6,8 +6,10 @@ export type Peers = readonly Address[] | Readonly<Record<NodeId, Address>>;
 
 /** A connector that can find servers by other means than the membership, such as DNS. */
 export interface SeedingConnector extends Connector {
-  /** Returns the latest addresses, which replace `peers`, and starts looking for newer ones. Called on each failover. */
+  /** Returns the latest addresses, which replace `peers`. */
   seeds(): readonly Address[];
+  /** Looks for newer addresses, and resolves when that has succeeded or failed. Called on each failover. */
+  lookUp(): Promise<void>;
 }
 
 /** A connector that reaches a single server, such as the node in this process. */
@@ -95,6 +97,38 @@ export class Servers {
     return this.#addresses;
   }
 
+  /** Whether the connector is a {@link SeedingConnector}. */
+  get canLookUp(): boolean {
+    return this.#connector.lookUp !== undefined;
+  }
+
+  /** The shortest time that a successful response has taken, or 0 before the first. */
+  get roundTripMs(): number {
+    return this.#roundTripMs ?? 0;
+  }
+
+  isSeed(address: Address): boolean {
+    return this.#seeds.includes(address);
+  }
+
+  isMember(address: Address): boolean {
+    return this.#members.includes(address);
+  }
+
+  /** Repeats the lookup, and resolves with its addresses, new ones first. */
+  async lookUp(): Promise<readonly Address[]> {
+    await this.#connector.lookUp?.();
+    this.#updateSeeds();
+    return this.#addresses.filter((address) => this.isSeed(address));
+  }
+
+  /** Leaves a server that is gone for one that has responded. Closing the channel makes its requests fail over. */
+  replace(gone: Address, reached: Address): void {
+    this.setReached(reached);
+    this.use(reached);
+    this.#channels.get(gone)?.close();
+  }
+
   /** Finds the address of a server that is given by its node id or its address. */
   resolve(server: NodeId): Address {
     return this.#byId.get(server) ?? server;
@@ -147,6 +181,7 @@ export class Servers {
 
   #switch(address: Address, hint?: LeaderHint): void {
     this.#silentSince = undefined;
+    void this.#connector.lookUp?.();
     this.#updateSeeds();
     const last = this.#hintedLeader;
     // An older server does not forward requests: it names the same unreachable leader again.
@@ -163,7 +198,7 @@ export class Servers {
   timedOut(address: Address, sentAt: number, now: number): void {
     if (this.#target !== address) return;
     this.#silentSince = Math.min(this.#silentSince ?? sentAt, sentAt);
-    const allowedMs = Math.min(roundTripsPerResponse * (this.#roundTripMs ?? 0), maxSilenceMs);
+    const allowedMs = Math.min(roundTripsPerResponse * this.roundTripMs, maxSilenceMs);
     if (now - this.#silentSince >= allowedMs) this.#switch(address);
   }
 
@@ -179,8 +214,8 @@ export class Servers {
     return this.#relay === address;
   }
 
-  /** Sends future requests to this server, which is known to be the leader and reachable. */
-  useLeader(address: Address): void {
+  /** Sends future requests to this server, which is known to be reachable. */
+  use(address: Address): void {
     this.#relay = undefined;
     this.#silentSince = undefined;
     this.#target = address;

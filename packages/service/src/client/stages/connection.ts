@@ -7,6 +7,7 @@ import { BatchSupport } from '../batch-support.js';
 import type { Attempt } from '../call.js';
 import { type Discovery, reachTimeoutMs } from '../discovery.js';
 import type { Lifetime } from '../lifetime.js';
+import { Relocation } from '../relocation.js';
 import { type Answer, isError, type PreparedRequest, type Protocol, statusRequest } from '../request.js';
 import { decodeServerResponse } from '../responses.js';
 import { isRefusedCall } from '../retry-policy.js';
@@ -53,12 +54,18 @@ export class ConnectionStage {
   readonly #parts: ConnectionParts;
   readonly #respond: (sent: Readonly<SentAttempt>, outcome: Outcome) => void;
   readonly #batchSupport: BatchSupport;
+  readonly #relocation: Relocation | undefined;
   readonly #stranded = new StrandedCommands<SentAttempt>();
 
   constructor(parts: ConnectionParts, respond: (sent: Readonly<SentAttempt>, outcome: Outcome) => void) {
     this.#parts = parts;
     this.#respond = respond;
     this.#batchSupport = new BatchSupport(parts.lifetime.clock, parts.protocol);
+    this.#relocation = parts.servers.canLookUp
+      ? new Relocation(parts.servers, parts.lifetime, (to, timeoutMs) =>
+          this.sendOnce(to, statusRequest, { timeoutMs }),
+        )
+      : undefined;
   }
 
   send(attempt: Attempt): void {
@@ -73,8 +80,10 @@ export class ConnectionStage {
     }
     if (response === undefined) return this.#respond(sent, batchUnsupported);
     if (attempt.call.session.slot !== undefined) this.#stranded.add(sent);
+    this.#relocation?.onAttempt(attempt.call.deadline - attempt.leftMs);
     response.then(
       (bytes) => {
+        this.#relocation?.onResponse();
         this.#stranded.delete(sent);
         if (!isCurrent(attempt)) return;
         const outcome = this.#answered(sent, bytes);
