@@ -3,6 +3,7 @@ import type { HardState, LogIndex } from '../types.js';
 import type { Effects } from './effects.js';
 import { stamp } from './extensions/cluster-uuid.js';
 import { clearDiskFull, mayWriteEntries, writeStarted } from './extensions/disk-health.js';
+import { reviseHeartbeat } from './extensions/idle-heartbeats.js';
 import { keepLease } from './extensions/leader-jobs.js';
 import { completeConfiguration, recordCommands } from './extensions/readmission.js';
 import { dropRemovedFollowers } from './followers.js';
@@ -87,6 +88,7 @@ function flushLeader(state: Leader): void {
   sendAppends(state);
   sendHeartbeats(state);
   if (state.leader.removedFollowers > 0) dropRemovedFollowers(state);
+  reviseHeartbeat(state);
   if (state.jobs !== 'none') keepLease(state);
   continueTransfer(state);
   if (state.leader.mustStepDown) stepDownAfterRemoval(state);

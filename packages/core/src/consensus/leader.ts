@@ -4,6 +4,7 @@ import { assert } from './assert.js';
 import type { ProposalRejection } from './effects.js';
 import { isChoosingCommandVersion } from './extensions/command-version.js';
 import { isFullForLong } from './extensions/disk-health.js';
+import { heartbeatDelayMs } from './extensions/idle-heartbeats.js';
 import { schedulePriorityTransfer } from './extensions/priority.js';
 import { wakeGroup } from './extensions/quiescence.js';
 import { planRecording } from './extensions/store-identity.js';
@@ -47,9 +48,9 @@ export function appendEntry(state: Leader, type: EntryType, data: Uint8Array): L
  * Schedules a heartbeat to every follower for the next flush; followers respond immediately. Returns the round number.
  */
 export function startHeartbeatRound(state: Leader): number {
-  const { now, options } = state;
+  const { now } = state;
   advanceCatchUp(state);
-  state.leader.heartbeatAt = now + options.heartbeatIntervalMs;
+  state.leader.heartbeatAt = now + heartbeatDelayMs(state);
   state.leader.heartbeats.started(++state.leader.round, now, state.wallNow);
   return state.leader.round;
 }

@@ -25,6 +25,10 @@ export function promiseMs({ leaseTimeoutMs, options }: RaftState): number {
   return options.checkQuorum ? Math.min(Math.floor(leaseTimeoutMs), MAX_PROMISE_MS) : 0;
 }
 
+/** A timeout that was shortened at runtime does not release the node, but the leader must pace its heartbeats by it. */
+export const statedPromiseMs = (state: RaftState): number =>
+  Math.min(promiseMs(state), Math.floor(state.options.electionTimeoutMs.min));
+
 export const clockDriftPpm = ({ options }: RaftState): number => Math.round(options.maxClockDrift * PPM);
 
 /** Called for each message from a leader. Responses are held until the hard state is durable. */
@@ -53,6 +57,7 @@ export function recordPromise(state: Leader, progress: Progress, message: Append
   const drift = Math.max(options.maxClockDrift, (message.clockDriftPpm ?? 0) / PPM);
   const durationMs = (message.promiseMs ?? ASSUMED_PROMISE_MS) * (1 - drift);
   progress.leaseDurationMs = durationMs;
+  progress.statedTimeoutMs = message.promiseMs ?? 0;
   const lease = leader.heartbeats.leaseFrom(message.round, durationMs);
   // Responses can be reordered, and a follower that has restarted may promise less than it is still bound to.
   if (remainingMs(state, lease, now, wallNow) >= remainingMs(state, progress.lease, now, wallNow))

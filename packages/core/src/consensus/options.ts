@@ -5,6 +5,8 @@ import type { Configuration, HardState, LogIndex, NodeId, SnapshotMeta, TermRun 
 export interface RaftOptions {
   readonly id: NodeId;
   readonly heartbeatIntervalMs: number;
+  /** Whether an idle leader lengthens the interval as far as all election timeouts allow (`idle-heartbeats.ts`). */
+  readonly slowsIdleHeartbeats?: boolean | undefined;
   readonly electionTimeoutMs: { readonly min: number; readonly max: number };
   readonly preVote: boolean;
   readonly checkQuorum: boolean;
@@ -44,7 +46,12 @@ export interface RaftOptions {
 /** The options that may change while the node runs. */
 export type RaftSettings = Pick<
   RaftOptions,
-  ('heartbeatIntervalMs' | 'electionTimeoutMs' | 'commitNoticeDelayMs') | ('maxUncommittedBytes' | 'retainedEntries')
+  | 'heartbeatIntervalMs'
+  | 'slowsIdleHeartbeats'
+  | 'electionTimeoutMs'
+  | 'commitNoticeDelayMs'
+  | 'maxUncommittedBytes'
+  | 'retainedEntries'
 >;
 
 /** The state loaded from storage at startup. */

@@ -48,6 +48,8 @@ export class Progress {
   lease: RoundLease | undefined;
   /** The duration of the lease that its latest response granted. */
   leaseDurationMs = 0;
+  /** The promise in its latest response, which is at most its election timeout. 0 if it has stated none. */
+  statedTimeoutMs = 0;
 
   // Snapshots.
   /** Entries after this one are retained until the follower has caught up, within the limits in `compaction.ts`. */

@@ -263,6 +263,12 @@ export class Raft extends RaftStatus {
     this.state.mayContinueAlone = isAllowed;
   }
 
+  /** Ends a long pause between idle heartbeats, because the host wants to know which followers are alive. */
+  heartbeatSoon(now: number): void {
+    const { leader, options } = this.#at(now);
+    if (leader !== undefined) leader.heartbeatAt = Math.min(leader.heartbeatAt, now + options.heartbeatIntervalMs);
+  }
+
   /** Shortens the election timeout once, because the cluster has just been founded and has no leader to wait for. */
   campaignSoon(now: number): void {
     if (this.state.leaderId === undefined) campaignSoon(this.#at(now));

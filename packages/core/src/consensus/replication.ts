@@ -9,7 +9,7 @@ import { reportedPriority } from './extensions/priority.js';
 import { announcesQuiescence, followQuiescence } from './extensions/quiescence.js';
 import { recordReport } from './extensions/follower-report.js';
 import { quorumOf } from './followers.js';
-import { clockDriftPpm, promiseMs } from './lease.js';
+import { clockDriftPpm, statedPromiseMs } from './lease.js';
 import { endOfFitting, sizeOf } from './log.js';
 import type { RaftLog } from './log.js';
 import { configurationCommitted } from './membership.js';
@@ -128,7 +128,7 @@ function reply(
     priority: reportedPriority(state, canCampaign(state)),
     commandVersion: state.options.commandVersion,
     wantedVersion: state.follower?.wantedVersion,
-    promiseMs: promiseMs(state),
+    promiseMs: statedPromiseMs(state),
     clockDriftPpm: clockDriftPpm(state),
     ...namesToReport(state),
   });

@@ -52,7 +52,7 @@ export class Leader {
   }
 
   record(report: Report): void {
-    const { clock, id, wake } = this.#context;
+    const { clock, control, id, wake } = this.#context;
     const at = clock.now();
     if (report.id === id && report.leaves) this.#leavingSince ??= at;
     const before = this.#reporters.get(report.id);
@@ -60,6 +60,8 @@ export class Leader {
     this.#reporters.set(report.id, { report, at, firstAt: isNew ? at : before.firstAt });
     if (!isNew && before.report.state === report.state && before.report.isDraining === report.isDraining) return;
     this.#changedAt = at;
+    // The next decision waits for the members to respond again.
+    control.heartbeatSoon();
     if (isNew) this.#currentSince.delete(report.id);
     wake();
   }

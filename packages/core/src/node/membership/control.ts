@@ -108,6 +108,12 @@ export class MembershipControl {
     this.#host.raft.allowContinuingAlone(isAllowed);
   }
 
+  /** See `Raft.heartbeatSoon`. */
+  heartbeatSoon(): void {
+    const { raft, steps } = this.#host;
+    steps.enqueue((now) => raft.heartbeatSoon(now));
+  }
+
   /** Ends quiescence, during which the leader learns nothing about its followers. */
   wake(): void {
     const { raft, steps } = this.#host;

@@ -53,6 +53,7 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
   /**
    * Milliseconds between the heartbeats that a leader sends to an idle follower.
    * @defaultValue 100: five fit in the minimum election timeout, so one lost heartbeat does not trigger an election.
+   * If every member has a longer timeout, an idle leader uses a fifth of the shortest one.
    */
   readonly heartbeatIntervalMs?: number;
   /**

@@ -91,6 +91,7 @@ export function resolveOptions(
     raft: {
       id: options.id,
       heartbeatIntervalMs,
+      slowsIdleHeartbeats: options.heartbeatIntervalMs === undefined,
       electionTimeoutMs,
       preVote: checkFlag('preVote', options.preVote, true),
       checkQuorum: checkFlag('checkQuorum', options.checkQuorum, true),

@@ -1,0 +1,28 @@
+import type { Leader } from '../state.js';
+
+// With long election timeouts, an idle leader needs fewer heartbeats. Members may have different settings, so the leader
+// goes by the timeout that each one states in its responses (`lease.ts`). A member that has stated none, because it has
+// not responded yet or runs an earlier release, keeps the group at `heartbeatIntervalMs`. A member that restarts with a
+// shorter timeout honors the one that it stated before, which gives the leader time to learn the new one.
+
+const HEARTBEATS_PER_TIMEOUT = 5;
+
+/** The time until the next heartbeat round. Never less than `heartbeatIntervalMs`. */
+export function heartbeatDelayMs({ leader, log, options }: Leader): number {
+  const { electionTimeoutMs, heartbeatIntervalMs, slowsIdleHeartbeats } = options;
+  if (slowsIdleHeartbeats !== true || leader.readBatch !== undefined) return heartbeatIntervalMs;
+  let timeoutMs = electionTimeoutMs.min;
+  for (const { matchIndex, statedTimeoutMs } of leader.progress.values()) {
+    // Heartbeats also detect lost entries, so they stay frequent while any are unacknowledged.
+    if (matchIndex < log.lastIndex) return heartbeatIntervalMs;
+    timeoutMs = Math.min(timeoutMs, statedTimeoutMs);
+  }
+  return Math.max(heartbeatIntervalMs, timeoutMs / HEARTBEATS_PER_TIMEOUT);
+}
+
+/** Brings a distant heartbeat forward once there is work to do, or a member with a shorter timeout. */
+export function reviseHeartbeat(state: Leader): void {
+  const { leader, now, options } = state;
+  if (leader.heartbeatAt > now + options.heartbeatIntervalMs)
+    leader.heartbeatAt = Math.min(leader.heartbeatAt, now + heartbeatDelayMs(state));
+}
