@@ -11,7 +11,7 @@ import { awaitsCommandNames, isReportDue } from './extensions/command-names.js';
 import { recordInitialVersions, requestCommandVersion } from './extensions/command-version.js';
 import { diskIsFull, writeCompleted } from './extensions/disk-health.js';
 import { forward, receivePropose } from './extensions/forwarding.js';
-import { campaignSoon, pollMember, receiveWhileFounding, startFounding } from './extensions/founding.js';
+import { campaignInOrder, pollMember, receiveWhileFounding, startFounding } from './extensions/founding.js';
 import { isHandingOver, jobLeaseMs, recordJobs } from './extensions/leader-jobs.js';
 import { isResponsePassive, isWritePassive } from './extensions/passive-events.js';
 import { memberConnected, memberDisconnected, memberReturned, probeSoon, wakeGroup } from './extensions/quiescence.js';
@@ -271,7 +271,7 @@ export class Raft extends RaftStatus {
 
   /** Shortens the election timeout once, because the cluster has just been founded and has no leader to wait for. */
   campaignSoon(now: number): void {
-    if (this.state.leaderId === undefined) campaignSoon(this.#at(now));
+    if (this.state.leaderId === undefined) campaignInOrder(this.#at(now));
   }
 
   // Leader-only jobs

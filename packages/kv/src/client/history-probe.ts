@@ -3,7 +3,7 @@ import { type Dispatcher, type PreparedRequest, protoRequest } from '@raft/servi
 import type { KeyValueResponse } from '../wire/response.js';
 import type { HeldLease } from './lease.js';
 
-/** Shorter than the formation of a cluster by discovery, so that a holder reaches the founders before they finish. */
+/** Discovery takes two seconds from the start of the founders to the first lock. A holder must reach them before that. */
 const intervalMs = 500;
 const attemptMs = 1000;
 const timeoutMs = 5000;

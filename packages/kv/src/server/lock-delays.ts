@@ -42,7 +42,7 @@ export class LockDelays {
 
   /** Whether the lease may use the lock that it holds. If not, waits for at most `waitMs` before it resolves. */
   async hasEnded(id: LogIndex, waitMs: number, { signal }: CallOptions): Promise<boolean> {
-    const delayMs = await this.#delayOf(id);
+    const delayMs = await this.#delayOf(id, true);
     if (delayMs === 0) return true;
     if (signal?.aborted === true) return false;
     const { clock } = this.#context;
@@ -60,7 +60,7 @@ export class LockDelays {
 
   async #reviewed(grant: Grant): Promise<Grant> {
     try {
-      const delayMs = await this.#delayOf(grant.id);
+      const delayMs = await this.#delayOf(grant.id, grant.holdsLock);
       return delayMs === 0 ? grant : { ...grant, holdsLock: false, ...(delayMs !== undefined && { delayMs }) };
     } catch {
       // The grant was applied, so it must not fail. The client waits for the lock, and gets the error then.
@@ -72,9 +72,13 @@ export class LockDelays {
    * Resolves with undefined if the lease must never use its lock. The survivor of a lost majority applies grants that
    * were never committed, and the lost leader may have given their locks to others.
    */
-  async #delayOf(id: LogIndex): Promise<number | undefined> {
+  async #delayOf(id: LogIndex, holdsLock: boolean): Promise<number | undefined> {
+    const { clock, history } = this.#context;
+    // Hold the response back instead of reporting a delay, which would make `tryWithLock` skip its job on a first start.
+    const waitMs = holdsLock ? history.lockWaitMs : 0;
+    if (waitMs > 0) await new Promise<void>((resolve) => clock.setTimer(clock.now() + waitMs, resolve));
     const { delayMs } = await this.#read(id);
-    return this.#context.history.isChanging ? undefined : delayMs;
+    return history.isChanging ? undefined : delayMs;
   }
 
   async #read(id: LogIndex): Promise<StoreAnswer & { type: 'lockDelay' }> {

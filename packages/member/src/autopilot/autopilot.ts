@@ -94,6 +94,12 @@ class Pilot implements Autopilot, MembershipManager {
     return isAbsent(this.#parts, id);
   }
 
+  lockWaitMs(): number {
+    const { context, seeker } = this.#parts;
+    this.#checkArrival();
+    return Math.max(0, seeker.grantsLocksAt - context.clock.now());
+  }
+
   stop(): void {
     const { contacts, handover, lookups, standing } = this.#parts;
     this.#isClosed = true;

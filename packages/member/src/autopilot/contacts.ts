@@ -2,6 +2,7 @@ import { ChannelError, RaftError } from '@raft/core';
 import type { Address, Channel, Connector } from '@raft/core';
 import { messageOf } from './context.js';
 import type { Context } from './context.js';
+import { progressOf } from './formation.js';
 import { decodeReportResponse, encodeReportRequest } from './report.js';
 import type { Report } from './report.js';
 
@@ -17,8 +18,12 @@ interface Contact {
   channel: Channel | undefined;
   askedAt: number;
   isAsking: boolean;
+  /** Whether the next poll skips its interval. */
+  isDue: boolean;
   /** The outcome of the last completed request, with the time and sequence number of that request. */
   response: { readonly report: Report; readonly askedAt: number; readonly sequence: number } | undefined;
+  /** The {@link progressOf} the last request from this address. */
+  announced: string;
   error: unknown;
   /** When the request that failed was sent. */
   failedAt: number;
@@ -89,7 +94,29 @@ export class Contacts {
   /** Sends a report, unless one is in flight or was sent within `intervalMs`. */
   poll(address: Address, intervalMs: number): void {
     const contact = this.#contact(address);
-    if (!contact.isAsking && this.#context.clock.now() - contact.askedAt >= intervalMs) void this.send(address);
+    const isDue = contact.isDue || this.#context.clock.now() - contact.askedAt >= intervalMs;
+    if (isDue && !contact.isAsking) void this.send(address);
+  }
+
+  /** Makes the next poll of every address skip its interval. */
+  expediteAll(): void {
+    for (const contact of this.#contacts.values()) contact.isDue = true;
+  }
+
+  /**
+   * Polls the sender of a request early if the request shows progress toward a formation. Decisions rest only on
+   * responses, because only they prove that the address is reachable and that the report is recent.
+   */
+  expediteIfChanged(request: Report): void {
+    const contact = this.#contacts.get(request.address);
+    if (contact === undefined) return;
+    const progress = progressOf(request);
+    // Each change counts once, so two instances cannot keep each other polling.
+    if (progress === contact.announced) return;
+    contact.announced = progress;
+    if (contact.response !== undefined && progressOf(contact.response.report) === progress) return;
+    contact.isDue = true;
+    this.#context.wake();
   }
 
   /** Sends a report now. Never rejects. */
@@ -99,6 +126,9 @@ export class Contacts {
     const askedAt = (contact.askedAt = clock.now());
     const request = this.#host.report();
     contact.isAsking = true;
+    // A new channel skips the reconnection backoff of the old one.
+    if (contact.isDue && contact.refusedSince !== undefined) contact.channel?.close();
+    contact.isDue = false;
     try {
       if (contact.channel?.closed !== false) contact.channel = this.#host.connector.connect(address);
       const bytes = await contact.channel.request(encodeReportRequest(request, timeoutMs), { timeoutMs });
@@ -141,7 +171,9 @@ export class Contacts {
       channel: undefined,
       askedAt: never,
       isAsking: false,
+      isDue: false,
       response: undefined,
+      announced: '',
       error: undefined,
       failedAt: never,
       refusedSince: undefined,

@@ -46,10 +46,15 @@ export class Exchange {
   }
 
   respond(request: Uint8Array, from: NodeId): Uint8Array {
-    const { alarms, context, lookups, seeker } = this.#parts;
+    const { alarms, contacts, context, lookups, seeker, standing, survey } = this.#parts;
     const report = decodeReport(request);
     if (report.id !== from) throw new InvalidArgumentError(`node ${from} cannot report for node ${report.id}`);
     const leader = this.#receive(report) ? this.#leader : undefined;
+    if (standing.leaderAddress === undefined && report.id !== context.id) {
+      contacts.expediteIfChanged(report);
+      // The sender has probably started since the last lookup.
+      if (!seeker.hasLog && !survey.addresses.includes(report.address)) lookups.expedite();
+    }
     // An instance that has yet to choose this cluster wants to know whether discovery leads here and back.
     if (report.clusterUuid !== seeker.clusterUuid && report.leaderAddress === '')
       lookups.start(context.timing.searchMs);

@@ -102,6 +102,11 @@ function findMember({ self, responses }: Observation, bootstrapExpect: number): 
   );
 }
 
+/** Changes whenever an instance takes one of the four steps above. */
+export function progressOf({ view, formation, confirmed }: Pick<Report, 'view' | 'formation' | 'confirmed'>): string {
+  return `${view.join()} ${formation?.clusterUuid ?? ''} ${confirmed.length}`;
+}
+
 /** Whether `self` should propose a formation of the instances in its view. */
 export function mayPropose(self: Report, instances: readonly Report[]): boolean {
   const agrees = (report: Report): boolean => report.formation === null && report.view.join() === self.view.join();

@@ -14,6 +14,7 @@ export class Lookups {
   readonly #listed = new Map<Address, { readonly at: number; readonly appearedAt: number }>();
   #failure: { readonly since: number; message: string; isLogged: boolean } | undefined;
   #lastCompletedStart = never;
+  #isDue = false;
   #isClosed = false;
 
   constructor(context: Context, discover: () => Promise<readonly Address[]>) {
@@ -54,9 +55,15 @@ export class Lookups {
   start(intervalMs: number): void {
     const { clock, timing } = this.#context;
     const ageMs = clock.now() - this.#lookup.startedAt;
-    if (this.#isClosed || ageMs < (this.#lookup.isPending ? timing.alarmMs : intervalMs)) return;
+    const waitMs = this.#isDue ? Math.min(intervalMs, 2 * timing.busyMs) : intervalMs;
+    if (this.#isClosed || ageMs < (this.#lookup.isPending ? timing.alarmMs : waitMs)) return;
     if (this.#lookup.isPending) this.#failed(`no result within ${timing.alarmMs} ms`, this.#lookup.startedAt);
     void this.#run();
+  }
+
+  /** Shortens the interval before the next lookup. */
+  expedite(): void {
+    this.#isDue = true;
   }
 
   close(): void {
@@ -67,6 +74,7 @@ export class Lookups {
     const { clock, wake } = this.#context;
     const lookup = { startedAt: clock.now(), isPending: true };
     this.#lookup = lookup;
+    this.#isDue = false;
     try {
       const addresses = [...new Set(await this.#discover())];
       if (lookup !== this.#lookup) return;

@@ -2,7 +2,7 @@ import type { Address, NodeId } from '@raft/core';
 import { commonVersion, newUuid } from '@raft/core/internal';
 import type { Contacts } from './contacts.js';
 import type { Context } from './context.js';
-import { mayConfirm, mayPropose, outcomeOf, viewOf } from './formation.js';
+import { mayConfirm, mayPropose, outcomeOf, progressOf, viewOf } from './formation.js';
 import type { Observation, View } from './formation.js';
 import { bestSurvivor, votersInDoubt } from './healing.js';
 import { chooseCluster } from './joining.js';
@@ -27,6 +27,8 @@ export class Seeker {
   waitingFor = 'discovery';
   /** How often this instance has seen its cluster healed or replaced. */
   dataLosses = 0;
+  /** See `Timing.firstLockMs`. */
+  grantsLocksAt: number = Number.NEGATIVE_INFINITY;
   readonly #context: Context;
   readonly #contacts: Contacts;
   readonly #survey: Survey;
@@ -37,6 +39,7 @@ export class Seeker {
   /** The last formation that this instance confirmed and did not abandon. */
   #formation: Formation | undefined;
   #isFounding = false;
+  #announced = progressOf({ view: [], formation: null, confirmed: [] });
   /** The cluster whose log this node had in the last step, and the one that it replaced. */
   #cluster = { uuid: '', predecessor: '' };
   /** The cluster that this instance hesitates to join, and since when. */
@@ -52,6 +55,12 @@ export class Seeker {
 
   get isForming(): boolean {
     return this.#confirmation !== undefined;
+  }
+
+  /** Whether this instance has a view, and is waiting for it to become stable. */
+  get isSettling(): boolean {
+    const { clock, timing } = this.#context;
+    return this.#view.length > 0 && clock.now() - this.#viewSince < timing.stableMs;
   }
 
   /** The cluster that this instance belongs to or is joining. Empty if there is none. */
@@ -71,11 +80,18 @@ export class Seeker {
   }
 
   report(): Pick<Report, 'view' | 'viewId' | 'formation' | 'confirmed' | 'predecessor'> {
-    const { clock, control, timing } = this.#context;
+    const { control } = this.#context;
     const { formation = null, confirmed = [] } = this.#confirmation ?? {};
-    const view = clock.now() - this.#viewSince >= timing.stableMs ? this.#view : [];
+    const view = this.isSettling ? [] : this.#view;
     const predecessor = control.raft.lastIndex > 0 ? this.#cluster.predecessor : this.#survey.vanished;
     return { view, viewId: this.#viewId, formation, confirmed: [...confirmed], predecessor };
+  }
+
+  /** Returns whether this instance has made progress toward a formation since the last call. */
+  takeProgress(): boolean {
+    const before = this.#announced;
+    this.#announced = progressOf(this.report());
+    return this.#announced !== before;
   }
 
   /** Takes note of a request or a response. */
@@ -95,6 +111,7 @@ export class Seeker {
     const formation = this.#formation?.clusterUuid === clusterUuid ? this.#formation : undefined;
     this.#cluster = { uuid: clusterUuid, predecessor: formation?.predecessor ?? '' };
     this.#logArrival(before, formation);
+    this.#delayLocks(formation !== undefined);
     this.joining = '';
     this.#confirmation = this.#formation = undefined;
     this.rest();
@@ -279,6 +296,14 @@ export class Seeker {
       this.#isFounding = false;
       this.#context.wake();
     });
+  }
+
+  #delayLocks(isFounder: boolean): void {
+    const { clock, control, timing } = this.#context;
+    const now = clock.now();
+    // The log began at the clock in microseconds, which tells an instance that joins how old the cluster is.
+    const ageMs = isFounder ? 0 : (clock.wallNow?.() ?? now) - control.raft.lastIndex / 1000;
+    this.grantsLocksAt = now + timing.firstLockMs - Math.max(0, ageMs);
   }
 
   /** `before` is the cluster whose log this node had until now. `formation` is set if this instance is a founder. */

@@ -11,6 +11,11 @@ export interface Timing {
   readonly patrolMs: number;
   /** How long a set of instances must be unchanged before it forms a cluster, and a learner caught up before it votes. */
   readonly stableMs: number;
+  /**
+   * How long a new cluster waits before it grants locks, so that the holders of an earlier cluster can reach it first.
+   * It is capped because it depends on their retry intervals, and must stay well below the timeout of a call.
+   */
+  readonly firstLockMs: number;
   /** A member that has responded within this time is counted on for a quorum. */
   readonly responsiveMs: number;
   /** The silence after which a voter is replaced, and the age at which a report or a lookup is outdated. */
@@ -31,6 +36,7 @@ export function timingOf({ min, max }: { readonly min: number; readonly max: num
     searchMs: max / 2,
     patrolMs: 5 * max,
     stableMs: max,
+    firstLockMs: Math.min(max, 1000),
     responsiveMs: min,
     deadMs: 3 * max,
     alarmMs: 10 * max,

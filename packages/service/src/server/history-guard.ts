@@ -63,6 +63,11 @@ export class HistoryGuard {
     return membershipControlOf(this.#node)?.raft.isSwitchingCluster === true;
   }
 
+  /** The milliseconds for which a cluster that has just formed still waits for clients of a predecessor to reach it. */
+  get lockWaitMs(): number {
+    return membershipControlOf(this.#node)?.manager?.lockWaitMs() ?? 0;
+  }
+
   get #mayBeOutdated(): boolean {
     return this.isChanging || this.#node.status().leaderId === undefined;
   }

@@ -119,9 +119,21 @@ function foundIfAllAreNew(state: RaftState, { configuration, fromClock, newcomer
  * groups that start together over the nodes. Its minimum lets the remaining responses to polls arrive, which would
  * otherwise count as rejected pre-votes.
  */
-export function campaignSoon(state: RaftState): void {
+function campaignSoon(state: RaftState): void {
   const { heartbeatIntervalMs, random } = state.options;
   state.electionDeadline = state.now + heartbeatIntervalMs * (0.25 + 0.75 * random());
+}
+
+/**
+ * For founders that have stored the same first snapshot. They are still connecting to each other, which would release
+ * their pre-votes at the same moment and split the vote, so each one leaves time for those before it.
+ */
+export function campaignInOrder(state: RaftState): void {
+  const { heartbeatIntervalMs, electionTimeoutMs } = state.options;
+  const position = Math.max(0, state.configuration.voters.indexOf(state.id));
+  const delayMs = heartbeatIntervalMs * (0.25 + 2 * position);
+  if (delayMs < electionTimeoutMs.min) state.electionDeadline = state.now + delayMs;
+  else state.drawElectionTimeout();
 }
 
 /** A candidate whose log has only the first entry has just bootstrapped the cluster. Do the same before voting. */

@@ -25,6 +25,8 @@ export interface MembershipManager {
   hasLeft(id: NodeId): boolean;
   /** Whether it is expected that the peer cannot be reached. */
   isAbsent(id: NodeId): boolean;
+  /** The milliseconds until a cluster that has just formed may grant locks. 0 in any other cluster. */
+  lockWaitMs(): number;
   /** Called when the node stops. */
   stop(): void;
 }
