@@ -29,6 +29,8 @@ class Pilot implements Autopilot, MembershipManager {
   readonly #parts: Parts;
   readonly #exchange: Exchange;
   #timer: Timer | undefined;
+  /** The last term in which this instance knew of a leader. */
+  #ledTerm = 0;
   #isScheduled = false;
   #isClosed = false;
 
@@ -43,7 +45,7 @@ class Pilot implements Autopilot, MembershipManager {
     const members = new Members(context);
     const survey = new Survey(context, contacts, lookups, members);
     const seeker = new Seeker(context, contacts, survey);
-    const standing = new Standing(context, members, () => new Leader(context, contacts, lookups, members));
+    const standing = new Standing(context, members, (last) => new Leader(context, contacts, lookups, members, last));
     const handover = new Handover(context, contacts, lookups, members, seeker);
     const alarms = new Alarms(context);
     this.#parts = { context, alarms, contacts, handover, lookups, members, seeker, standing, survey };
@@ -142,6 +144,11 @@ class Pilot implements Autopilot, MembershipManager {
     this.#seek(now);
     const { leader, leaderAddress } = standing;
     if (leaderAddress !== undefined) standing.ledAt = now;
+    if (leaderAddress !== undefined && this.#ledTerm !== control.raft.term) {
+      // A new leader does not promote a learner before it has its report.
+      this.#ledTerm = control.raft.term;
+      contacts.expediteAll();
+    }
     if (leader !== undefined) this.#lead(leader, now);
     else if (leaderAddress !== undefined) reportToLeader(this.#parts, leaderAddress);
     else search(this.#parts);

@@ -5,7 +5,7 @@ import type { Context } from './context.js';
 import type { Lookups } from './lookups.js';
 import { idsOf } from './members.js';
 import type { Members } from './members.js';
-import { hasJoined, mayStop, planOf, successorOf, withCaretakers } from './plan.js';
+import { hasJoined, mayPromote, mayStop, planOf, successorOf, withCaretakers } from './plan.js';
 import type { Member, Plan, Situation } from './plan.js';
 import type { Report, Roster, RosterEntry } from './report.js';
 
@@ -23,6 +23,8 @@ export class Leader {
   readonly #lookups: Lookups;
   readonly #members: Members;
   readonly #since: number;
+  /** The leader that this node followed last, and when it last heard from it. */
+  readonly #previous: { readonly id: NodeId; readonly contactAt: number } | undefined;
   /** The latest report of each member and applicant in this term, including this node's. */
   readonly #reporters = new Map<NodeId, Reporter>();
   readonly #currentSince = new Map<NodeId, number>();
@@ -34,13 +36,22 @@ export class Leader {
   #isBusy = false;
   #retryAt = 0;
 
-  constructor(context: Context, contacts: Contacts, lookups: Lookups, members: Members) {
+  constructor(
+    context: Context,
+    contacts: Contacts,
+    lookups: Lookups,
+    members: Members,
+    previousId: NodeId | undefined,
+  ) {
     this.term = context.control.raft.term;
     this.#context = context;
     this.#contacts = contacts;
     this.#lookups = lookups;
     this.#members = members;
     this.#since = this.#changedAt = context.clock.now();
+    // After a long outage, the previous leader gets time to reconnect like any other voter.
+    const contactAt = Math.max(context.control.raft.leaderContactAt, this.#since - context.timing.idleMs);
+    this.#previous = previousId === undefined ? undefined : { id: previousId, contactAt };
   }
 
   /** Whether the report comes from a second process that uses the id of a live member. */
@@ -185,15 +196,19 @@ export class Leader {
   }
 
   #situation(): Situation {
-    const { clock, control, settings } = this.#context;
+    const { clock, control, settings, timing } = this.#context;
     const now = clock.now();
-    const members = idsOf(control.raft.configuration).map((id) => this.#member(id, now));
+    let members = idsOf(control.raft.configuration).map((id) => this.#member(id, now, timing.deadMs));
+    // Replacing a voter that was only paused costs little, because it stays a member. Giving up on one without a
+    // successor can cost the cluster its data, so that takes longer.
+    if (members.some(mayPromote))
+      members = members.map((one) => (one.isVoter ? this.#member(one.id, now, timing.replaceMs) : one));
     const hasApplicants = this.#applicants().some(({ report }) => this.#refusalOf(report) === undefined);
     const expectsApplicants = this.#expectsApplicants(now);
     return { members: withCaretakers(members), targetVoters: settings.voters, hasApplicants, expectsApplicants };
   }
 
-  #member(id: NodeId, now: number): Member {
+  #member(id: NodeId, now: number, deadMs: number): Member {
     const { control, settings, timing } = this.#context;
     const { addresses, voters } = control.raft.configuration;
     const isLeader = id === this.#context.id;
@@ -206,7 +221,9 @@ export class Leader {
     } = this.#reporters.get(id)?.report ?? {};
     const { state = 'running' } = this.#known(id) ?? {};
     const silentMs = now - contactAt;
-    const isDead = silentMs >= timing.deadMs || state === 'stopped';
+    // The previous leader has been silent since before the election, unless it has responded to this one.
+    const silentSince = !hasAnswered && id === this.#previous?.id ? this.#previous.contactAt : contactAt;
+    const isDead = now - silentSince >= deadMs || state === 'stopped';
     const hasAddress = ({ report, at }: Reporter): boolean =>
       report.id !== id && report.address === addresses[id] && at > contactAt;
     return {

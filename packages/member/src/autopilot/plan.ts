@@ -48,6 +48,9 @@ const isLost = (member: Member): boolean => member.isAutomatic && (member.intent
 const keptVoters = (members: readonly Member[]): Member[] => members.filter((one) => one.isVoter && !isLost(one));
 const leaves = (member: Member): boolean => member.intent === 'leave';
 
+export const mayPromote = (member: Member): boolean =>
+  !member.isVoter && member.isAutomatic && !isLost(member) && member.isStable && member.isResponsive;
+
 const isGoing = (member: Member): boolean => leaves(member) || member.intent === 'retire';
 
 /** If every member is stopping, those whose applications still use the cluster keep it running. */
@@ -86,7 +89,7 @@ export function planOf(situation: Situation): Plan {
   const learners = members.filter(({ isVoter, isAutomatic }) => !isVoter && isAutomatic);
   const gone = learners.filter((learner) => leaves(learner) || (learner.isDead && learner.isExpired));
   const vacancies = Math.max(0, wantedVoters(situation) - keptVoters(members).length);
-  const eligible = learners.filter((learner) => !isLost(learner) && learner.isStable && learner.isResponsive);
+  const eligible = learners.filter(mayPromote);
   // Wait until a silent voter responds or is dead. If it has crashed, the learner must replace it and not join it, because
   // three live voters of four do not survive another crash.
   const isInDoubt = keptVoters(members).some(({ isAutomatic, isResponsive }) => isAutomatic && !isResponsive);

@@ -1,4 +1,4 @@
-import type { Address } from '@raft/core';
+import type { Address, NodeId } from '@raft/core';
 import type { Context } from './context.js';
 import type { Leader } from './leader.js';
 import type { Members } from './members.js';
@@ -14,12 +14,13 @@ export class Standing {
   ledAt: number;
   readonly #context: Context;
   readonly #members: Members;
-  readonly #createLeader: () => Leader;
+  readonly #createLeader: (previousId: NodeId | undefined) => Leader;
+  #lastLeaderId: NodeId | undefined;
   #leader: Leader | undefined;
   /** The term and configuration, and since when they have been unchanged. */
   #epoch = { key: '', since: 0 };
 
-  constructor(context: Context, members: Members, createLeader: () => Leader) {
+  constructor(context: Context, members: Members, createLeader: (previousId: NodeId | undefined) => Leader) {
     this.#context = context;
     this.#members = members;
     this.#createLeader = createLeader;
@@ -33,9 +34,11 @@ export class Standing {
 
   /** Set while this node leads. */
   get leader(): Leader | undefined {
-    const { role, term } = this.#context.control.raft;
+    const { leaderId, role, term } = this.#context.control.raft;
+    const previousId = this.#lastLeaderId === this.#context.id ? undefined : this.#lastLeaderId;
+    this.#lastLeaderId = leaderId ?? this.#lastLeaderId;
     if (role !== 'leader') return (this.#leader = undefined);
-    if (this.#leader?.term !== term) this.#leader = this.#createLeader();
+    if (this.#leader?.term !== term) this.#leader = this.#createLeader(previousId);
     return this.#leader;
   }
 

@@ -18,7 +18,9 @@ export interface Timing {
   readonly firstLockMs: number;
   /** A member that has responded within this time is counted on for a quorum. */
   readonly responsiveMs: number;
-  /** The silence after which a voter is replaced, and the age at which a report or a lookup is outdated. */
+  /** The silence after which a voter is replaced if a learner is ready to take over. */
+  readonly replaceMs: number;
+  /** The silence after which a member counts as dead otherwise, and the age at which a report or a lookup is outdated. */
   readonly deadMs: number;
   /** How long a problem lasts before it is logged as one. Also the default timeout of a handover. */
   readonly alarmMs: number;
@@ -38,6 +40,7 @@ export function timingOf({ min, max }: { readonly min: number; readonly max: num
     stableMs: max,
     firstLockMs: Math.min(max, 1000),
     responsiveMs: min,
+    replaceMs: 2 * max,
     deadMs: 3 * max,
     alarmMs: 10 * max,
     goneMs: 15 * max,
