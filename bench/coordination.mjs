@@ -4,19 +4,22 @@ import { KvClient } from '@raft/kv';
 import { grpcConnector } from '@raft/transport-grpc';
 import { tcpConnector } from '@raft/transport-tcp';
 import { requireEtcd, startCluster, startEtcd } from './harness/cluster.mjs';
+import { pairedRatios } from './harness/compare.mjs';
 import { etcdClient } from './harness/etcd-client.mjs';
 import { count, counts, oneOf, positive, storageFlag, toggle, transportFlag } from './harness/flags.mjs';
 import { cpuMs, residentMiB, waitFor } from './harness/processes.mjs';
 import { requireRedis, startRedis } from './harness/redis.mjs';
 import { failuresOf, median, sum } from './harness/report.mjs';
+import { coldSeconds, warmUp, warmUpCallers, warmUpFlags } from './harness/warm-up.mjs';
+import { runClosedLoop } from './workers/closed-loop.mjs';
 
 /** @import { ChildProcess } from 'node:child_process' */
 /** @typedef {import('./harness/flags.mjs').Values<typeof flags>} Values */
 
 /**
  * @typedef {object} CoordinationClient
- * @property {(name: string) => Promise<(job: () => Promise<void>) => Promise<void>>} contender Returns a function that
- *   runs a job while it holds the lock.
+ * @property {(name: string, inBackground?: (release: Promise<unknown>) => void) => Promise<(job: () => Promise<void>) => Promise<void>>} contender
+ *   Returns a function that runs a job while it holds the lock. With `inBackground`, it does not await the release.
  * @property {(keys: string[], value: Buffer, revision: number) => Promise<{ succeeded: boolean, revision: number }>} setBoth
  *   Sets two keys if the first one has this revision.
  * @property {(ttlMs: number) => Promise<unknown>} holdLease Grants a lease and keeps renewing it.
@@ -36,7 +39,8 @@ const keyTtlMs = 2000;
 const grantCallers = 256;
 
 export const description = `Measures locks, transactions, key expiry and live leases, with three servers and the client on this
-machine. Contenders release the lock immediately. A transaction compares one revision and sets two 256-byte values.
+machine. Contenders release the lock immediately. With --contenders 1, a further column shows a caller that takes the
+lock again without awaiting its release. A transaction compares one revision and sets two 256-byte values.
 Expiry delay is the time from sending a key until a watch reports its deletion, minus the TTL. CPU time and resident
 memory are per server and require /proc. CPU time is averaged over a third of the lease TTL; KvClient renews a lease
 after a quarter of its TTL, and the etcd client after a third.
@@ -54,7 +58,7 @@ export const flags = {
   only: oneOf(['all', 'handoffs'], 'the measurements to run'),
   rounds: count(3, 'measurements of lock handoffs, which alternate between the clusters'),
   seconds: positive(5, 'duration of each lock and transaction measurement'),
-  'warm-up': positive(2.5, 'seconds of load before the lock and transaction measurements'),
+  ...warmUpFlags,
   keys: count(200, 'keys with a TTL, set 10 ms apart'),
   leases: counts([10_000, 100_000], 'numbers of live leases'),
   'lease-ttl': count(30, 'TTL of the live leases in seconds'),
@@ -87,7 +91,7 @@ export async function run(values, directory) {
     let target = await start(cluster);
     const { client } = target;
     const transactions = await measureTransactions(client, values);
-    operations.push({ cluster, 'transactions/s': transactions, ...(await measureExpiry(client, values)) });
+    operations.push({ cluster, ...transactions, ...(await measureExpiry(client, values)) });
     await target.stop();
 
     // Use a new cluster, so that the memory figures do not include the load above.
@@ -124,7 +128,14 @@ async function startWithRaft(directory, { transport, storage }) {
   /** @type {{ isHeld(): boolean }[]} */
   const leases = [];
   return targetOf(cluster, {
-    contender: async (name) => (job) => kv.withLock(name, job),
+    async contender(name, inBackground) {
+      if (!inBackground) return (job) => kv.withLock(name, job);
+      return async (job) => {
+        const lock = await kv.lock(name);
+        await job();
+        inBackground(lock.release());
+      };
+    },
     setBoth: (keys, value, revision) =>
       kv.transaction({ compare: [{ key: keys[0], revision }], success: keys.map((set) => ({ set, value })) }),
     holdLease: async (ttlMs) => leases.push(await kv.lease({ ttlMs })),
@@ -157,24 +168,13 @@ const targetOf = (cluster, client) => ({
 });
 
 /**
- * Runs each operation in a closed loop, and returns the completed operations per second after the warm-up.
+ * Runs each operation in a closed loop, and returns the completed operations per second.
  * @param {(() => Promise<void>)[]} operations
  * @param {number} seconds
- * @param {number} warmUp
  */
-async function rateOf(operations, seconds, warmUp = 0) {
-  const start = performance.now() + 1000 * warmUp;
-  const end = start + 1000 * seconds;
-  let completed = 0;
-  const loops = operations.map(async (operation) => {
-    while (performance.now() < end) {
-      await operation();
-      const now = performance.now();
-      if (now >= start && now < end) completed++;
-    }
-  });
-  await Promise.all(loops);
-  return completed / seconds;
+async function rateOf(operations, seconds, calls = 0) {
+  const load = { callers: operations.length, seconds, calls, warmUp: 0 };
+  return (await runClosedLoop(load, (_, caller) => operations[caller]())).perSecond;
 }
 
 /**
@@ -183,37 +183,52 @@ async function rateOf(operations, seconds, warmUp = 0) {
  * @param {(cluster: string) => Promise<LockTarget>} start
  * @param {Values} values
  */
-async function compareLocks(clusters, start, { contenders, rounds, seconds, 'warm-up': warmUp }) {
-  const coldSeconds = Math.min(5, warmUp);
+async function compareLocks(clusters, start, values) {
+  const { contenders, rounds, seconds } = values;
   const subjects = [];
   for (const cluster of clusters) {
     console.error(`${cluster}: warm-up for lock handoffs`);
     const target = await start(cluster);
-    const load = await lockLoad(target.client, contenders);
-    const cold = await rateOf(load.operations, coldSeconds);
-    if (warmUp > coldSeconds) await rateOf(load.operations, warmUp - coldSeconds);
-    subjects.push({ cluster, target, cold, ...load, rates: /** @type {number[]} */ ([]) });
+    const awaited = await lockLoad(target.client, 'lock', contenders);
+    const loads = contenders === 1 ? [awaited, await lockLoad(target.client, 'lock', 1, false)] : [awaited];
+    const cold = await awaited.run(coldSeconds(values));
+    // One lock serializes its contenders, so the concurrent callers of the warm-up have a lock each.
+    const separate = await Promise.all(
+      Array.from({ length: warmUpCallers }, (_, at) =>
+        lockLoad(target.client, `warm-up-${at}`, 1, at % loads.length === 0),
+      ),
+    );
+    // An acquisition and its release are two calls.
+    await warmUp(values, async ({ callers, calls, seconds: duration }) => {
+      if (callers > 1) await Promise.all(separate.map((load) => load.run(duration, calls / 2 / callers)));
+      else for (const load of loads) await load.run(duration / loads.length, calls / 2 / loads.length);
+    });
+    subjects.push({ cluster, target, cold, loads, rates: loads.map(() => /** @type {number[]} */ ([])) });
   }
   for (let round = 0; round < rounds; round++) {
     console.error(`lock handoffs, round ${round + 1} of ${rounds}`);
-    for (const { operations, rates } of subjects) rates.push(await rateOf(operations, seconds));
+    for (const { loads, rates } of subjects) {
+      for (const [at, load] of loads.entries()) rates[at].push(await load.run(seconds));
+    }
   }
   for (const { target } of subjects) await target.stop();
-  const etcd = subjects.find(({ cluster }) => cluster === 'etcd')?.rates;
-  return subjects.map(({ cluster, cold, rates, overlaps }) => ({
+  const etcd = subjects.find(({ cluster }) => cluster === 'etcd')?.rates[0];
+  return subjects.map(({ cluster, cold, loads, rates: [awaited, unawaited] }) => ({
     cluster,
-    [`lock handoffs/s, first ${coldSeconds} s`]: cold,
-    'lock handoffs/s': median(rates),
-    ...(etcd && { 'ratio to etcd': median(rates.map((rate, round) => rate / etcd[round])) }),
-    overlaps: overlaps(),
+    [`lock handoffs/s, first ${coldSeconds(values)} s`]: cold,
+    'lock handoffs/s': median(awaited),
+    ...(etcd && { 'ratio to etcd': median(pairedRatios(awaited, etcd)) }),
+    ...(unawaited && { 'locks/s, release not awaited': median(unawaited) }),
+    overlaps: sum(loads.map(({ overlaps }) => overlaps())),
   }));
 }
 
 /**
  * @param {LockTarget['client']} client
+ * @param {string} name
  * @param {number} contenders
  */
-async function lockLoad(client, contenders) {
+async function lockLoad(client, name, contenders, awaitsRelease = true) {
   let holders = 0;
   let overlaps = 0;
   const job = async () => {
@@ -221,18 +236,31 @@ async function lockLoad(client, contenders) {
     await nextIteration();
     holders--;
   };
-  const locks = await Promise.all(Array.from({ length: contenders }, () => client.contender('lock')));
+  /** @type {Promise<unknown> | undefined} */
+  let lastRelease;
+  const inBackground = awaitsRelease
+    ? undefined
+    : (/** @type {Promise<unknown>} */ release) => void (lastRelease = release);
+  const locks = await Promise.all(Array.from({ length: contenders }, () => client.contender(name, inBackground)));
   const operations = locks.map((withLock) => () => withLock(job));
-  return { operations, overlaps: () => overlaps };
+  return {
+    overlaps: () => overlaps,
+    /** @type {(seconds: number, calls?: number) => Promise<number>} */
+    async run(seconds, calls) {
+      const rate = await rateOf(operations, seconds, calls);
+      await lastRelease;
+      return rate;
+    },
+  };
 }
 
 /**
  * @param {CoordinationClient} client
  * @param {Values} values
  */
-function measureTransactions(client, { callers, seconds, 'warm-up': warmUp }) {
+async function measureTransactions(client, values) {
   const value = Buffer.alloc(256, 'raft');
-  const operations = Array.from({ length: callers }, (_, caller) => {
+  const operations = Array.from({ length: Math.max(values.callers, warmUpCallers) }, (_, caller) => {
     let revision = 0;
     return async () => {
       const result = await client.setBoth([`a/${caller}`, `b/${caller}`], value, revision);
@@ -240,7 +268,13 @@ function measureTransactions(client, { callers, seconds, 'warm-up': warmUp }) {
       ({ revision } = result);
     };
   });
-  return rateOf(operations, seconds, warmUp);
+  const measured = operations.slice(0, values.callers);
+  const cold = await rateOf(measured, coldSeconds(values));
+  await warmUp(values, ({ callers, seconds, calls }) => rateOf(operations.slice(0, callers), seconds, calls));
+  return {
+    [`transactions/s, first ${coldSeconds(values)} s`]: cold,
+    'transactions/s': await rateOf(measured, values.seconds),
+  };
 }
 
 /**

@@ -6,6 +6,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { buildFlag, count, positive, toggle } from './harness/flags.mjs';
 import { freeAddresses, importFrom } from './harness/processes.mjs';
 import { sum } from './harness/report.mjs';
+import { warmUp, warmUpFlags } from './harness/warm-up.mjs';
+import { runClosedLoop } from './workers/closed-loop.mjs';
 
 export const description = `Runs three nodes and their client in one thread, with the logs on a RAM disk, and splits the CPU time
 of a request among its stages with V8's sampling profiler. Other load on the machine has little effect on the result.`;
@@ -14,7 +16,7 @@ export const flags = {
   read: toggle('measure linearizable reads instead of writes'),
   callers: count(256, 'concurrent callers'),
   seconds: positive(5, 'duration of the measurement'),
-  'warm-up': positive(3, 'seconds of load before it, in which V8 optimizes the code'),
+  ...warmUpFlags,
   build: buildFlag,
 };
 
@@ -37,21 +39,22 @@ const keys = 10_000;
  * @param {import('./harness/flags.mjs').Values<typeof flags>} values
  * @param {string} directory
  */
-export async function run({ read, callers, seconds, 'warm-up': warmUp, build }, directory) {
+export async function run({ read, callers, seconds, build, ...values }, directory) {
   const { client, stop } = await startInProcess(build, process.platform === 'linux' ? '/dev/shm' : directory);
   const value = Buffer.alloc(256, 'raft');
   for (let first = 0; first < keys; first += 500)
     await Promise.all(Array.from({ length: 500 }, (_, offset) => client.set(`key/${first + offset}`, value)));
 
   let requests = 0;
+  const send = () => {
+    const key = `key/${requests++ % keys}`;
+    return read ? client.get(key) : client.set(key, value);
+  };
+  await warmUp(values, (load) => runClosedLoop(load, send));
   let isRunning = true;
   const loops = Array.from({ length: callers }, async () => {
-    while (isRunning) {
-      const key = `key/${requests++ % keys}`;
-      await (read ? client.get(key) : client.set(key, value));
-    }
+    while (isRunning) await send();
   });
-  await sleep(1000 * warmUp);
   const profiler = new Session();
   profiler.connect();
   await profiler.post('Profiler.enable');

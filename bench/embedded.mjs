@@ -1,13 +1,14 @@
 import { on } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import { buildEarlier, knowsCommit } from '../scripts/earlier.mjs';
-import { count, positive, text, UsageError } from './harness/flags.mjs';
-import { cpuMs, freeAddresses, kill, residentMiB, root, start, waitFor, workerProgram } from './harness/processes.mjs';
+import { againstFlag, checkoutsOf, comparisonOf, pairedRatios, rotated } from './harness/compare.mjs';
+import { count, positive } from './harness/flags.mjs';
+import { cpuMs, freeAddresses, kill, residentMiB, start, waitFor, workerProgram } from './harness/processes.mjs';
 import { failuresOf, median, sum } from './harness/report.mjs';
+import { warmUp, warmUpFlags } from './harness/warm-up.mjs';
 
 /** @import { Operation, Tasks } from './workers/embedded-instance.mjs' */
 /** @typedef {import('./harness/flags.mjs').Values<typeof flags>} Values */
@@ -33,7 +34,8 @@ caller. The first write is timed from the call of joinCluster, with empty direct
 are per instance, before any load, and require /proc. A handoff is a change of the lock's holder. Finally, each instance
 holds a lock with a TTL of ${heldTtlMs} ms, keeps ${hashes} pbkdf2 calls in flight, and runs all operations side by side.
 
-Figures are medians over the rounds. With --against, the two builds alternate, and a ratio is the median of the rounds'
+Figures are medians over the rounds. Cold latencies are measured once, before the warm-up, in which each instance
+divides its calls among the operations. With --against, the builds alternate, and a ratio is the median of the rounds'
 ratios. For a first look, use --rounds 1 --seconds 0.2 --warm-up 1 --idle 1 --saturated 1.
 
 Fails if a follower's set takes over twice as long as the leader's, two contenders hold the lock together, or the
@@ -41,10 +43,10 @@ saturated pool causes an election or a lost lock. Against ${baseline}, it also f
 import, over 0.15 for a single node's first write, or under 2 for handoffs.`;
 
 export const flags = {
-  against: text('COMMIT', 'compare with another commit, which is built in a temporary directory'),
+  against: againstFlag,
   rounds: count(5, 'measurements of each start-up time, latency and handoff rate'),
   seconds: positive(0.4, 'duration of each latency measurement; handoffs are measured for four times as long'),
-  'warm-up': positive(5, 'seconds of load on each cluster before the measurements'),
+  ...warmUpFlags,
   contenders: count(1, 'concurrent contenders for the lock on each follower'),
   idle: positive(5, 'duration of the idle measurement in seconds'),
   saturated: positive(10, 'seconds with a saturated thread pool'),
@@ -56,13 +58,7 @@ export const flags = {
  */
 export async function run(values, directory) {
   const { against, rounds } = values;
-  const builds = [newBuild(root)];
-  if (against !== undefined) {
-    if (!knowsCommit(against)) throw new UsageError(`commit ${against} is not in this clone`);
-    console.error(`building ${against}`);
-    buildEarlier(against, join(directory, 'against'));
-    builds.push(newBuild(join(directory, 'against')));
-  }
+  const builds = [...checkoutsOf(against, directory)].map(([name, checkout]) => ({ name, ...newBuild(checkout) }));
 
   console.error('start-up');
   for (let round = 0; round < rounds; round++) {
@@ -75,10 +71,10 @@ export async function run(values, directory) {
   await Promise.all(clusters.map(({ instances, note }) => measureIdle(instances, values.idle, note)));
 
   console.error('warm-up');
-  for (const { instances } of clusters) await warmUp(instances, values);
+  for (const { instances, note } of clusters) await measureColdAndWarmUp(instances, values, note);
   for (let round = 0; round < rounds; round++) {
     console.error(`round ${round + 1} of ${rounds}`);
-    for (const { instances, note } of round % 2 === 0 ? clusters : clusters.toReversed()) {
+    for (const { instances, note } of rotated(clusters, round)) {
       await measureCalls(instances, values, note);
     }
   }
@@ -91,38 +87,28 @@ export async function run(values, directory) {
     await measureSaturated(instances, values.saturated, note);
     await stop();
   }
-  return report(builds[0].samples, builds.at(1)?.samples, against);
+  return report(builds);
 }
 
-/**
- * @param {Record<string, number[]>} own
- * @param {Record<string, number[]> | undefined} other
- * @param {string | undefined} against
- */
-function report(own, other, against) {
-  /** @type {(dividends: number[], divisors: number[]) => number} */
-  const pairedRatio = (dividends, divisors) => median(dividends.map((value, round) => value / divisors[round]));
-  /** @param {string} figure */
-  const ratioOf = (figure) => (other?.[figure] === undefined ? Number.NaN : pairedRatio(own[figure], other[figure]));
+/** @param {{ name: string, samples: Record<string, number[]> }[]} builds */
+function report(builds) {
+  const own = builds[0].samples;
   const results = Object.keys(own).map((figure) => ({
     figure,
-    this: median(own[figure]),
-    ...(other?.[figure] && {
-      [String(against)]: median(other[figure]),
-      ratio: [ratioOf(figure)].find(Number.isFinite),
-    }),
+    ...comparisonOf(Object.fromEntries(builds.map(({ name, samples }) => [name, samples[figure]]))),
   }));
-  const isBaseline = against !== undefined && (against.startsWith(baseline) || baseline.startsWith(against));
+  const other = builds.find(({ name }) => basename(name).startsWith(baseline) || baseline.startsWith(name))?.samples;
+  /** @param {string} figure */
+  const ratioOf = (figure) => (other ? median(pairedRatios(own[figure], other[figure])) : Number.NaN);
   const failures = failuresOf({
     "a follower's set took over twice as long as the leader's":
-      pairedRatio(own['set on a follower, p50, ms'], own['set on the leader, p50, ms']) > 2,
+      median(pairedRatios(own['set on a follower, p50, ms'], own['set on the leader, p50, ms'])) > 2,
     'two contenders held the lock together': sum(own[overlaps]) > 0,
     'the saturated thread pool caused an election': sum(own[elections]) > 0,
     'the saturated thread pool caused a lost lock': sum(own[lostLocks]) > 0,
-    [`the import took over 0.4 times as long as in ${baseline}`]: isBaseline && ratioOf(importTime) > 0.4,
-    [`a single node's first write took over 0.15 times as long as in ${baseline}`]:
-      isBaseline && ratioOf(firstWrite) > 0.15,
-    [`lock handoffs were under twice as frequent as in ${baseline}`]: isBaseline && ratioOf(handoffs) < 2,
+    [`the import took over 0.4 times as long as in ${baseline}`]: ratioOf(importTime) > 0.4,
+    [`a single node's first write took over 0.15 times as long as in ${baseline}`]: ratioOf(firstWrite) > 0.15,
+    [`lock handoffs were under twice as frequent as in ${baseline}`]: ratioOf(handoffs) < 2,
   });
   return { results, failures };
 }
@@ -222,13 +208,18 @@ async function measureIdle(instances, seconds, note) {
   }
 }
 
-/** @type {(instances: Instance[], values: Values) => Promise<void>} */
-async function warmUp(instances, { contenders, 'warm-up': total }) {
-  const seconds = total / (operations.length + 1);
+/** @type {(instances: Instance[], values: Values, note: Note) => Promise<void>} */
+async function measureColdAndWarmUp(instances, values, note) {
+  const { contenders, seconds } = values;
+  const ordered = await leaderFirst(instances);
   for (const operation of operations) {
-    await Promise.all(instances.map((instance) => instance.run('latency', { operation, seconds })));
+    for (const [at, role] of roles.entries())
+      note(`cold: ${operation} on ${role}, p50, ms`, (await ordered[at].run('latency', { operation, seconds })).p50Ms);
   }
-  await Promise.all(instances.map((instance) => instance.run('contend', { contenders, seconds })));
+  await warmUp(values, (load) =>
+    Promise.all(instances.map((instance) => instance.run('warmUp', { ...load, names: operations }))),
+  );
+  await Promise.all(instances.map((instance) => instance.run('contend', { contenders, seconds: 4 * seconds })));
 }
 
 /** @type {(instances: Instance[], values: Values, note: Note) => Promise<void>} */

@@ -18,6 +18,7 @@ import { describeMachine, formatReport } from './harness/report.mjs';
 
 const benchmarks = {
   table: 'throughput and latency by number of callers, compared with another commit, TLS or etcd',
+  deploy: 'waiting times during a deploy, the cost of a lock, and idle CPU time',
   cost: 'CPU time of a write or a read, by stage',
   overload: 'load shedding at ten times the sustainable load',
   recovery: 'time until writes, locks and cron work again after a network fault or a crash',

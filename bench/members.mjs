@@ -4,6 +4,7 @@ import { leaderFirst, startInstance } from './embedded.mjs';
 import { counts, positive, toggle } from './harness/flags.mjs';
 import { cpuMs, freeAddresses, kill, residentMiB } from './harness/processes.mjs';
 import { median } from './harness/report.mjs';
+import { warmUp, warmUpFlags } from './harness/warm-up.mjs';
 
 /** @typedef {import('./harness/flags.mjs').Values<typeof flags>} Values */
 
@@ -17,13 +18,14 @@ export const flags = {
   seconds: positive(2, 'duration of each latency measurement'),
   idle: positive(5, 'duration of the idle measurement in seconds'),
   disk: toggle('give each instance a directory instead of ephemeral: true'),
+  ...warmUpFlags,
 };
 
 /**
  * @param {Values} values
  * @param {string} directory
  */
-export async function run({ members, seconds, idle, disk }, directory) {
+export async function run({ members, disk, ...values }, directory) {
   const sizes = members.toSorted((a, b) => a - b);
   const addresses = await freeAddresses(Math.max(...sizes));
   const founders = Math.min(3, sizes[0]);
@@ -58,7 +60,7 @@ export async function run({ members, seconds, idle, disk }, directory) {
       'formation, ms': formationMs,
       'join, median, ms': joinsMs.length === 0 ? undefined : median(joinsMs),
       'join, max, ms': joinsMs.length === 0 ? undefined : Math.max(...joinsMs),
-      ...(await measure(await leaderFirst(instances), seconds, idle)),
+      ...(await measure(await leaderFirst(instances), values)),
     });
   }
   await kill(instances.map(({ child }) => child));
@@ -72,16 +74,16 @@ export async function run({ members, seconds, idle, disk }, directory) {
 
 /**
  * @param {Awaited<ReturnType<typeof leaderFirst>>} instances The leader first, and the newest member last.
- * @param {number} seconds
- * @param {number} idle
+ * @param {Omit<Values, 'members' | 'disk'>} values
  */
-async function measure(instances, seconds, idle) {
+async function measure(instances, { seconds, idle, ...values }) {
   const [leader, newest] = [instances[0], instances[instances.length - 1]];
   const cpu = () => instances.map(({ child }) => cpuMs(child));
   /** @param {number[]} before */
   const cpuSince = (before) => cpu().map((ms, at) => ms - before[at]);
-  // Warm up, and let the work of joining finish.
-  await newest.run('latency', { operation: 'set', seconds });
+  const cold = await newest.run('latency', { operation: 'set', seconds });
+  for (const instance of [leader, newest])
+    await warmUp(values, (load) => instance.run('warmUp', { ...load, names: ['set'] }));
   await sleep(1000);
 
   const beforeIdle = cpu();
@@ -99,6 +101,7 @@ async function measure(instances, seconds, idle) {
     'RSS of the leader, MiB': process.platform === 'linux' ? residentMiB(leader.child) : Number.NaN,
     'set on the leader, p50, ms': onLeader.p50Ms,
     'set on the leader, p99, ms': onLeader.p99Ms,
+    'cold: set on the newest member, p50, ms': cold.p50Ms,
     'set on the newest member, p50, ms': onNewest.p50Ms,
     'set on the newest member, p99, ms': onNewest.p99Ms,
   };

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { measure } from 'mitata';
 import { build as bundle } from 'rolldown';
-import { buildEarlier, knowsCommit } from '../scripts/earlier.mjs';
+import { checkoutsOf, differenceOf } from './harness/compare.mjs';
 import { buildFlag, count, text, toggle, UsageError } from './harness/flags.mjs';
 import { importFrom, root } from './harness/processes.mjs';
 import { failuresOf, median } from './harness/report.mjs';
@@ -17,7 +17,7 @@ machine. With --against, fails if the relative time or the allocation has grown 
 export const flags = {
   rounds: count(30, 'rounds of 100 samples'),
   build: buildFlag,
-  against: text('COMMIT', 'compare with an earlier commit'),
+  against: text('COMMIT|DIRECTORY', 'compare with a commit or a built checkout, and with a control of this build'),
   'no-times': toggle('compare only the allocation, for busy machines'),
 };
 
@@ -40,10 +40,9 @@ const entries = Array.from({ length: batchSize }, (_, offset) => ({ index: offse
  */
 export async function run({ rounds, build = root, against, 'no-times': isUntimed }, directory) {
   if (against === undefined) return measureBuild(build, rounds);
-  if (!knowsCommit(against)) throw new UsageError(`--against: this clone does not contain commit ${against}`);
-  const earlier = join(directory, 'earlier');
-  buildEarlier(against, earlier);
-  const results = compareBuilds(earlier, build, rounds);
+  if (against.includes(',')) throw new UsageError('--against takes one commit or directory in this benchmark');
+  const [, , earlier] = checkoutsOf(against, directory).values();
+  const results = compareBuilds(earlier, build, rounds, !isUntimed);
   const failures = results.flatMap(({ name, timeGrowth, bytesGrowth }) =>
     failuresOf({
       [`${name} takes ${timeGrowth.toFixed(2)} times as long`]: !isUntimed && timeGrowth >= maxGrowth,
@@ -59,17 +58,25 @@ export async function run({ rounds, build = root, against, 'no-times': isUntimed
  * @param {string} earlier
  * @param {string} build
  * @param {number} rounds
+ * @param {boolean} hasControl
  */
-function compareBuilds(earlier, build, rounds) {
+function compareBuilds(earlier, build, rounds, hasControl) {
   /** @type {(checkout: string) => Awaited<ReturnType<typeof measureBuild>>['results']} */
   const measureInChild = (checkout) => {
     const args = [join(root, 'bench/main.mjs'), 'micro', '--json', '--build', checkout, '--rounds', `${rounds}`];
     return JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' })).results;
   };
-  const pairs = Array.from({ length: 3 }, () => ({ before: measureInChild(earlier), now: measureInChild(build) }));
+  const pairs = Array.from({ length: 3 }, () => ({
+    before: measureInChild(earlier),
+    now: measureInChild(build),
+    control: hasControl ? measureInChild(build) : [],
+  }));
+  /** @type {(side: keyof (typeof pairs)[0], at: number) => number[]} */
+  const times = (side, at) => pairs.map((pair) => pair[side][at].ratio);
   return pairs[0].now.map(({ name }, at) => ({
     name,
     timeGrowth: median(pairs.map(({ before, now }) => now[at].ratio / before[at].ratio)),
+    ...(hasControl && { timeDifference: differenceOf(times('now', at), times('control', at), times('before', at)) }),
     bytesGrowth: median(pairs.map(({ before, now }) => now[at].bytes / (before[at].bytes + noiseBytes))),
   }));
 }

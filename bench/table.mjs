@@ -1,23 +1,14 @@
 import { join } from 'node:path';
-import { buildEarlier, knowsCommit } from '../scripts/earlier.mjs';
 import { requireEtcd, startCluster, startEmbedded, startEtcd } from './harness/cluster.mjs';
-import {
-  count,
-  counts,
-  oneOf,
-  positive,
-  storageFlag,
-  text,
-  toggle,
-  transportFlag,
-  UsageError,
-} from './harness/flags.mjs';
-import { cpuMs, root } from './harness/processes.mjs';
+import { againstFlag, checkoutsOf, differenceOf, formatSpread, pairedRatios, rotated } from './harness/compare.mjs';
+import { count, counts, oneOf, positive, storageFlag, toggle, transportFlag } from './harness/flags.mjs';
+import { cpuMs } from './harness/processes.mjs';
 import { median, medianAndRange, sum } from './harness/report.mjs';
+import { coldSeconds, warmUp, warmUpFlags } from './harness/warm-up.mjs';
 
 /** @import { Load, LoadResult } from './harness/cluster.mjs' */
 /** @typedef {Omit<Awaited<ReturnType<typeof startEtcd>>, 'leaderUrl'>} Target */
-/** @typedef {Omit<LoadResult, 'errors'> & { serverCpuUs?: number, clientCpuUs?: number }} Measurement */
+/** @typedef {Omit<LoadResult, 'errors' | 'clientCpuMs'> & { serverCpuUs?: number, clientCpuUs?: number }} Measurement */
 /** @typedef {Measurement & { cluster: string, operation: string, callers: number, round: number }} Result */
 
 /**
@@ -33,15 +24,12 @@ import { median, medianAndRange, sum } from './harness/report.mjs';
 
 export const description = `Measures durable writes and linearizable reads of 256-byte values, with three servers and the
 client on this machine. Further tables show writes from separate clients with one call each, over TCP and gRPC, and
-node.propose in the leader's process. The first five seconds of the warm-up, on cold servers, have their own tables.
+node.propose in the leader's process. The first five seconds, on cold servers, have their own tables.
 The clusters that are compared alternate in each round, and ratios are computed per round, so
 that changes in the speed of the machine cancel out. For a first look, use --rounds 1 --seconds 1 --warm-up 1.`;
 
 export const flags = {
-  against: text(
-    'COMMIT',
-    'compare with the servers and client of another commit, which is built in a temporary directory',
-  ),
+  against: againstFlag,
   etcd: toggle('compare with the etcd on the PATH'),
   tls: toggle('compare with mutual TLS'),
   transport: transportFlag,
@@ -49,32 +37,22 @@ export const flags = {
   callers: counts([1, 16, 64, 256, 1000], 'numbers of concurrent callers that share a client'),
   clients: count(256, 'number of separate clients, and of callers in process'),
   keys: count(100_000, 'distinct keys, all of which are written before measuring'),
-  only: oneOf(['all', 'one-client', 'separate-clients', 'in-process'], 'tables to measure'),
+  only: oneOf(['all', 'one-client', 'separate-clients', 'in-process', 'cold'], 'tables to measure'),
   rounds: count(3, 'rounds, each with new clusters'),
   seconds: positive(4, 'duration of each measurement'),
-  'warm-up': positive(10, 'seconds of load before the measurements of each operation'),
+  ...warmUpFlags,
 };
 
 const operations = ['writes', 'reads'];
 const transports = ['tcp', 'grpc'];
-/** How long the first load on a new cluster is measured, unless the warm-up is shorter. */
-const coldSeconds = 5;
 
 /**
  * @param {import('./harness/flags.mjs').Values<typeof flags>} values
  * @param {string} directory
  */
 export async function run({ against, etcd, tls, transport, storage, rounds, only, ...sizes }, directory) {
-  if (against !== undefined && !knowsCommit(against)) throw new UsageError(`commit ${against} is not in this clone`);
   if (etcd) requireEtcd();
-
-  /** @type {Map<string, string>} */
-  const checkouts = new Map([['this', root]]);
-  if (against !== undefined) {
-    console.error(`building ${against}`);
-    buildEarlier(against, join(directory, 'against'));
-    checkouts.set(against, join(directory, 'against'));
-  }
+  const checkouts = checkoutsOf(against, directory);
 
   const data = join(directory, 'data');
   const [oneClient, separate, inProcess] = ['one-client', 'separate-clients', 'in-process'].map((table) =>
@@ -94,7 +72,7 @@ export async function run({ against, etcd, tls, transport, storage, rounds, only
     const separateClients = separate ? transports : [];
     if (etcd) subjects.push({ cluster: 'etcd', start: () => startEtcd(data), oneClient, separateClients, cold });
   }
-  if (!oneClient && !separate) subjects.length = 0;
+  if (only === 'in-process') subjects.length = 0;
   for (const [cluster, checkout] of inProcess ? checkouts : [])
     subjects.push({ cluster, start: () => startEmbedded(data, checkout), inProcess, cold: 'node.propose' });
 
@@ -102,7 +80,7 @@ export async function run({ against, etcd, tls, transport, storage, rounds, only
   const results = [];
   for (let round = 1; round <= rounds; round++) {
     // Only one cluster runs at a time, because even an idle one can halve the throughput of a single caller.
-    for (const subject of round % 2 === 1 ? subjects : subjects.toReversed()) {
+    for (const subject of rotated(subjects, round - 1)) {
       const { cluster } = subject;
       const target = await subject.start();
       for await (const result of sweep(target, subject, sizes)) {
@@ -131,23 +109,27 @@ async function startServers(options) {
 /**
  * @param {Target} target
  * @param {Subject} subject
- * @param {{ callers: number[], clients: number, keys: number, seconds: number, 'warm-up': number }} sizes
+ * @param {{ callers: number[], clients: number, keys: number, seconds: number } & import('./harness/warm-up.mjs').WarmUpValues} sizes
  */
 async function* sweep(target, { oneClient, separateClients = [], inProcess, cold }, sizes) {
-  const { clients, keys, seconds, 'warm-up': warmUpSeconds } = sizes;
-  const warmUp = Math.min(1, warmUpSeconds);
-  const measured = { keys, seconds, warmUp };
-  /** @type {(operation: string, callers: number, duration: number) => Promise<unknown>} */
-  const warm = (operation, callers, duration) =>
-    target.load({ operation, callers, keys, seconds: duration, warmUp: 0 });
+  const { clients, keys, seconds } = sizes;
+  const measured = { keys, seconds, warmUp: Math.min(0.25, seconds) };
+  /** @param {string} operation */
+  const warm = (operation) => warmUp(sizes, (load) => target.load({ ...load, operation, keys }));
 
-  // V8 optimizes the code that runs per entry under many callers, and the code that runs per batch under few.
-  const fill = { operation: 'fill', callers: 256, keys, seconds: Math.min(coldSeconds, warmUpSeconds), warmUp: 0 };
+  const isColdOnly = !oneClient && !inProcess && separateClients.length === 0;
+  const fill = {
+    operation: isColdOnly ? 'writes' : 'fill',
+    callers: 256,
+    keys,
+    seconds: coldSeconds(sizes),
+    warmUp: 0,
+  };
   const { perSecond, p50Ms, p99Ms } = await target.load(fill);
   if (cold !== undefined)
     yield { operation: `first ${fill.seconds} s, ${cold}`, callers: fill.callers, perSecond, p50Ms, p99Ms };
   if (inProcess) {
-    await warm('writes', clients, warmUpSeconds);
+    await warm('writes');
     yield {
       operation: 'node.propose',
       callers: clients,
@@ -155,14 +137,13 @@ async function* sweep(target, { oneClient, separateClients = [], inProcess, cold
     };
     return;
   }
-  if (oneClient) await warm('reads', 64, warmUp);
   for (const operation of oneClient ? operations : []) {
-    await warm(operation, 4, warmUpSeconds);
+    await warm(operation);
     for (const callers of sizes.callers)
       yield { operation, callers, ...(await measure(target, { ...measured, operation, callers })) };
   }
   if (separateClients.length === 0) return;
-  if (!oneClient) await warm('writes', 4, warmUpSeconds);
+  await warmUp(sizes, (load) => target.load({ ...load, keys, separateClients: true }));
   const result = await measure(target, { ...measured, callers: clients, separateClients: true });
   for (const transport of separateClients)
     yield { operation: `separate ${transport} clients, writes`, callers: clients, ...result };
@@ -174,12 +155,12 @@ async function* sweep(target, { oneClient, separateClients = [], inProcess, cold
  * @returns {Promise<Measurement>}
  */
 export async function measure(target, load) {
-  const cpuTimes = () => [sum(target.processes.map(cpuMs)), cpuMs('children')];
-  const before = cpuTimes();
-  const { perSecond, p50Ms, p99Ms } = await target.load(load);
-  // The CPU time covers the warm-up too, and for the client also its startup.
+  const serverCpuMs = () => sum(target.processes.map(cpuMs));
+  const before = serverCpuMs();
+  const { perSecond, p50Ms, p99Ms, clientCpuMs = 0 } = await target.load(load);
+  // The CPU time covers the unmeasured start of the load too.
   const requests = perSecond * (load.seconds + load.warmUp);
-  const [serverCpuUs, clientCpuUs] = cpuTimes().map((ms, index) => (1000 * (ms - before[index])) / requests);
+  const [serverCpuUs, clientCpuUs] = [serverCpuMs() - before, clientCpuMs].map((ms) => (1000 * ms) / requests);
   return { perSecond, p50Ms, p99Ms, serverCpuUs, clientCpuUs };
 }
 
@@ -196,13 +177,20 @@ export function summarize(results, operation) {
     /** @type {(cluster: string, figure: keyof Measurement) => number[]} */
     const byRound = (cluster, figure) =>
       matching.filter((result) => result.cluster === cluster).flatMap((result) => result[figure] ?? []);
+    const [own, control] = [byRound('this', 'perSecond'), byRound('control', 'perSecond')];
+    /** @type {(cluster: string, rates: number[]) => string} */
+    const difference = (cluster, rates) => {
+      if (cluster === 'this') return '';
+      return cluster === 'control' ? formatSpread(own, control) : differenceOf(own, control, rates);
+    };
     return clusters.map((cluster) => {
       const rates = byRound(cluster, 'perSecond');
       return {
         callers,
         cluster,
         [`${operation}/s`]: medianAndRange(rates),
-        'this / cluster': medianAndRange(byRound('this', 'perSecond').map((rate, round) => rate / rates[round])),
+        'this / cluster': medianAndRange(pairedRatios(own, rates)),
+        ...(control.length > 0 && { difference: difference(cluster, rates) }),
         'p50, ms': median(byRound(cluster, 'p50Ms')),
         'p99, ms': median(byRound(cluster, 'p99Ms')),
         // The CPU time of the first seconds is not known, because their load continues until all keys are written.

@@ -5,6 +5,7 @@ import { count, someOf } from './harness/flags.mjs';
 import { startWorker } from './harness/instances.mjs';
 import { freeAddresses, kill, residentMiB, waitFor } from './harness/processes.mjs';
 import { median } from './harness/report.mjs';
+import { warmUp, warmUpFlags } from './harness/warm-up.mjs';
 
 /** @import { Commands } from './workers/blocking-instance.mjs' */
 /** @typedef {import('./harness/flags.mjs').Values<typeof flags>} Values */
@@ -28,7 +29,8 @@ export const flags = {
   scenarios: someOf(['block', 'shared', 'cost'], 'the scenarios to run'),
   seconds: count(30, 'how long the cron job blocks'),
   rounds: count(5, 'paired rounds for the cost'),
-  writes: count(3000, 'writes per round, after as many to warm up'),
+  writes: count(3000, 'writes per round'),
+  ...warmUpFlags,
 };
 
 /**
@@ -117,11 +119,14 @@ async function block(scenario, { seconds }, directory) {
  * @param {Values} values
  * @param {string} directory
  */
-async function cost({ rounds, writes }, directory) {
+async function cost({ rounds, writes, ...values }, directory) {
   const clusters = [await startThree({}, directory), await startThree({ thread: true }, directory)];
-  /** @type {{ writeMs: number[], startMs: number[], idleMiB: number[] }[]} */
-  const samples = clusters.map(() => ({ writeMs: [], startMs: [], idleMiB: [] }));
-  for (const [, follower] of clusters) await follower.call('medianWriteMs', writes);
+  /** @type {{ coldMs: number[], writeMs: number[], startMs: number[], idleMiB: number[] }[]} */
+  const samples = clusters.map(() => ({ coldMs: [], writeMs: [], startMs: [], idleMiB: [] }));
+  for (const [at, [, follower]] of clusters.entries()) {
+    samples[at].coldMs.push(await follower.call('medianWriteMs', Math.min(500, writes)));
+    await warmUp(values, (load) => follower.call('write', load));
+  }
   for (let round = 0; round < rounds; round++) {
     for (const [at, [, follower]] of clusters.entries()) {
       samples[at].writeMs.push(await follower.call('medianWriteMs', writes));
@@ -137,6 +142,7 @@ async function cost({ rounds, writes }, directory) {
     ['writeMs', 'median write on a follower, ms'],
     ['startMs', 'import to first write, ms'],
     ['idleMiB', 'resident memory after the start, MiB'],
+    ['coldMs', 'cold: median write on a follower, ms'],
   ]);
   return names.map(([key, measure]) => {
     const [without, threaded] = samples.map((sample) => median(sample[key]));

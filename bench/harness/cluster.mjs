@@ -4,7 +4,18 @@ import { on } from 'node:events';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from './flags.mjs';
-import { clientProgram, freeAddresses, kill, root, runNode, start, waitFor, workerProgram } from './processes.mjs';
+import { startWorker } from './instances.mjs';
+import {
+  clientProgram,
+  cpuMs,
+  freeAddresses,
+  kill,
+  root,
+  runNode,
+  start,
+  waitFor,
+  workerProgram,
+} from './processes.mjs';
 
 /**
  * Closed-loop load with 256-byte values: each caller waits for its response before it sends the next request.
@@ -12,13 +23,16 @@ import { clientProgram, freeAddresses, kill, root, runNode, start, waitFor, work
  * @property {number} callers
  * @property {number} seconds
  * @property {number} warmUp
+ * @property {number} [calls] Continue after `seconds` until this many calls have been made.
  * @property {string} [operation] `writes` (the default), `reads`, or `fill`, which writes each key once.
+ *   workers/kv-load.mjs also has locks.
  * @property {number} [keys] Default 10,000.
  * @property {boolean} [separateClients] Each caller has its own client and connection.
  */
 
 /**
- * @typedef {{ perSecond: number, p50Ms: number, p99Ms: number, errors: number }} LoadResult
+ * @typedef {{ perSecond: number, p50Ms: number, p99Ms: number, errors: number, clientCpuMs?: number }} LoadResult
+ * @typedef {{ leader: string, load: Load }} LoadRequest
  */
 
 /**
@@ -87,6 +101,13 @@ export async function startCluster(options) {
     return JSON.parse(await runNode([clientProgram, ...args, ...common, ...tlsFlags('client'), ...clientFlags]));
   }
 
+  const library = loadGenerator('kv-load', {
+    transport,
+    checkout,
+    tlsFiles: options.tls ? tlsFiles('client') : undefined,
+  });
+  const etcd = loadGenerator('etcd-load', {});
+
   await leader();
   return {
     addresses,
@@ -99,17 +120,9 @@ export async function startCluster(options) {
      * Runs a load through the client library of the servers' checkout. Rejects if a request fails.
      * @type {(load: Load) => Promise<LoadResult>}
      */
-    async libraryLoad(load) {
-      const target = {
-        leader: await leader(),
-        transport,
-        checkout,
-        tlsFiles: options.tls ? tlsFiles('client') : undefined,
-      };
-      return JSON.parse(await runNode([workerProgram('kv-load'), JSON.stringify({ load, ...target })]));
-    },
+    libraryLoad: async (load) => library.run(await leader(), load),
     /** @param {Load} load */
-    etcdLoad: async (load) => runEtcdLoad(`http://${etcdAddresses[addresses.indexOf(await leader())]}`, load),
+    etcdLoad: async (load) => etcd.run(`http://${etcdAddresses[addresses.indexOf(await leader())]}`, load),
     /**
      * Runs writes or reads through `raft-client bench`, which counts failed requests and continues.
      * @type {(load: Load) => Promise<LoadResult>}
@@ -122,6 +135,7 @@ export async function startCluster(options) {
       return { perSecond, p50Ms, p99Ms, errors: report.errors };
     },
     async stop() {
+      await Promise.all([library.stop(), etcd.stop()]);
       await kill(processes);
       rmSync(directory, { recursive: true, force: true });
     },
@@ -163,12 +177,14 @@ export async function startEtcd(directory) {
     }
     return undefined;
   });
+  const generator = loadGenerator('etcd-load', {});
   return {
     processes,
     leaderUrl: leader,
     /** @param {Load} load */
-    load: (load) => runEtcdLoad(leader, load),
+    load: (load) => generator.run(leader, load),
     async stop() {
+      await generator.stop();
       await kill(processes);
       rmSync(directory, { recursive: true, force: true });
     },
@@ -211,9 +227,24 @@ export async function startEmbedded(directory, checkout = root) {
   };
 }
 
-/** @type {(url: string, load: Load) => Promise<LoadResult>} */
-const runEtcdLoad = async (url, load) =>
-  JSON.parse(await runNode([workerProgram('etcd-load'), url, JSON.stringify(load)]));
+/**
+ * A client process that starts with the first load and runs the later ones too, so that it stays warm.
+ * @param {string} worker
+ * @param {object} options
+ */
+function loadGenerator(worker, options) {
+  /** @type {Awaited<ReturnType<typeof startWorker<{ load: (request: LoadRequest) => LoadResult }>>> | undefined} */
+  let started;
+  return {
+    /** @type {(leader: string, load: Load) => Promise<LoadResult>} */
+    async run(leader, load) {
+      const { child, call } = (started ??= await startWorker(worker, options));
+      const before = cpuMs(child);
+      return { ...(await call('load', { leader, load })), clientCpuMs: cpuMs(child) - before };
+    },
+    stop: () => kill(started ? [started.child] : []),
+  };
+}
 
 /** @param {string} checkout */
 const serverProgram = (checkout) => join(checkout, 'apps/server/dist/main.js');

@@ -1,9 +1,8 @@
 // A model of a Kubernetes Deployment with maxSurge 1 and maxUnavailable 0, whose pods are real processes.
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freeAddresses, kill, now, start, workerProgram } from './processes.mjs';
+import { freeAddresses, kill, listenSilently, now, start, workerProgram } from './processes.mjs';
 
 /** @import { Message, Settings, Success } from '../workers/pod.mjs' */
 
@@ -173,13 +172,7 @@ export class Deployment {
     if (!this.pods.includes(pod)) return;
     this.log(`${pod.address} is deleted`);
     this.#publish(this.pods.filter((other) => other !== pod));
-    // Packets to a deleted pod are dropped, but a closed loopback port would refuse them. Accept and never respond.
-    const silent = createServer((socket) => {
-      socket.on('error', () => socket.destroy()).resume();
-      this.#cleanups.push(() => socket.destroy());
-    });
-    silent.listen(Number(pod.address.split(':')[1]), '127.0.0.1');
-    this.#cleanups.push(() => silent.close());
+    this.#cleanups.push(listenSilently(pod.address));
   }
 
   /** @param {Pod[]} pods */

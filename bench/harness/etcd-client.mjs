@@ -76,12 +76,16 @@ export function etcdClient(url) {
   return {
     holdLease,
     lostLeases: () => lostLeases,
-    async contender(name) {
-      const lease = await holdLease(60_000);
+    async contender(name, inBackground) {
+      // The lock's key is derived from the lease. With one lease, a pending Unlock could delete the next Lock's key.
+      const leases = await Promise.all(Array.from({ length: inBackground ? 2 : 1 }, () => holdLease(60_000)));
+      let acquisitions = 0;
       return async (job) => {
+        const lease = leases[acquisitions++ % leases.length];
         const [key] = bytesIn(await call('/v3lockpb.Lock/Lock', { 1: name, 2: lease }), 2);
         await job();
-        await call('/v3lockpb.Lock/Unlock', { 1: key });
+        const release = call('/v3lockpb.Lock/Unlock', { 1: key });
+        await (inBackground ? inBackground(release) : release);
       };
     },
     async setBoth(keys, value, revision) {

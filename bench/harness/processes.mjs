@@ -21,13 +21,16 @@ export const now = () => Number(process.hrtime.bigint()) / 1e6;
 /** @param {string} name */
 export const workerProgram = (name) => join(root, `bench/workers/${name}.mjs`);
 
+/** @param {string} checkout */
+export const isBuilt = (checkout) => existsSync(resolve(checkout, 'packages/core/dist'));
+
 /**
  * Imports a package entry point from a built checkout.
  * @param {string} specifier
  * @param {string} checkout
  */
 export async function importFrom(specifier, checkout = root) {
-  if (!existsSync(resolve(checkout, 'packages/core/dist'))) throw new UsageError(`${checkout} is not a built checkout`);
+  if (!isBuilt(checkout)) throw new UsageError(`${checkout} is not a built checkout`);
   return import(pathToFileURL(createRequire(resolve(checkout, 'package.json')).resolve(specifier)).href);
 }
 
@@ -105,13 +108,28 @@ export async function freeAddresses(count) {
 }
 
 /**
- * The CPU time of a process or, for `'children'`, of the children of this process that have exited. NaN without /proc.
- * @param {ChildProcess | 'children'} target
+ * Packets to a deleted pod are dropped, but a closed loopback port would refuse them. This accepts connections and
+ * never responds, until the returned function is called.
+ * @param {string} address
  */
-export function cpuMs(target) {
+export function listenSilently(address) {
+  /** @type {import('node:net').Socket[]} */
+  const sockets = [];
+  const server = createServer((socket) => sockets.push(socket.on('error', () => socket.destroy()).resume()));
+  server.listen(Number(address.split(':')[1]), '127.0.0.1');
+  return () => {
+    server.close();
+    for (const socket of sockets) socket.destroy();
+  };
+}
+
+/**
+ * The CPU time of a process. NaN without /proc.
+ * @param {ChildProcess} child
+ */
+export function cpuMs({ pid }) {
   if (process.platform !== 'linux') return Number.NaN;
-  const [pid, firstField] = target === 'children' ? ['self', 13] : [target.pid, 11];
-  const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1].split(' ').slice(firstField);
+  const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1].split(' ').slice(11);
   const msPerTick = 10;
   return msPerTick * (Number(user) + Number(system));
 }

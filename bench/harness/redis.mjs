@@ -50,11 +50,14 @@ export async function startRedis(directory) {
 
   return {
     client: {
-      contender: async (name) => async (job) => {
+      contender: async (name, inBackground) => async (job) => {
         const owner = randomUUID();
         while ((await call('SET', name, owner, 'NX', 'PX', '60000')) !== '+OK') await sleep(retryMs);
         await job();
-        if ((await call('EVAL', unlock, '1', name, owner)) !== ':1') throw new Error('a Redis lock was lost');
+        const release = call('EVAL', unlock, '1', name, owner).then((response) => {
+          if (response !== ':1') throw new Error('a Redis lock was lost');
+        });
+        await (inBackground ? inBackground(release) : release);
       },
     },
     async stop() {

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { serve } from '../harness/instances.mjs';
 import { now } from '../harness/processes.mjs';
+import { runClosedLoop } from './closed-loop.mjs';
 
 const startedAt = now();
 const { joinCluster } = await import('@raft/embedded');
@@ -42,6 +43,8 @@ const commands = {
     }
     return times.toSorted((a, b) => a - b)[count >> 1];
   },
+  /** @param {import('../harness/cluster.mjs').Load} load */
+  write: (load) => runClosedLoop(load, () => kv.set('key', 'value')),
   keepWriting() {
     state.roleChanges = 0;
     void (async () => {

@@ -7,13 +7,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 export const value = Buffer.alloc(256, 'raft');
 
 /**
- * Callers take the keys in turn. The operation `fill` continues after the measurement until it has written every key.
- * Rejects if a request fails.
+ * Callers take the keys in turn. The load continues after the measurement until it has made `calls` calls, and the
+ * operation `fill` until it has written every key. Rejects if a request fails.
  * @param {Load} load
  * @param {(key: string, caller: number) => Promise<unknown>} send
  * @returns {Promise<LoadResult>}
  */
-export async function runClosedLoop({ callers, seconds, warmUp, operation, keys = 10_000 }, send) {
+export async function runClosedLoop({ callers, seconds, warmUp, operation, keys = 10_000, calls = 0 }, send) {
   const latency = createHistogram();
   let requests = 0;
   let maxRequests = Infinity;
@@ -34,7 +34,7 @@ export async function runClosedLoop({ callers, seconds, warmUp, operation, keys 
   await Promise.race([sleep(1000 * seconds), loops]);
   const perSecond = (1000 * latency.count) / (performance.now() - startedAt);
   isMeasuring = false;
-  maxRequests = operation === 'fill' ? keys : 0;
+  maxRequests = operation === 'fill' ? keys : calls;
   await loops;
   const [p50Ms, p99Ms] = [50, 99].map((percentile) => latency.percentile(percentile) / 1000);
   return { perSecond, p50Ms, p99Ms, errors: 0 };

@@ -28,12 +28,13 @@ let discovered = [];
 
 const own = `bench/${process.pid}`;
 const limits = { timeoutMs: 5000 };
+/** @satisfies {Record<string, (name: string) => Promise<unknown>>} */
 const operations = {
-  set: () => cluster.kv.set(own, value, limits),
-  get: () => cluster.kv.get(own, limits),
-  withLock: () => cluster.kv.withLock(own, () => {}, limits),
-  'once, new': () => cluster.kv.once(`${own}/${jobs++}`, () => {}, limits),
-  'once, done': () => cluster.kv.once(own, () => {}, limits),
+  set: (name) => cluster.kv.set(name, value, limits),
+  get: (name) => cluster.kv.get(name, limits),
+  withLock: (name) => cluster.kv.withLock(name, () => {}, limits),
+  'once, new': (name) => cluster.kv.once(`${name}/${jobs++}`, () => {}, limits),
+  'once, done': (name) => cluster.kv.once(name, () => {}, limits),
 };
 
 /** Keeps one hash in the thread pool or in its queue, as a login would. */
@@ -82,8 +83,17 @@ const tasks = {
 
   /** @param {{ operation: Operation, seconds: number }} load */
   async latency({ operation, seconds }) {
-    await operations[operation]();
-    return runClosedLoop({ callers: 1, seconds, warmUp: 0 }, operations[operation]);
+    await operations[operation](own);
+    return runClosedLoop({ callers: 1, seconds, warmUp: 0 }, () => operations[operation](own));
+  },
+
+  /**
+   * Divides the calls among the operations. Each caller has its own key and lock.
+   * @param {import('../harness/warm-up.mjs').WarmUpLoad & { names: Operation[] }} load
+   */
+  async warmUp({ names, ...load }) {
+    const share = { ...load, calls: load.calls / names.length, seconds: load.seconds / names.length };
+    for (const name of names) await runClosedLoop(share, (_, caller) => operations[name](`${own}-${caller}`));
   },
 
   /**
@@ -121,7 +131,7 @@ const tasks = {
     for (let count = 0; count < hashes; count++) hashForever();
     const loops = Object.entries(operations).map(async ([operation, send]) => {
       let errors = 0;
-      const result = await runClosedLoop({ callers: 1, seconds, warmUp: 0 }, () => send().catch(() => errors++));
+      const result = await runClosedLoop({ callers: 1, seconds, warmUp: 0 }, () => send(own).catch(() => errors++));
       return { ...result, operation, errors };
     });
     return { latencies: await Promise.all(loops), isLockLost: !held.isHeld() };

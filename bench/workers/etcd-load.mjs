@@ -1,25 +1,35 @@
-// The equivalent of kv-load.mjs for etcd:   node etcd-load.mjs URL LOAD-JSON
+// The equivalent of kv-load.mjs for etcd:   node etcd-load.mjs
 // It calls KV.Put, or the linearizable KV.Range, directly over node:http2. @grpc/grpc-js needs six times the CPU time,
 // which would dominate the result when the client shares a machine with the servers.
 import { connect } from 'node:http2';
+import { serve } from '../harness/instances.mjs';
 import { runClosedLoop, value } from './closed-loop.mjs';
 import { grpcHeaders, grpcMessage } from './frames.mjs';
 
-const url = process.argv[2];
-/** @type {import('../harness/cluster.mjs').Load} */
-const load = JSON.parse(process.argv[3]);
-const isRead = load.operation === 'reads';
-const headers = grpcHeaders(`/etcdserverpb.KV/${isRead ? 'Range' : 'Put'}`);
-const valueField = isRead ? Buffer.alloc(0) : field(2, value);
+/** @typedef {import('node:http2').ClientHttp2Session} Session */
 
-const sessions = Array.from({ length: load.separateClients ? load.callers : 1 }, () => connect(url));
-console.log(JSON.stringify(await runClosedLoop(load, call)));
-for (const session of sessions) session.close();
+const put = { headers: grpcHeaders('/etcdserverpb.KV/Put'), valueField: field(2, value) };
+const range = { headers: grpcHeaders('/etcdserverpb.KV/Range'), valueField: Buffer.alloc(0) };
+/** The connection that callers share, by the leader's URL. @type {Record<string, Session>} */
+const shared = {};
 
-/** @type {(key: string, caller: number) => Promise<void>} */
-function call(key, caller) {
+serve({
+  /** @param {import('../harness/cluster.mjs').LoadRequest} request */
+  async load({ leader, load }) {
+    const sessions = load.separateClients
+      ? Array.from({ length: load.callers }, () => connect(leader))
+      : [(shared[leader] ??= connect(leader))];
+    const method = load.operation === 'reads' ? range : put;
+    const result = await runClosedLoop(load, (key, caller) => call(sessions[caller % sessions.length], method, key));
+    if (load.separateClients) for (const session of sessions) session.close();
+    return result;
+  },
+});
+
+/** @type {(session: Session, method: typeof put, key: string) => Promise<void>} */
+function call(session, { headers, valueField }, key) {
   return new Promise((resolve, reject) => {
-    const stream = sessions[caller % sessions.length].request(headers);
+    const stream = session.request(headers);
     /** @type {import('node:http2').IncomingHttpHeaders} */
     let status = {};
     // A failed call may have its status in the headers.

@@ -1,19 +1,20 @@
-// Loads a cluster through the KvClient of any built checkout, and prints the result:   node kv-load.mjs OPTIONS-JSON
+// Loads a cluster through the KvClient of any built checkout:   node kv-load.mjs OPTIONS-JSON
 import { readFileSync } from 'node:fs';
+import { serve } from '../harness/instances.mjs';
 import { importFrom } from '../harness/processes.mjs';
 import { runClosedLoop, value } from './closed-loop.mjs';
 
 /**
  * @typedef {object} Options
- * @property {import('../harness/cluster.mjs').Load} load
- * @property {string} leader
  * @property {string} transport
  * @property {string} checkout
  * @property {string[]} [tlsFiles] The paths of the CA, the certificate and the key.
  */
 
+/** @typedef {import('@raft/kv').KvClient} Client */
+
 /** @type {Options} */
-const { load, leader, transport, checkout, tlsFiles } = JSON.parse(process.argv[2]);
+const { transport, checkout, tlsFiles } = JSON.parse(process.argv[2]);
 /** @type {typeof import('@raft/kv')} */
 const { KvClient } = await importFrom('@raft/kv', checkout);
 /** @type {typeof import('@raft/transport-tcp').tcpConnector} */
@@ -21,16 +22,38 @@ const createConnector = (await importFrom(`@raft/transport-${transport}`, checko
 const [ca, cert, key] = (tlsFiles ?? []).map((file) => readFileSync(file, 'utf8'));
 const connectorOptions = tlsFiles === undefined ? {} : { tls: { ca, cert, key } };
 
-const clients = Array.from(
-  { length: load.separateClients ? load.callers : 1 },
-  () => new KvClient({ peers: [leader], connector: createConnector(connectorOptions), timeoutMs: 30_000 }),
-);
-const isRead = load.operation === 'reads';
-// Connect and open the sessions first, because hundreds of clients may need longer than the warm-up.
-if (!isRead) await Promise.all(clients.map((client) => client.set('bench/00000000', value)));
-const result = await runClosedLoop(load, (name, caller) => {
-  const client = clients[caller % clients.length];
-  return isRead ? client.get(name) : client.set(name, value);
+/** @type {Record<string, (client: Client, name: string, caller: number) => Promise<unknown>>} */
+const operations = {
+  fill: (client, name) => client.set(name, value),
+  writes: (client, name) => client.set(name, value),
+  reads: (client, name) => client.get(name),
+  withLock: (client, _, caller) => client.withLock(`lock/${caller}`, () => {}),
+  'lock, same name': async (client, _, caller) => void (await client.lock(`lock/${caller}`)).release(),
+  'lock, different names': async (client, name) => void (await client.lock(`lock/${name}`)).release(),
+};
+
+/**
+ * Opens the session too, because hundreds of clients may need longer for that than the warm-up.
+ * @param {string} leader
+ */
+async function connect(leader) {
+  const client = new KvClient({ peers: [leader], connector: createConnector(connectorOptions), timeoutMs: 30_000 });
+  await client.set('bench/00000000', value);
+  return client;
+}
+
+/** The client that callers share, by the leader's address. @type {Record<string, Client>} */
+const shared = {};
+
+serve({
+  /** @param {import('../harness/cluster.mjs').LoadRequest} request */
+  async load({ leader, load }) {
+    const clients = load.separateClients
+      ? await Promise.all(Array.from({ length: load.callers }, () => connect(leader)))
+      : [(shared[leader] ??= await connect(leader))];
+    const send = operations[load.operation ?? 'writes'];
+    const result = await runClosedLoop(load, (name, caller) => send(clients[caller % clients.length], name, caller));
+    if (load.separateClients) await Promise.all(clients.map((client) => client[Symbol.asyncDispose]()));
+    return result;
+  },
 });
-await Promise.all(clients.map((client) => client[Symbol.asyncDispose]()));
-console.log(JSON.stringify(result));

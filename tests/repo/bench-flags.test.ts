@@ -17,6 +17,7 @@ it.each([
   ['table --etcd', '--etcd requires etcd on the PATH (Debian package etcd-server)'],
   ['coordination --redis', '--redis requires redis-server on the PATH (Debian package redis-server)'],
   ['table --against nothing', 'commit nothing is not in this clone'],
+  ['deploy --against docs', 'docs is not a built checkout'],
   ['table --quik', "Unknown option '--quik'; see --help"],
   ['overload --seconds x', 'invalid --seconds "x": must be a positive number'],
   ['cost --warm-up 0', 'invalid --warm-up "0": must be a positive number'],
