@@ -16,7 +16,8 @@ import { FailStop } from '@raft/storage-common';
 import type { DirectoryWatch } from '@raft/storage-common';
 import { LogWriter } from './append/log-writer.js';
 import { recordDurable, removeCompactedSegments, requiredFiles } from './append/upkeep.js';
-import type { FileSystem } from './disk/file-system.js';
+import type { FileSystem, Lane } from './disk/file-system.js';
+import { inLane } from './disk/lanes.js';
 import { nodeFileSystem, pinPath } from './disk/node-file-system.js';
 import type { SuperblockFile } from './disk/superblock-file.js';
 import { withContext } from './errors.js';
@@ -72,6 +73,8 @@ interface Open {
   readonly reader: LogReader;
   readonly failure: FailStop;
   readonly release: Release;
+  /** The last index of the log when the storage was opened. */
+  readonly restoredIndex: LogIndex;
   watch: DirectoryWatch | undefined;
   snapshot: StoredSnapshot | undefined;
   /** The snapshot in progress. */
@@ -125,7 +128,7 @@ class FileStorage implements Storage {
     const latest = await findLatestSnapshot(fileSystem, directory, names, superblock);
     const ids = idsOf(names, 'log');
     const recovered = await recoverLog({ fileSystem, directory, ids, salt, durable, isMarkCorrupt, segmentBytes });
-    const writer = new LogWriter({
+    const writer: LogWriter = new LogWriter({
       fileSystem,
       directory,
       identity,
@@ -136,7 +139,10 @@ class FileStorage implements Storage {
       hardState: restoredHardState(recovered?.state ?? new LogState(), superblock.hardState),
       segmentStarted: () => {
         void this.#open?.watch?.check();
-        this.#inBackground((open) => recordDurable(open.store, open.writer));
+        // The first segment is part of startup, which should not pay for the background thread.
+        this.#inBackground((open) =>
+          recordDurable(open.store, open.writer, writer.active?.id === 1 ? 'log' : 'background'),
+        );
       },
       mark: (place) => store.mark(place),
       saveHardState: (hardState) => store.update({ hardState }),
@@ -157,6 +163,7 @@ class FileStorage implements Storage {
       reader: new LogReader({ fileSystem, directory, salt, state, index }),
       failure,
       release,
+      restoredIndex: state.lastIndex,
       watch: undefined,
       snapshot: latest?.stored,
       writing: undefined,
@@ -213,9 +220,9 @@ class FileStorage implements Storage {
       throw new InvalidArgumentError(`snapshot ${meta.index} is older than the current snapshot ${present.last.index}`);
     }
     const id = (present?.id ?? 0) + 1;
-    const ended = async (isCommitted: boolean): Promise<void> => {
+    const ended = async (isCommitted: boolean, lane: Lane): Promise<void> => {
       try {
-        if (isCommitted) await this.#replaceSnapshot(open, { id, last: { index: meta.index, term: meta.term } });
+        if (isCommitted) await this.#replaceSnapshot(open, { id, last: { index: meta.index, term: meta.term } }, lane);
       } finally {
         open.writing = undefined;
       }
@@ -223,7 +230,18 @@ class FileStorage implements Storage {
     const { identity, frameKey } = open.store.superblock;
     const path = snapshotPath(this.#options.directory, id);
     const { failure } = open;
-    open.writing = createSnapshotFile({ fileSystem: this.#fileSystem, identity, frameKey, meta, path, failure, ended });
+    // A node that founds or joins a cluster starts with a snapshot. If that is small, it needs no background thread.
+    const laneAt = (bytes: number): Lane => (open.writer.state.lastIndex === 0 && bytes < MiB ? 'log' : 'background');
+    open.writing = createSnapshotFile({
+      fileSystem: this.#fileSystem,
+      identity,
+      frameKey,
+      meta,
+      path,
+      failure,
+      laneAt,
+      ended,
+    });
     try {
       return await open.writing;
     } catch (error) {
@@ -236,22 +254,24 @@ class FileStorage implements Storage {
    * Records the new snapshot in the superblock once it is durable, then removes the previous one. Readers of the
    * previous snapshot are unaffected because they hold the file open.
    */
-  async #replaceSnapshot(open: Open, snapshot: StoredSnapshot): Promise<void> {
+  async #replaceSnapshot(open: Open, snapshot: StoredSnapshot, lane: Lane): Promise<void> {
     const { directory } = this.#options;
     const previous = open.snapshot;
-    await withContext(`sync ${directory}`, () => this.#fileSystem.syncDirectory(directory), 'broken');
-    await open.store.update({ snapshot });
+    await withContext(`sync ${directory}`, () => this.#fileSystem.syncDirectory(directory, lane), 'broken');
+    await open.store.update({ snapshot }, lane);
     open.snapshot = snapshot;
     if (previous === undefined) return;
     const path = snapshotPath(directory, previous.id);
-    await withContext(`remove ${path}`, () => this.#fileSystem.remove(path));
+    await withContext(`remove ${path}`, () => this.#fileSystem.remove(path, lane));
   }
 
   async openSnapshot(): Promise<SnapshotReader | undefined> {
-    const { snapshot, store } = this.#use();
+    const { snapshot, store, writer, restoredIndex } = this.#use();
     if (snapshot === undefined) return undefined;
     const path = snapshotPath(this.#options.directory, snapshot.id);
-    return openSnapshotFile(this.#fileSystem, path, store.superblock.frameKey);
+    // The restore at startup has no appends to delay.
+    const lane = (): Lane => (writer.state.lastIndex === restoredIndex ? 'log' : 'background');
+    return openSnapshotFile(inLane(this.#fileSystem, lane), path, store.superblock.frameKey);
   }
 
   close(): Promise<void> {

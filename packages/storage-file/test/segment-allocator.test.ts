@@ -40,7 +40,7 @@ test('fills a segment in small writes while appends are small, and in large ones
   await allocator.take(1);
   done.length = 0;
   allocator.prepare(400);
-  await Promise.resolve();
+  while (done.length === 0) await Promise.resolve();
   allocator.prepare(MiB);
   await expect.poll(() => done.join(' ')).toBe(`${small(1)}${15 / 16} sync 1 sync 0.5 sync rename`);
 });

@@ -1,6 +1,8 @@
 import type { StorageError } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import type { File, FileSystem } from '../disk/file-system.js';
+import { inLane } from '../disk/lanes.js';
+import type { LaneFileSystem } from '../disk/lanes.js';
 import { diskFull, storageError, withContext } from '../errors.js';
 import { segmentPath, temporarySuffix } from '../format/layout.js';
 
@@ -52,6 +54,7 @@ export interface SegmentAllocatorOptions {
  */
 export class SegmentAllocator {
   readonly #options: SegmentAllocatorOptions;
+  readonly #fileSystem: LaneFileSystem;
   #nextId: number;
   #readyBytes: number;
   #making: Promise<void> | undefined;
@@ -63,6 +66,8 @@ export class SegmentAllocator {
 
   constructor(options: SegmentAllocatorOptions) {
     this.#options = options;
+    // A segment that appends are waiting for, as they always do for the first, must not queue behind a snapshot.
+    this.#fileSystem = inLane(options.fileSystem, () => (this.#isAwaited || this.#nextId === 1 ? 'log' : 'background'));
     this.#nextId = options.nextId;
     this.#readyBytes = options.isReady ? options.segmentBytes : 0;
   }
@@ -122,7 +127,8 @@ export class SegmentAllocator {
    * Creates a segment. Never rejects: `take` reports a full disk later, and other errors go to `onFailure` immediately.
    */
   async #make(bytes: number): Promise<void> {
-    const { fileSystem, directory, onFailure } = this.#options;
+    const { directory, onFailure } = this.#options;
+    const fileSystem = this.#fileSystem;
     const path = segmentPath(directory, this.#nextId);
     const temporary = path + temporarySuffix;
     this.#error = undefined;
@@ -151,7 +157,7 @@ export class SegmentAllocator {
       const part = zeros.subarray(0, Math.min(bytes - at, this.#fillBytes - (at % this.#fillBytes)));
       if ((await file.write(part, at)) < part.length) throw diskFull(`write ${path}`);
       at += part.length;
-      // Sync after each MiB to keep syncs short, because appends queue behind them. If appends are already waiting
+      // Sync after each MiB to keep syncs short, because appends share the disk. If appends are already waiting
       // for this segment, sync only at the end to finish sooner.
       if (at === bytes || (!this.#isAwaited && at % zeros.length === 0)) await file.sync();
     }
@@ -161,7 +167,7 @@ export class SegmentAllocator {
   async #cleanUp(temporary: string, error: StorageError): Promise<StorageError> {
     if (error.code !== 'RAFT_STORAGE_FULL') return error;
     try {
-      await this.#options.fileSystem.remove(temporary);
+      await this.#fileSystem.remove(temporary);
     } catch (failure) {
       if ((failure as NodeJS.ErrnoException).code !== 'ENOENT') return storageError(failure, `remove ${temporary}`);
     }

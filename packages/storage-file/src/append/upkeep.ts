@@ -1,5 +1,5 @@
 import type { RequiredFiles } from '@raft/storage-common';
-import type { FileSystem } from '../disk/file-system.js';
+import type { FileSystem, Lane } from '../disk/file-system.js';
 import type { SuperblockFile } from '../disk/superblock-file.js';
 import { withContext } from '../errors.js';
 import { segmentName, segmentPath, snapshotName, storeFileName } from '../format/layout.js';
@@ -10,11 +10,11 @@ import type { LogWriter } from './log-writer.js';
  * Records the end of the log in the superblock. At startup, invalid data before this position is treated as corruption
  * instead of a torn write.
  */
-export async function recordDurable(store: SuperblockFile, { active }: LogWriter): Promise<void> {
+export async function recordDurable(store: SuperblockFile, { active }: LogWriter, lane?: Lane): Promise<void> {
   if (active === undefined) return;
   const { durable } = store.superblock;
   if (durable.segment === active.id && durable.offset === active.tail) return;
-  await store.update({ durable: { segment: active.id, offset: active.tail } });
+  await store.update({ durable: { segment: active.id, offset: active.tail } }, lane);
 }
 
 /** Removes fully compacted segments, oldest first so that a crash cannot leave a gap in the log. */
@@ -27,8 +27,8 @@ export async function removeCompactedSegments(
   const needed = firstNeededSegment(writer);
   while ((ids[0] ?? needed) < needed) {
     const path = segmentPath(directory, ids[0] as number);
-    await withContext(`remove ${path}`, () => fileSystem.remove(path));
-    await withContext(`sync ${directory}`, () => fileSystem.syncDirectory(directory));
+    await withContext(`remove ${path}`, () => fileSystem.remove(path, 'background'));
+    await withContext(`sync ${directory}`, () => fileSystem.syncDirectory(directory, 'background'));
     ids.shift();
   }
 }

@@ -5,21 +5,21 @@ import type { DirectoryWatch, DirectoryWatchOptions } from '@raft/storage-common
  * documented otherwise, methods reject with system errors (with a `code` such as `ENOSPC`).
  */
 export interface FileSystem {
-  open(path: string, mode: OpenMode): Promise<File>;
+  open(path: string, mode: OpenMode, lane?: Lane): Promise<File>;
   /** Creates a directory and any missing parents. */
   makeDirectory(path: string): Promise<void>;
   /** Names in a directory, unordered. */
   list(directory: string): Promise<string[]>;
   /** Replaces `to`. Durable only after {@link syncDirectory}. */
-  rename(from: string, to: string): Promise<void>;
-  remove(path: string): Promise<void>;
+  rename(from: string, to: string, lane?: Lane): Promise<void>;
+  remove(path: string, lane?: Lane): Promise<void>;
   /**
    * Copies a file. Once this resolves, the contents are durable but the directory entry is not. `to` must not exist and
    * may share blocks with `from`.
    */
   copy(from: string, to: string): Promise<void>;
   /** Makes the directory's entries durable (fsync). */
-  syncDirectory(path: string): Promise<void>;
+  syncDirectory(path: string, lane?: Lane): Promise<void>;
   /**
    * Locks a directory until the returned function is called or the process exits for any reason. Calls `warn` if the
    * lock cannot exclude all other processes. Throws {@link StorageError} `RAFT_STORAGE_IN_USE` if another storage
@@ -38,14 +38,20 @@ export interface FileSystem {
  */
 export type OpenMode = 'read' | 'create' | 'write' | 'durable';
 
+/**
+ * A scheduling hint: calls in the `log` lane, the default, should not queue behind `background` calls. Lanes do not
+ * affect results or durability. A caller that needs two calls in order waits for the first.
+ */
+export type Lane = 'log' | 'background';
+
 /** An open file. Calls may overlap. */
 export interface File {
   /** Resolves with the number of bytes read, which is smaller than asked only at the end of the file. */
-  read(target: Uint8Array, position: number): Promise<number>;
+  read(target: Uint8Array, position: number, lane?: Lane): Promise<number>;
   /** Resolves with the number of bytes written. On a full disk it may be smaller than asked, without an error. */
-  write(source: Uint8Array, position: number): Promise<number>;
+  write(source: Uint8Array, position: number, lane?: Lane): Promise<number>;
   /** Makes all earlier writes durable. */
-  sync(): Promise<void>;
+  sync(lane?: Lane): Promise<void>;
   /** Resolves with the size in bytes. */
   size(): Promise<number>;
   /** Waits for calls in progress. Later calls reject with {@link StorageError} `RAFT_STORAGE_CLOSED`. */

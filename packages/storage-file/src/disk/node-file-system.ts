@@ -3,9 +3,9 @@ import { copyFile, mkdir } from 'node:fs/promises';
 import { dirname, normalize, resolve } from 'node:path';
 import { lockDirectory, watchDirectory } from '@raft/storage-common';
 import { retryWhileOutOfDescriptors, syncDirectory, syncFile } from '@raft/storage-common/internal';
-import type { FileSystem, OpenMode } from './file-system.js';
+import type { FileSystem, Lane, OpenMode } from './file-system.js';
 import { IoThread } from './io-thread.js';
-import { canCloseInPool, NodeFile, writesThrough } from './node-file.js';
+import { canCloseInPool, closeDescriptor, NodeFile, writesThrough } from './node-file.js';
 import type { SystemCalls } from './system-calls.js';
 import { threadPool } from './thread-pool.js';
 
@@ -19,17 +19,46 @@ const flags: Readonly<Record<OpenMode, number>> = {
 };
 
 /**
- * Creates the real file system. Everything that an open storage does runs on the thread that `startThread` provides, or
- * in the thread pool if that rejects. Creating and locking a directory, and copying files, always use the pool.
+ * Creates the real file system. Everything that an open storage does runs on threads that `startThread` provides, one
+ * per lane, or in the thread pool if the first cannot start. The background thread starts with its first call, because
+ * it costs CPU time and memory. Creating and locking a directory, and copying files, always use the pool.
  */
 export function createNodeFileSystem(startThread: () => Promise<IoThread>): FileSystem {
   let current: Promise<IoThread | Error> | undefined;
+  let second: Promise<IoThread | Error> | undefined;
+  /** The `warn` callbacks of the locked directories. */
+  const warners = new Set<(message: string, error?: Error) => void>();
   const start = (): Promise<IoThread | Error> => startThread().catch((error: Error) => error);
 
   async function system(): Promise<SystemCalls> {
     const thread = await (current ??= start());
     return thread instanceof IoThread ? thread : threadPool;
   }
+
+  /** Shares the log's thread if it is the only one that can use the descriptors, or if no other thread can start. */
+  async function background(): Promise<SystemCalls> {
+    const first = await system();
+    if (first === threadPool || !first.sharesDescriptors) return first;
+    const thread = await (second ??= startBackground());
+    return thread instanceof IoThread ? thread : first;
+  }
+
+  async function startBackground(): Promise<IoThread | Error> {
+    const thread = await start();
+    if (thread instanceof IoThread) return thread;
+    const message = `cannot start the background I/O thread, so snapshots will delay log writes: ${thread.message}`;
+    for (const warn of warners) warn(message, thread);
+    return thread;
+  }
+
+  /** Lets the next background call replace a thread that has stopped or could not start. */
+  async function resetBackground(): Promise<void> {
+    const started = second;
+    const thread = await started;
+    if (second === started && (!(thread instanceof IoThread) || thread.isStopped)) second = undefined;
+  }
+
+  const systemOf = (lane: Lane | undefined): Promise<SystemCalls> => (lane === 'background' ? background() : system());
 
   /** Replaces a thread that has stopped or could not start, so that a storage can be opened again. */
   function restart(): Promise<IoThread | Error> {
@@ -38,10 +67,10 @@ export function createNodeFileSystem(startThread: () => Promise<IoThread>): File
     return (current = current?.then(keepIfRunning) ?? start());
   }
 
-  async function open(path: string, mode: OpenMode): Promise<NodeFile> {
-    const calls = await system();
+  async function open(path: string, mode: OpenMode, lane?: Lane): Promise<NodeFile> {
+    const calls = await systemOf(lane);
     const fd = await retryWhileOutOfDescriptors(() => calls.call('open', path, flags[mode], 0o600));
-    return new NodeFile(calls, path, fd, mode);
+    return new NodeFile(await system(), background, path, fd, mode);
   }
 
   return {
@@ -55,28 +84,28 @@ export function createNodeFileSystem(startThread: () => Promise<IoThread>): File
       const calls = await system();
       return retryWhileOutOfDescriptors(() => calls.call('readdir', directory));
     },
-    async rename(from, to) {
-      await (await system()).call('rename', from, to);
+    async rename(from, to, lane) {
+      await (await systemOf(lane)).call('rename', from, to);
     },
-    async remove(path) {
-      const calls = await system();
+    async remove(path, lane) {
+      const calls = await systemOf(lane);
       // While the file is open, unlink only removes its name, and the slow part is left to `close`. This is only an
       // optimization, so it is skipped if the file cannot be opened.
       const fd = canCloseInPool(calls) ? await calls.call('open', path, O_RDONLY, 0).catch(() => undefined) : undefined;
       try {
         await calls.call('unlink', path);
       } finally {
-        if (fd !== undefined) await new NodeFile(calls, path, fd, 'read').close();
+        if (fd !== undefined) await closeDescriptor(calls, fd, 'read');
       }
     },
     async copy(from, to) {
       await retryWhileOutOfDescriptors(() => copyFile(from, to, COPYFILE_EXCL | COPYFILE_FICLONE));
       await syncFile(to);
     },
-    async syncDirectory(path) {
+    async syncDirectory(path, lane) {
       // Windows cannot open a directory. NTFS journals directory entries itself.
       if (process.platform === 'win32') return;
-      const calls = await system();
+      const calls = await systemOf(lane);
       const fd = await retryWhileOutOfDescriptors(() => calls.call('open', path, O_RDONLY, 0));
       try {
         await calls.call('fsync', fd);
@@ -91,7 +120,12 @@ export function createNodeFileSystem(startThread: () => Promise<IoThread>): File
       if (!(thread instanceof IoThread)) {
         warn(`cannot start the I/O thread, so a busy thread pool will delay log writes: ${thread.message}`, thread);
       }
-      return release;
+      await resetBackground();
+      warners.add(warn);
+      return () => {
+        warners.delete(warn);
+        return release();
+      };
     },
     watch: (options) =>
       watchDirectory({ ...options, stat: async (path) => (await system()).call('stat', path, { bigint: true }) }),
@@ -109,7 +143,7 @@ async function makeDirectory(path: string): Promise<void> {
   }
 }
 
-/** Shared by all storage instances, so that they share one I/O thread. */
+/** Shared by all storage instances, so that they share the I/O threads. */
 export const nodeFileSystem: FileSystem = createNodeFileSystem(async () => {
   // A worker with its own flags would not be subject to the application's file system permissions.
   if (process.permission !== undefined) throw new Error('the permission model is enabled');

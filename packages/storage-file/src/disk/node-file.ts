@@ -2,7 +2,7 @@ import { writeSync } from 'node:fs';
 import { isMainThread } from 'node:worker_threads';
 import { StorageError } from '@raft/core';
 import { realTime } from '@raft/core/internal';
-import type { File, OpenMode } from './file-system.js';
+import type { File, Lane, OpenMode } from './file-system.js';
 import type { SystemCalls } from './system-calls.js';
 import { threadPool } from './thread-pool.js';
 
@@ -20,6 +20,7 @@ const shortWriteBytes = 512;
 
 export class NodeFile implements File {
   readonly #system: SystemCalls;
+  readonly #background: () => Promise<SystemCalls>;
   readonly #path: string;
   #fd: number | undefined;
   readonly #mode: OpenMode;
@@ -27,38 +28,40 @@ export class NodeFile implements File {
   /** Called when the last operation in flight ends. */
   #idle: (() => void) | undefined;
 
-  constructor(system: SystemCalls, path: string, fd: number, mode: OpenMode) {
+  /** `background` provides the system calls for the background lane, which must accept the descriptors of `system`. */
+  constructor(system: SystemCalls, background: () => Promise<SystemCalls>, path: string, fd: number, mode: OpenMode) {
+    this.#background = background;
     this.#system = system;
     this.#path = path;
     this.#fd = fd;
     this.#mode = mode;
   }
 
-  async read(target: Uint8Array, position: number): Promise<number> {
+  async read(target: Uint8Array, position: number, lane?: Lane): Promise<number> {
     let done = 0;
     while (done < target.length) {
       const at = done;
-      const count = await this.#run((fd) => this.#system.read(fd, target.subarray(at), position + at));
+      const count = await this.#run((system, fd) => system.read(fd, target.subarray(at), position + at), lane);
       if (count === 0) break;
       done += count;
     }
     return done;
   }
 
-  write(source: Uint8Array, position: number): Promise<number> {
+  write(source: Uint8Array, position: number, lane?: Lane): Promise<number> {
     const isDurable = this.#mode === 'durable';
     if (!isDurable && source.length <= shortWriteBytes && this.#system.sharesDescriptors) {
       return new Promise((resolve) => resolve(writeSync(this.#openFd(), source, 0, source.length, position)));
     }
-    return this.#run((fd) => this.#system.write(fd, source, position, isDurable && !writesThrough));
+    return this.#run((system, fd) => system.write(fd, source, position, isDurable && !writesThrough), lane);
   }
 
-  async sync(): Promise<void> {
-    await this.#run((fd) => this.#system.call('fdatasync', fd));
+  async sync(lane?: Lane): Promise<void> {
+    await this.#run((system, fd) => system.call('fdatasync', fd), lane);
   }
 
   async size(): Promise<number> {
-    return Number((await this.#run((fd) => this.#system.call('fstat', fd, { bigint: true }))).size);
+    return Number((await this.#run((system, fd) => system.call('fstat', fd, { bigint: true }))).size);
   }
 
   /** Waits for in-flight operations before closing, because the next opened file may reuse the descriptor number. */
@@ -66,8 +69,7 @@ export class NodeFile implements File {
     const fd = this.#openFd();
     this.#fd = undefined;
     if (this.#inFlight > 0) await new Promise<void>((resolve) => (this.#idle = resolve));
-    if (this.#mode === 'read' && (await freesMuchSpace(this.#system, fd))) await closeInPool(fd);
-    else await this.#system.call('close', fd);
+    await closeDescriptor(this.#system, fd, this.#mode);
   }
 
   #openFd(): number {
@@ -75,11 +77,11 @@ export class NodeFile implements File {
     return this.#fd;
   }
 
-  async #run<T>(operation: (fd: number) => Promise<T>): Promise<T> {
+  async #run<T>(operation: (system: SystemCalls, fd: number) => Promise<T>, lane?: Lane): Promise<T> {
     const fd = this.#openFd();
     this.#inFlight++;
     try {
-      return await operation(fd);
+      return await operation(lane === 'background' ? await this.#background() : this.#system, fd);
     } finally {
       if (--this.#inFlight === 0) this.#idle?.();
     }
@@ -99,6 +101,11 @@ let poolCloses = 0;
 /** Whether the pool can close the descriptors of `system`. A worker warns if it closes one that it did not open. */
 export function canCloseInPool(system: SystemCalls): boolean {
   return system !== threadPool && system.sharesDescriptors && isMainThread && process.platform !== 'win32';
+}
+
+export async function closeDescriptor(system: SystemCalls, fd: number, mode: OpenMode): Promise<void> {
+  if (mode === 'read' && (await freesMuchSpace(system, fd))) await closeInPool(fd);
+  else await system.call('close', fd);
 }
 
 async function freesMuchSpace(system: SystemCalls, fd: number): Promise<boolean> {

@@ -9,7 +9,7 @@ import { decodeSuperblockFile, encodeMark, encodeSlot, newSuperblock } from '../
 import type { SuperblockContent } from '../format/superblock.js';
 import { storageError, withContext } from '../errors.js';
 import { writeWhole } from './file-system.js';
-import type { File, FileSystem } from './file-system.js';
+import type { File, FileSystem, Lane } from './file-system.js';
 
 /** The fields that change while a storage is in use, or by a repair. */
 export type SuperblockChange = Partial<Pick<Superblock, 'identity' | 'durable' | 'snapshot' | 'hardState'>>;
@@ -33,13 +33,13 @@ export class SuperblockFile {
   }
 
   /** Resolves when the change is durable. Concurrent calls are applied in order. */
-  update(change: SuperblockChange): Promise<void> {
-    const done = this.#lastUpdate.then(() => this.#write({ ...this.#superblock, ...change }));
+  update(change: SuperblockChange, lane?: Lane): Promise<void> {
+    const done = this.#lastUpdate.then(() => this.#write({ ...this.#superblock, ...change }, lane));
     this.#lastUpdate = done.catch(() => undefined); // the caller gets the error
     return done;
   }
 
-  async #write(changed: Superblock): Promise<void> {
+  async #write(changed: Superblock, lane: Lane | undefined): Promise<void> {
     const before = this.#superblock;
     // Write hard state and identity changes to both slots. The older slot is the fallback if the newer one is corrupt,
     // so it must not contradict them.
@@ -48,7 +48,7 @@ export class SuperblockFile {
       const next = { ...changed, generation: this.#superblock.generation + 1 };
       const write = async (): Promise<void> => {
         await writeSlot(this.#file, next);
-        await this.#file.sync();
+        await this.#file.sync(lane);
       };
       await withContext(`write ${this.#path}`, write, 'broken');
       this.#superblock = next;

@@ -11,7 +11,7 @@ import type { SnapshotFile } from './snapshot-file.js';
  * detected when it is read.
  */
 export async function openSnapshotFile(
-  fileSystem: FileSystem,
+  fileSystem: Pick<FileSystem, 'open'>,
   path: string,
   frameKey: string,
 ): Promise<SnapshotFileReader> {

@@ -2,7 +2,9 @@ import { randomInt } from 'node:crypto';
 import { StorageError } from '@raft/core';
 import type { SnapshotMeta, SnapshotWriter, StoreIdentity } from '@raft/core';
 import type { FailStop } from '@raft/storage-common';
-import type { File, FileSystem } from '../disk/file-system.js';
+import type { File, Lane } from '../disk/file-system.js';
+import { inLane } from '../disk/lanes.js';
+import type { LaneFileSystem } from '../disk/lanes.js';
 import { diskFull, storageError, withContext } from '../errors.js';
 import { FRAME_HEADER_BYTES, FrameType, frameBytes, saltOf, sealFrame, writeUint64 } from '../format/frame.js';
 import { temporarySuffix } from '../format/layout.js';
@@ -24,7 +26,7 @@ interface Frame {
 }
 
 export interface SnapshotWriterOptions {
-  readonly fileSystem: FileSystem;
+  readonly fileSystem: LaneFileSystem;
   readonly identity: StoreIdentity;
   /** See `Superblock.frameKey`. */
   readonly frameKey: string;
@@ -32,16 +34,18 @@ export interface SnapshotWriterOptions {
   /** The file's name once it is durable. */
   readonly path: string;
   readonly failure: FailStop;
+  /** Returns the lane for a snapshot that has reached this size. */
+  readonly laneAt: (bytes: number) => Lane;
   /** Called once, when the snapshot was committed or aborted. */
-  readonly ended: (isCommitted: boolean) => Promise<void>;
+  readonly ended: (isCommitted: boolean, lane: Lane) => Promise<void>;
 }
 
 export async function createSnapshotFile(options: SnapshotWriterOptions): Promise<SnapshotWriter> {
   const temporary = options.path + temporarySuffix;
-  const file = await writing(options.failure, `create ${temporary}`, () =>
-    options.fileSystem.open(temporary, 'create'),
-  );
-  const writer = new SnapshotFileWriter(options, temporary, file);
+  let writer: SnapshotFileWriter | undefined = undefined;
+  const fileSystem = inLane(options.fileSystem, () => writer?.lane ?? options.laneAt(0));
+  const file = await writing(options.failure, `create ${temporary}`, () => fileSystem.open(temporary, 'create'));
+  writer = new SnapshotFileWriter({ ...options, fileSystem }, temporary, file);
   await writer.begin();
   return writer;
 }
@@ -87,6 +91,10 @@ class SnapshotFileWriter implements SnapshotWriter {
     this.#record = encodeSnapshot({ identity, meta, chunkBytes, frameKey });
   }
 
+  get lane(): Lane {
+    return this.#options.laneAt(this.#offset);
+  }
+
   begin(): Promise<void> {
     return this.#next(async () => {
       await this.#put(this.#preamble());
@@ -122,7 +130,7 @@ class SnapshotFileWriter implements SnapshotWriter {
       this.#ended = true;
       try {
         await this.#file.close();
-        await this.#options.ended(true);
+        await this.#options.ended(true, this.lane);
       } catch (error) {
         throw failure.fail(storageError(error, `finish ${path}`));
       }
@@ -147,7 +155,7 @@ class SnapshotFileWriter implements SnapshotWriter {
       });
     } finally {
       // The next snapshot reuses the file name, so it must not start until this file is removed.
-      await ended(false);
+      await ended(false, this.lane);
     }
   }
 
