@@ -19,6 +19,11 @@ export interface Effects {
    * Followers that need a snapshot. Each is reported once, until it is installed or the host calls `snapshotFailed`.
    */
   readonly snapshotsToSend: readonly SnapshotRequest[];
+  /**
+   * Followers that may catch up faster from a new snapshot than from the log. The host may take one, and then calls
+   * `resumeReplication`. Until then, for at most an election timeout, the leader sends them no entries.
+   */
+  readonly farBehind: readonly { readonly peer: NodeId; readonly matchIndex: LogIndex }[];
   /** Followers' responses to snapshot chunks, to be passed to the snapshot sender. */
   readonly snapshotAcks: readonly InstallSnapshotResponse[];
   /** Chunks of the leader's snapshot to write, in order. The host calls `chunkReceived` for each. */

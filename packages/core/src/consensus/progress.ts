@@ -66,6 +66,8 @@ export class Progress {
   streamId = 0;
   snapshotAgainAt = 0;
   snapshotsRefused = 0;
+  /** No entries are sent before this time, because the host may be taking a snapshot that replaces them. */
+  pausedUntil: number = Number.NEGATIVE_INFINITY;
 
   // Extensions: state reported by the follower.
   priority = 1;

@@ -2,7 +2,7 @@ import type { ForwardedCommand, InstallSnapshot, Message } from '../messages.js'
 import { EntryType } from '../types.js';
 import type { Entry, LogIndex, NodeId, SnapshotMeta, Term } from '../types.js';
 import { assert } from './assert.js';
-import { snapshotTaken } from './compaction.js';
+import { resumeReplication, snapshotTaken } from './compaction.js';
 import type { ChangeRejection, Effects, LoadRequest, ProposalRejection } from './effects.js';
 import { followLaterTerm, ownVoteDurable, receiveRequestVote, receiveRequestVoteResponse } from './election.js';
 import { recordApplyWait } from './extensions/apply-health.js';
@@ -299,6 +299,11 @@ export class Raft extends RaftStatus {
   /** Reports that a snapshot of this node's state machine has been stored. */
   snapshotTaken(meta: SnapshotMeta, now: number): void {
     snapshotTaken(this.#at(now), meta);
+  }
+
+  /** Responds to `Effects.farBehind`. If the host took a snapshot, it calls `snapshotTaken` first. */
+  resumeReplication(peer: NodeId, now: number): void {
+    resumeReplication(this.#at(now), peer);
   }
 
   /**

@@ -79,6 +79,7 @@ export async function snapshotLink(
       logger,
       broken,
       openSnapshot: () => link.open(),
+      refreshSnapshot: () => undefined,
       takeSnapshot: (corrupt) => {
         link.taken.push(corrupt);
         return link.take();
