@@ -12,7 +12,7 @@ it.each([
   [1 / 1.09, 'noise'],
   [1.11, 'higher'],
   [1 / 1.11, 'lower'],
-])('reports a ratio of %f as %s when the control differs by 10%%', (ratio, expected) => {
+])('reports a ratio of %f as %s when the control differs by a tenth', (ratio, expected) => {
   const other = own.map((value) => value / ratio);
   expect(differenceOf(own, control, other)).toBe(expected);
 });
