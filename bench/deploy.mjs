@@ -36,7 +36,7 @@ export const description = `Measures how long users wait during a deploy, what a
   join       a fourth instance, from joinCluster until it is ready and has read a key, after many writes to 100 keys
   replace    from the crash of a follower until that fourth instance has its vote
   reconnect  the first call of an idle connectCluster client after a rollout; the old addresses never respond
-  burst      the requests that a new client sends for 200 concurrent writes
+  burst      the requests that a new client sends for 200 concurrent writes, without those for its session and the members
   cold       writes of 256 callers in the first five seconds of three new servers
   lock       one caller's writes per second divided by its locks per second, on three warm servers
   idle       the CPU time of an embedded leader, with the default election timeout and with 2.5 to 5 s

@@ -1,5 +1,6 @@
 // A member or a client for `pnpm bench deploy`, from any built checkout:   node deploy-instance.mjs OPTIONS-JSON
 import { setTimeout as sleep } from 'node:timers/promises';
+import { kvV1 } from '@raft/proto';
 import { serve } from '../harness/instances.mjs';
 import { importFrom, now } from '../harness/processes.mjs';
 import { runClosedLoop, value } from './closed-loop.mjs';
@@ -95,7 +96,8 @@ const commands = {
     ),
 
   /**
-   * Returns the number of requests that a new client sends for its first concurrent writes.
+   * Returns the number of requests that a new client sends for its first concurrent writes, apart from opening its session
+   * and listing the members.
    * @param {{ leader: string, writes: number }} options
    */
   async countRequests({ leader, writes }) {
@@ -110,7 +112,8 @@ const commands = {
       const channel = tcp.connect(...target);
       const request = channel.request.bind(channel);
       channel.request = (...args) => {
-        requests++;
+        const { body = '' } = kvV1.Request.decode(args[0]);
+        if (!['openSession', 'status'].includes(body)) requests++;
         return request(...args);
       };
       return channel;

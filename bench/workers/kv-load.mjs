@@ -22,13 +22,20 @@ const createConnector = (await importFrom(`@raft/transport-${transport}`, checko
 const [ca, cert, key] = (tlsFiles ?? []).map((file) => readFileSync(file, 'utf8'));
 const connectorOptions = tlsFiles === undefined ? {} : { tls: { ca, cert, key } };
 
+/** @type {import('@raft/kv').LockHandle[]} */
+const held = [];
+
 /** @type {Record<string, (client: Client, name: string, caller: number) => Promise<unknown>>} */
 const operations = {
   fill: (client, name) => client.set(name, value),
   writes: (client, name) => client.set(name, value),
   reads: (client, name) => client.get(name),
   withLock: (client, _, caller) => client.withLock(`lock/${caller}`, () => {}),
-  'lock, same name': async (client, _, caller) => void (await client.lock(`lock/${caller}`)).release(),
+  // The next request follows the release in the same tick, as in a plain loop.
+  async 'lock, same name'(client, _, caller) {
+    void held[caller]?.release();
+    held[caller] = await client.lock(`same/${caller}`);
+  },
   'lock, different names': async (client, name) => void (await client.lock(`lock/${name}`)).release(),
 };
 
