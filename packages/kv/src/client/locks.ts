@@ -96,6 +96,8 @@ export class Locks {
           token = context.token;
           let isReleased = false;
           const release = (): Promise<void> => {
+            // The release aborts the handle's signal, whose listeners may call this again.
+            if (isReleased) return released;
             isReleased = true;
             // Sent now, the release precedes the caller's next request for this lock, and they share one commit.
             startRelease();
