@@ -95,17 +95,19 @@ function release(state: RaftState, id: NodeId, progress: Progress, why: Laggard[
 export const MIN_SKIPPED_ENTRIES = 10_000;
 
 /**
- * Called when a probe finds where a follower's log ends. If it is far behind, lets the host take a snapshot first, whose
- * compaction makes the follower need that snapshot. Only the host can tell whether that is cheaper than the entries.
- * Replication pauses meanwhile, because the in-flight window could hold the whole log.
+ * Called when a probe finds where a follower's log ends. If it needs all of a long log, lets the host take a snapshot
+ * first, whose compaction makes the follower need that snapshot. Only the host can tell whether that is cheaper than the
+ * entries. Replication pauses meanwhile, because the in-flight window could hold the whole log.
+ *
+ * A follower that already has entries replays the rest. Its application may be watching for changes, and a snapshot
+ * would skip them.
  */
 export function pauseIfFarBehind(state: RaftState, peer: NodeId, progress: Progress): void {
   const { log, now, options } = state;
-  const matchIndex = progress.nextIndex - 1;
-  if (log.commitIndex - matchIndex <= Math.max(options.retainedEntries, MIN_SKIPPED_ENTRIES)) return;
+  if (progress.nextIndex > 1 || log.commitIndex <= Math.max(options.retainedEntries, MIN_SKIPPED_ENTRIES)) return;
   if (progress.nextIndex < log.firstIndex || progress.keepsAfter !== undefined || now < progress.pausedUntil) return;
   progress.pausedUntil = now + options.electionTimeoutMs.max;
-  (state.rareEffects.farBehind ??= []).push({ peer, matchIndex });
+  (state.rareEffects.farBehind ??= []).push(peer);
 }
 
 export function resumeReplication(state: RaftState, peer: NodeId): void {

@@ -20,10 +20,10 @@ export interface Effects {
    */
   readonly snapshotsToSend: readonly SnapshotRequest[];
   /**
-   * Followers that may catch up faster from a new snapshot than from the log. The host may take one, and then calls
-   * `resumeReplication`. Until then, for at most an election timeout, the leader sends them no entries.
+   * Empty followers that may catch up faster from a new snapshot than from the log. The host may take one, and then
+   * calls `resumeReplication`. Until then, for at most an election timeout, the leader sends them no entries.
    */
-  readonly farBehind: readonly { readonly peer: NodeId; readonly matchIndex: LogIndex }[];
+  readonly farBehind: readonly NodeId[];
   /** Followers' responses to snapshot chunks, to be passed to the snapshot sender. */
   readonly snapshotAcks: readonly InstallSnapshotResponse[];
   /** Chunks of the leader's snapshot to write, in order. The host calls `chunkReceived` for each. */

@@ -145,7 +145,7 @@ export class Snapshots {
     this.#sender.retain(raft.role === 'leader' ? raft.term : undefined, raft.progress);
     this.#receiver.termIs(raft.term);
     for (const { peer, term } of snapshotsToSend) this.#sender.start(peer, term);
-    for (const { peer, matchIndex } of farBehind) void this.#catchUp(peer, matchIndex);
+    for (const peer of farBehind) void this.#catchUp(peer);
     for (const ack of snapshotAcks) this.#sender.handleResponse(ack);
     if (chunks.length > 0) this.#receiver.receive(chunks);
     if (compactTo !== undefined) this.#compact(compactTo);
@@ -225,9 +225,9 @@ export class Snapshots {
     return new Promise((resolve, reject) => this.#taker.request({ resolve, reject }));
   }
 
-  async #catchUp(peer: NodeId, matchIndex: LogIndex): Promise<void> {
+  async #catchUp(peer: NodeId): Promise<void> {
     const { raft, enqueue } = this.#host;
-    await this.#taker.takeIfCheaper(matchIndex);
+    await this.#taker.takeIfCheaper(0);
     if (!this.#isStopped) enqueue((now) => raft.resumeReplication(peer, now));
   }
 

@@ -94,12 +94,12 @@ describe.for([false, true])('a new member, when the leader has an old snapshot: 
   });
 });
 
-test('a voter that returns far behind gets a snapshot', async () => {
+test('a voter that returns far behind replays the log, so that its state machine sees every command', async () => {
   const leader = await start({}, ['1', '2', '3']);
   const member = await cluster.recreate('3', { stateMachine: machine() });
   await write(leader);
   await member.node.start();
-  expect([await replayedBy(member), state.snapshots]).toEqual([0, 1]);
+  expect([await replayedBy(member), state.snapshots]).toEqual([ENTRIES, 0]);
 });
 
 test('a restarted leader does not serialize a state whose stored snapshot is larger than the log', async () => {
