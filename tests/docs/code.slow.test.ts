@@ -6,10 +6,12 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { root } from '../repo/files.js';
 import { blocksOf, manual, namesInTables, withPackageImports } from './documents.js';
+import { referenceChecks } from './reference.js';
 
 /** Variables that code fragments may use without declaring them. */
 const given = `
 import type * as core from '@raft/core';
+import type { Cluster } from '@raft/embedded';
 import type { KvClient } from '@raft/kv';
 declare global {
   const node: core.RaftNode<any, any, any, any>;
@@ -20,6 +22,7 @@ declare global {
   const command: Uint8Array;
   const client: KvClient;
   const kv: KvClient;
+  const cluster: Cluster;
 }
 `;
 
@@ -34,11 +37,6 @@ const tables = [
   ['packages/transport-grpc/README.md', '## Options', '@raft/transport-grpc', 'keyof GrpcTransportOptions'],
   ['packages/service/README.md', '## Client options', '@raft/service', 'keyof StateMachineClientOptions<1>'],
   ['packages/service/README.md', '## Server options', '@raft/service', 'keyof ServiceOptions'],
-  ['packages/embedded/README.md', '## Options', '@raft/embedded', 'keyof JoinOptions'],
-  ['packages/kv/README.md', '## The client', '@raft/kv', 'keyof KvClientOptions'],
-  ['packages/kv/README.md', '## The server', '@raft/kv', 'keyof KvServiceOptions'],
-  ['packages/kv/README.md', '## Watches', '@raft/kv', 'keyof WatchOptions'],
-  ['packages/kv/README.md', '## Memory', '@raft/kv', 'keyof KvMemoryOptions'],
   ['docs/testing.md', '## A state machine', '@raft/testkit', 'keyof StateMachineSuiteOptions<1, 1, 1, 1>'],
   ['docs/testing.md', '### Options of `simulate`', '@raft/testkit', 'keyof SimulationOptions'],
   ['docs/testing.md', '### Options of `simulateMany`', '@raft/testkit', 'keyof BatchOptions'],
@@ -70,6 +68,7 @@ beforeAll(async () => {
   await save('package.json', '{ "type": "module" }');
   await save('tsconfig.json', JSON.stringify({ compilerOptions }));
   await save('given.ts', given);
+  for (const [name, text] of referenceChecks()) await save(`reference/${name}.ts`, text);
   for (const { path, line, file = `line-${line}.ts`, text } of blocks)
     await save(join(path, file), withPackageImports(text));
   for (const [path, heading, from, type] of tables) {
@@ -86,7 +85,7 @@ async function save(path: string, text: string): Promise<void> {
   await writeFile(join(folder, path), text);
 }
 
-it('the code in the docs type-checks, and the option tables are complete', async () => {
+it('the code in the docs type-checks, and the reference and the option tables are complete', async () => {
   const compiler = join(root, 'node_modules/typescript/bin/tsc');
   const tsc = execute(process.execPath, [compiler, '-p', folder]);
   const { stdout } = await tsc.catch((error: { stdout: string }) => error);
