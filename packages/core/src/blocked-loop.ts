@@ -17,5 +17,5 @@ export function warnOfBlock(clock: Clock, logger: Logger, block: LoopBlock, lost
   const blockedMs = Math.floor(block.to - block.from);
   const advice = 'raise ttlMs to keep a lock, or set thread: true in joinCluster to keep both locks and leadership';
   const message = `the event loop was blocked, or the process was paused, for at least ${blockedMs} ms, and this process lost ${lost}; ${advice}`;
-  logger('warn', message, { event: 'event_loop_blocked', blockedMs });
+  logger('warn', message, { event: 'event_loop_blocked', blockedMs, lost });
 }

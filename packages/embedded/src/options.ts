@@ -355,5 +355,7 @@ export const logToStderr: Logger = (level, message, fields) => {
   const error = fields?.['error'];
   // Messages can contain text from the network. Indenting the error keeps its lines from passing for log entries.
   const details = error === undefined ? '' : ` ${escapeControls(inspect(error), '\n').replaceAll('\n', '\n  ')}`;
-  console.error(`raft ${level}: ${escapeControls(message)}${details}`);
+  // The event name is the key to the troubleshooting page.
+  const event = typeof fields?.['event'] === 'string' ? ` [${fields['event']}]` : '';
+  console.error(`raft ${level}: ${escapeControls(message + event)}${details}`);
 };

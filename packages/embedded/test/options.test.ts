@@ -67,6 +67,13 @@ describe('data in a directory that is literally named ~', () => {
   });
 });
 
+it('the default logger prints the event name', () => {
+  const print = vi.spyOn(console, 'error').mockReturnValue();
+  onTestFinished(() => print.mockRestore());
+  resolveOptions({ directory: 'data' }).logger('error', 'the disk is full', { event: 'disk_full' });
+  expect(print.mock.calls).toEqual([['raft error: the disk is full [disk_full]']]);
+});
+
 it('the default logger escapes control characters in the message and the error', () => {
   const print = vi.spyOn(console, 'error').mockReturnValue();
   onTestFinished(() => print.mockRestore());
