@@ -5,17 +5,30 @@ export interface LogCall {
   /** `path:line` */
   readonly place: string;
   readonly event: string | undefined;
+  /** Whether the level can be `warn` or `error`. */
+  readonly isSerious: boolean;
   /** Why the call is not a complete warning or error. */
   readonly problem: 'no event' | 'no error field' | undefined;
 }
 
-/** Finds the calls of `logger(level, message, fields)` and of its wrappers, which are all named `log`. */
+/** Finds the calls of `logger(level, message, fields)` and of its wrappers, which are all named `log`, and of two helpers. */
 export function logCalls(path: string, text: string): LogCall[] {
   const source = (node: unknown): string => text.slice(...spanOf(node));
   const calls: LogCall[] = [];
   visit(parseSync(path, text).program as unknown as SyntaxNode, (node) => {
-    if (node.type !== 'CallExpression' || !/(^|[.#])(log|logger)$|^guardLogger\(/.test(source(node['callee']))) return;
+    if (node.type !== 'CallExpression') return;
+    const callee = source(node['callee']);
     const args = (node['arguments'] as unknown[]).map(source);
+    const place = (): string => `${path}:${text.slice(0, spanOf(node)[0]).split('\n').length}`;
+    // `errorReporter(onError, logger, summary, event)` and `registration.warn(event, message)` log warnings.
+    // `flag.warn` only returns a message.
+    const named =
+      callee === 'errorReporter' ? args[3] : /(?<!flag)\.warn$/.test(callee) && args.length === 2 && args[0];
+    if (typeof named === 'string') {
+      const event = /^'(\w+)'$/.exec(named)?.[1];
+      calls.push({ place: place(), event, isSerious: true, problem: event ? undefined : 'no event' });
+    }
+    if (!/(^|[.#])(log|logger)$|^guardLogger\(/.test(callee)) return;
     const at = args.findIndex((arg) => /^(level|at)$|'(debug|info|warn|error)'/.test(arg));
     if (at < 0) return;
     const [level = '', ...rest] = args.slice(at);
@@ -24,12 +37,12 @@ export function logCalls(path: string, text: string): LogCall[] {
     const isWrapper = !last.startsWith('{') || rest.length > 2;
     const event = (isWrapper ? /^'(\w+)',/.exec(rest.join()) : /\bevent: '(\w+)'/.exec(last))?.[1];
     const isForwarded = /\bfields\b|\{ event[ ,]/.test(last);
-    const isSerious = !/^'(debug|info)'$/.test(level) && !isForwarded;
+    const levels = level === 'level' ? /const level = (.*);/.exec(text)?.[1] : level;
+    const isSerious = levels === undefined || levels === 'at' || /'(warn|error)'/.test(levels);
     const quotesError = /\berror\.message|\(error\)/.test(rest.join());
     const hasError = /^error$|[{,]\s+error\b/.test(last);
     const problem = event === undefined ? 'no event' : quotesError && !hasError ? 'no error field' : undefined;
-    const line = text.slice(0, spanOf(node)[0]).split('\n').length;
-    calls.push({ place: `${path}:${line}`, event, problem: isSerious ? problem : undefined });
+    calls.push({ place: place(), event, isSerious, problem: isSerious && !isForwarded ? problem : undefined });
   });
   return calls;
 }
