@@ -57,6 +57,7 @@ async function check(command: string): Promise<string | undefined> {
     command
       .replace(/^npx -y pnpm@\S+/, 'pnpm')
       .replace(/^pnpm -s /, 'pnpm ')
+      .replace(/^\.\/(?=raft-)/, '')
       .replace(/ > \S+$/, ''),
   );
   if (first !== 'pnpm') return programs[first] && (await programs[first](rest), first);

@@ -1,8 +1,9 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { startLine } from '../process/support/programs.js';
+import { root } from '../repo/files.js';
 import { freeBasePort } from '../support/ports.js';
 import { lockIsTaken, lockUsualPorts } from '../support/usual-ports.js';
 import { blocksOf } from './documents.js';
@@ -11,28 +12,27 @@ const blockWith = (part: string): string => blocksOf('README.md').find(({ text }
 const pnpm = 'npx -y pnpm@10.34.9';
 
 let cwd: string;
-/** Simulates running the commands in a clone, which determines the hints they print. Uses dedicated ports and data. */
+/** Gives the cluster dedicated ports. */
 let env: Record<string, string>;
 
 beforeAll(async () => {
   cwd = await mkdtemp(join(tmpdir(), 'raft-readme-'));
+  for (const name of ['raft-client', 'raft-cluster']) await symlink(join(root, name), join(cwd, name));
   env = {
     RAFT_CLUSTER_BASE_PORT: String(await freeBasePort()),
     RAFT_TIMEOUT: '60s',
-    npm_package_name: 'raft-for-typescript',
-    npm_config_user_agent: 'pnpm/10.34.9 npm/?',
-    npm_lifecycle_event: 'npx',
   };
 });
 afterAll(async () => {
-  await type(`${pnpm} cluster:stop`);
+  await type('./raft-cluster stop');
   await rm(cwd, { recursive: true, force: true });
 });
 
 async function type(command: string): Promise<string> {
-  const line = command.replace(`${pnpm} cluster:stop`, 'raft-cluster stop').replace(`${pnpm} cluster`, 'raft-cluster');
-  const { stdout, stderr } = await startLine(line.replace(`${pnpm} `, ''), { cwd, env }).ended;
-  return stdout + stderr;
+  const line = command.replace(`${pnpm} cluster`, './raft-cluster');
+  const { stdout, stderr } = await startLine(line, { cwd, env }).ended;
+  // The commands run outside the clone, so their hints have absolute paths.
+  return (stdout + stderr).replaceAll(join(root, 'raft-'), './raft-');
 }
 
 /** Removes the parts that vary between runs: numbers, roles and the directory. */

@@ -138,7 +138,7 @@ describe('raft-client command lines', () => {
     const { code, stderr } = await run('client', ['get', 'k', '--xyz'], { env: { LC_ALL: 'de_DE.UTF-8' } });
     expect([code, stderr]).toEqual([
       2,
-      expect.stringMatching(/^raft-client: unknown flag --xyz: .* see node \S+main\.js --help\n$/),
+      expect.stringMatching(/^raft-client: unknown flag --xyz: .* see \S*\/raft-client --help\n$/),
     ]);
   });
 });

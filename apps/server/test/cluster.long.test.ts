@@ -66,7 +66,7 @@ describe('raft-cluster', () => {
     const [, leader] = await running.says(
       /node (\d) is the leader in term \d+; a test key was written in .* ms and read in .* ms/,
     );
-    await running.says(/stop with Ctrl-C, or with: node .*cluster\.js stop/);
+    await running.says(/stop with Ctrl-C, or with: .*\/raft-cluster stop/);
     expect(running.output()).toMatch(new RegExp(`node ${leader} +127.0.0.1:\\d+ +leader +process \\d+ +http://`));
     const nodes = await processes();
     expect(nodes.map(isRunning)).toEqual([true, true, true]);
@@ -138,7 +138,7 @@ describe('raft-cluster', () => {
   it('runs in the background until stopped, and rejects a second start', async () => {
     const started = await cluster(...flags(), '--storage', 'inmemory', '--detach');
     expect(started).toMatchObject({ code: 0, stderr: '' });
-    expect(started.stdout).toMatch(/stop with: node .*cluster\.js stop\n$/);
+    expect(started.stdout).toMatch(/stop with: .*\/raft-cluster stop\n$/);
     const nodes = await processes();
     expect(nodes.map(isRunning)).toEqual([true, true, true]);
     expect(await client('set', 'k', 'v')).toEqual([0, 'ok\n']);

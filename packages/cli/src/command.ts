@@ -19,12 +19,14 @@ const programs = {
 } as const;
 
 /**
- * Returns the command that starts a program in the same way as the running one: `pnpm raft-client` in a clone of the
- * repository, `npx raft-client` after `npx raft-cluster`, `node apps/client/dist/main.js` after `node
- * apps/server/dist/cluster.js`.
+ * Returns the command that starts a program: `./raft-client` in a clone of the repository, and otherwise the same form
+ * as the running one, such as `npx raft-client` after `npx raft-cluster`.
  */
-export function commandFor(name: keyof typeof programs, { env, file, directory }: Start): string {
-  const { script, file: ownFile } = programs[name];
+export function commandFor(name: keyof typeof programs, start: Start): string {
+  const launcher = launcherInClone(name, start);
+  if (launcher !== undefined) return launcher;
+  const { env } = start;
+  const { script } = programs[name];
   const isInClone = env['npm_package_name'] === 'raft-for-typescript';
   const [, agent, version] = /^(npm|pnpm|yarn|bun)\/(\S+)/.exec(env['npm_config_user_agent'] ?? '') ?? [];
   if (agent === 'pnpm') {
@@ -34,11 +36,23 @@ export function commandFor(name: keyof typeof programs, { env, file, directory }
   }
   if (agent === 'npm') return isInClone ? `npm run ${script} --` : `npx ${name}`;
   if (agent !== undefined) return `${agent} ${isInClone ? script : name}`;
+  return name;
+}
+
+/** The launchers in the root of a clone start a program seconds faster than a package manager does. */
+function launcherInClone(name: keyof typeof programs, { env, file, directory }: Start): string | undefined {
   const root = /^(.*[\\/])apps[\\/]\w+[\\/]dist[\\/]\w+\.js$/.exec(file)?.[1];
-  const [path, ...args] = ownFile.split(' ');
-  if (root === undefined || !existsSync(`${root}${path}`)) return name;
-  const below = relative(directory, `${root}${path}`);
-  return ['node', shellQuote(below.startsWith('..') ? `${root}${path}` : below), ...args].join(' ');
+  const [launcher, ...args] = name.split(' ');
+  const [built] = programs[name].file.split(' ');
+  if (root === undefined || ![launcher, built].every((path) => existsSync(`${root}${path}`))) return undefined;
+  // A package manager that is started in a subdirectory runs its script in the root. A launcher would stay in the
+  // subdirectory, and so miss the cluster's files.
+  if (relative(directory, env['INIT_CWD'] ?? directory) !== '') return undefined;
+  const below = relative(directory, `${root}${launcher}`);
+  const path = below.startsWith('..') ? `${root}${launcher}` : below;
+  // Windows does not read the `#!` line.
+  if (process.platform === 'win32') return ['node', shellQuote(path), ...args].join(' ');
+  return [shellQuote(path === below ? `./${path}` : path), ...args].join(' ');
 }
 
 /** Returns {@link commandFor} for the running process. `name` may include a subcommand: `raft-server storage`. */

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough, Writable } from 'node:stream';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import {
   commandFor,
   describeUnknownVariables,
@@ -157,15 +157,23 @@ describe('commandFor', () => {
     expect(commandFor('raft-cluster stop', { ...start, env: {} })).toBe('raft-cluster stop');
   });
 
-  it('suggests a node command if the other script exists in the clone', async () => {
+  it('suggests the launcher in a clone where the program is built', async () => {
     const root = await mkdtemp(join(tmpdir(), 'raft-clone-'));
-    const start = { env: {}, file: join(root, 'apps/server/dist/cluster.js'), directory: join(root, 'apps') };
+    const start = { env: { ...clone, ...pnpm }, file: join(root, 'apps/server/dist/cluster.js'), directory: root };
+    const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('linux');
     try {
-      expect(commandFor('raft-client', start)).toBe('raft-client');
+      await writeFile(join(root, 'raft-client'), '');
+      expect(commandFor('raft-client', start)).toBe('pnpm raft-client');
       await mkdir(join(root, 'apps/client/dist'), { recursive: true });
       await writeFile(join(root, 'apps/client/dist/main.js'), '');
-      expect(commandFor('raft-client', start)).toBe('node client/dist/main.js');
+      expect(commandFor('raft-client', start)).toBe('./raft-client');
+      const apps = join(root, 'apps');
+      expect(commandFor('raft-client', { ...start, directory: apps })).toBe(join(root, 'raft-client'));
+      expect(commandFor('raft-client', { ...start, env: { ...start.env, INIT_CWD: apps } })).toBe('pnpm raft-client');
+      platform.mockReturnValue('win32');
+      expect(commandFor('raft-client', start)).toBe('node raft-client');
     } finally {
+      platform.mockRestore();
       await rm(root, { recursive: true });
     }
   });
