@@ -19,7 +19,7 @@ console.log(
 );
 const guide = ['core', 'storage-memory', 'transport-memory', 'storage-file', 'transport-tcp', 'testkit'];
 for (const [what, use] of Object.entries({
-  'Everything that docs/first-state-machine.md uses': guide.map((name) => `@raft/${name}`),
+  'Your state machine with storage, transports and tests': guide.map((name) => `@raft/${name}`),
   'Locks and leader-only jobs inside your application': ['@raft/embedded'],
   'The raft-cluster, raft-server and raft-client commands': ['raft-server', 'raft-client'],
   'Your state machine with a remote client and the monitor': [

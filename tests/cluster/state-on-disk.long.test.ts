@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { blocksOf } from '../docs/documents.js';
+import { blocksOf, withPackageImports } from '../docs/documents.js';
 import { root } from '../repo/files.js';
 
 const execute = promisify(execFile);
@@ -18,7 +18,8 @@ beforeAll(async () => {
   await symlink(join(root, 'node_modules'), join(folder, 'node_modules'));
   await writeFile(join(folder, 'package.json'), '{ "type": "module" }');
   const block = blocksOf('docs/state-machines.md').find(({ file }) => file === 'accounts.ts');
-  await writeFile(join(folder, 'accounts.ts'), block?.text ?? '');
+  // accounts-node.mjs runs the workspace's packages, so the state machine must import the same ones.
+  await writeFile(join(folder, 'accounts.ts'), withPackageImports(block?.text ?? ''));
   const options = ['--noCheck', '--target', 'es2023', '--module', 'nodenext', 'accounts.ts'];
   await execute(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), ...options], { cwd: folder });
 });

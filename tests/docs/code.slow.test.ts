@@ -5,14 +5,15 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { root } from '../repo/files.js';
-import { blocksOf, manual, namesInTables, withPackageImports } from './documents.js';
+import { blocksOf, isGuide, manual, namesInTables, withPackageImports } from './documents.js';
+import { installFromBuild } from './install.js';
 import { referenceChecks } from './reference.js';
 
 /** Variables that code fragments may use without declaring them. */
 const given = `
-import type * as core from '@raft/core';
-import type { Cluster } from '@raft/embedded';
-import type { KvClient } from '@raft/kv';
+import type * as core from 'raft-for-typescript/core';
+import type { Cluster } from 'raft-for-typescript/embedded';
+import type { KvClient } from 'raft-for-typescript/kv';
 declare global {
   const node: core.RaftNode<any, any, any, any>;
   const transport: core.Transport;
@@ -57,25 +58,33 @@ const compilerOptions = {
 };
 
 const execute = promisify(execFile);
-const blocks = manual.flatMap((path) => blocksOf(path)).filter(({ language }) => language === 'ts');
+const blocks = manual
+  .flatMap((path) => blocksOf(path))
+  // NestJS is not a dependency of the repository, so nestjs.long.test.ts installs it and checks those blocks.
+  .filter(({ language, text }) => language === 'ts' && !text.includes("from '@nestjs/"));
+/** Guides and package READMEs are separate projects, so that a guide sees only what the install from Git provides. */
+const projects = ['guides', 'workspace'] as const;
+const projectOf = (path: string): (typeof projects)[number] => (isGuide(path) ? 'guides' : 'workspace');
 const programs = blocks.filter(({ runs }) => runs);
 let folder: string;
 
 beforeAll(async () => {
   // Compile outside the repository against the built packages, as a user would.
   folder = await mkdtemp(join(tmpdir(), 'raft-docs-'));
-  await symlink(join(root, 'node_modules'), join(folder, 'node_modules'));
   await save('package.json', '{ "type": "module" }');
-  await save('tsconfig.json', JSON.stringify({ compilerOptions }));
-  await save('given.ts', given);
-  for (const [name, text] of referenceChecks()) await save(`reference/${name}.ts`, text);
+  for (const project of projects) await save(`${project}/tsconfig.json`, JSON.stringify({ compilerOptions }));
+  await installFromBuild(join(folder, 'guides'), ['@types/node', 'pino', 'vitest']);
+  await symlink(join(root, 'node_modules'), join(folder, 'workspace/node_modules'));
+  await save('guides/given.ts', given);
+  await save('workspace/given.ts', withPackageImports(given));
+  for (const [name, text] of referenceChecks()) await save(`workspace/reference/${name}.ts`, withPackageImports(text));
   for (const { path, line, file = `line-${line}.ts`, text } of blocks)
-    await save(join(path, file), withPackageImports(text));
+    await save(join(projectOf(path), path, file), text);
   for (const [path, heading, from, type] of tables) {
     const names = type.match(/\b(?!Exclude)[A-Z]\w+/g)?.join(', ');
     const rows = namesInTables(path, heading).map((name) => `${name}: true`);
     const text = `import type { ${names} } from '${from}';\nconst rows: Record<${type}, true> = { ${rows.join(', ')} };\n`;
-    await save(join(path, `${heading.replaceAll(/\W+/g, '-')}.ts`), text);
+    await save(join('workspace', path, `${heading.replaceAll(/\W+/g, '-')}.ts`), text);
   }
 });
 afterAll(async () => rm(folder, { recursive: true, force: true }));
@@ -85,16 +94,16 @@ async function save(path: string, text: string): Promise<void> {
   await writeFile(join(folder, path), text);
 }
 
-it('the code in the docs type-checks, and the reference and the option tables are complete', async () => {
+it.each(projects)('the code in the docs type-checks, and its option lists are complete: %s', async (project) => {
   const compiler = join(root, 'node_modules/typescript/bin/tsc');
-  const tsc = execute(process.execPath, [compiler, '-p', folder]);
+  const tsc = execute(process.execPath, [compiler, '-p', join(folder, project)]);
   const { stdout } = await tsc.catch((error: { stdout: string }) => error);
   expect(stdout).toBe('');
 });
 
 it('the runnable examples finish and print what their comments say', async ({ signal }) => {
   // Run them all in one process, because starting Node.js takes longer than most examples.
-  const files = programs.map(({ path, file = '' }) => `./out/${path}/${file.replace(/ts$/, 'js')}`);
+  const files = programs.map(({ path, file = '' }) => `./${projectOf(path)}/out/${path}/${file.replace(/ts$/, 'js')}`);
   await save('all.js', files.map((file) => `console.log('${file}');\nawait import('${file}');\n`).join(''));
   const { stdout } = await execute(process.execPath, [join(folder, 'all.js')], { cwd: folder, signal });
   const promised = programs.map(({ text }, at) => [
@@ -113,9 +122,12 @@ it('the first example of each library runs, even if it prints nothing', async ({
     .filter(({ runs }) => !runs)
     .map(({ path, line, file = `line-${line}.ts` }) => `import './${path}/${file}';\n`);
   // The testkit's example needs a test runner.
-  await save('first.test.js', imports.join(''));
+  await save('workspace/first.test.js', imports.join(''));
   // The packages are symlinked here, so Vitest would otherwise treat them as sources and transform them.
-  await save('vitest.config.js', 'export default { test: { server: { deps: { external: [/[/]dist[/]/] } } } };');
+  await save(
+    'workspace/vitest.config.js',
+    'export default { test: { server: { deps: { external: [/[/]dist[/]/] } } } };',
+  );
   const vitest = [
     join(root, 'node_modules/vitest/vitest.mjs'),
     'run',
@@ -123,6 +135,6 @@ it('the first example of each library runs, even if it prints nothing', async ({
     '--testTimeout=0',
     'first.test.js',
   ];
-  const { stdout } = await execute(process.execPath, vitest, { cwd: folder, signal });
+  const { stdout } = await execute(process.execPath, vitest, { cwd: join(folder, 'workspace'), signal });
   expect(stdout).toContain('1 passed');
 });

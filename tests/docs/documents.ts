@@ -28,7 +28,10 @@ export function blocksOf(path: string, text: string = read(path)): Block[] {
   }));
 }
 
-/** The README imports from a Git installation. The workspace and the tarballs have the same modules under `@raft/`. */
+/** Guides import what the README's install from Git provides. A package's README uses the package's own name. */
+export const isGuide = (path: string): boolean => /^(README|docs\/)/.test(path);
+
+/** Converts a guide's imports for the workspace and the tarballs, which have the same modules under `@raft/`. */
 export const withPackageImports = (code: string): string => code.replaceAll("'raft-for-typescript/", "'@raft/");
 
 /** Returns the code-formatted name in the first column of every table under a heading, including its subheadings. */

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { expect, it } from 'vitest';
 import { read, repositoryFiles } from '../repo/files.js';
-import { blocksOf, manual } from './documents.js';
+import { blocksOf, isGuide, manual } from './documents.js';
 
 const prose = (path: string): string => read(path).replaceAll(/^```.*?^```/gms, '');
 
@@ -57,6 +57,12 @@ it('every test file that the docs mention exists', () => {
     return files.includes(name) || files.some((file) => file.startsWith(folder) && `/${file}`.endsWith(`/${name}`));
   };
   expect(named.filter((each) => !isThere(each))).toEqual([]);
+});
+
+it('no guide imports from @raft/, which the install from Git does not provide', () => {
+  const guides = repositoryFiles().filter((path) => isGuide(path) && path.endsWith('.md'));
+  expect(guides).toContain('docs/cron.md');
+  expect(guides.filter((path) => /\b(from|import|require)[ (]+['"`]@raft\//.test(read(path)))).toEqual([]);
 });
 
 const translations = repositoryFiles().filter((path) => path.endsWith('.zh-CN.md'));

@@ -1,14 +1,17 @@
 // Runs the web server at the top of docs/deploying.md in real processes.
 import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { request } from 'node:http';
 import type { IncomingMessage } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { launch } from '../process/support/programs.js';
 import type { RunningProgram } from '../process/support/programs.js';
-import { root } from '../repo/files.js';
 import { freeBasePort } from '../support/ports.js';
 import { blocksOf } from './documents.js';
+import { installFromBuild } from './install.js';
 
 interface Instance extends RunningProgram {
   readonly url: string;
@@ -20,6 +23,14 @@ const application = `{
   const write = () => cluster.kv.set('key', 'value', { timeoutMs: 30_000 }).then(() => 'written', String);
   request.resume().on('end', async () => response.end(await write()));
 }`;
+
+let cwd: string;
+
+beforeAll(async () => {
+  cwd = await mkdtemp(join(tmpdir(), 'raft-web-server-'));
+  await installFromBuild(cwd);
+});
+afterAll(async () => rm(cwd, { recursive: true, force: true }));
 
 function start(port: number, index: number, edits: Record<string, string> = {}): Instance {
   const httpPort = port + 100 + index;
@@ -34,7 +45,7 @@ function start(port: number, index: number, edits: Record<string, string> = {}):
     code = code.replace(from, to);
   }
   const DISCOVER = [0, 1, 2].map((each) => `127.0.0.1:${port + each}`).join();
-  const program = launch(process.execPath, ['--input-type=module', '-e', code], { cwd: root, env: { DISCOVER } });
+  const program = launch(process.execPath, ['--input-type=module', '-e', code], { cwd, env: { DISCOVER } });
   onTestFinished(() => program.kill('SIGKILL'));
   return { ...program, url: `http://127.0.0.1:${httpPort}` };
 }

@@ -6,16 +6,17 @@ import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { environment } from '../../scripts/publish.mjs';
 import { blocksOf } from '../docs/documents.js';
-import { read, root } from '../repo/files.js';
+import { installFromBuild } from '../docs/install.js';
+import { read } from '../repo/files.js';
 import { isLong } from '../support/tier.js';
 
 const page = 'docs/testing-applications.md';
 
 const typedSpec = `
-import * as consensus from '@raft/core/consensus';
-import { joinCluster } from '@raft/embedded';
+import * as wire from 'raft-for-typescript/proto/wire';
+import { joinCluster } from 'raft-for-typescript/embedded';
 
-test('imports a subpath', () => expect(Object.keys(consensus)).toContain('Raft'));
+test('imports a subpath', () => expect(Object.keys(wire)).not.toEqual([]));
 
 test.each([false, true])('runs a member with thread: %s', async (thread) => {
   const cluster = await joinCluster({ ephemeral: true, thread });
@@ -31,21 +32,19 @@ async function shell(cwd: string, command: string): Promise<string> {
   return stdout + stderr;
 }
 
-test('the Vitest and Jest recipes pass with packed tarballs, and exit', { timeout: 1_800_000 }, async (context) => {
+test('the Vitest and Jest recipes pass with the root package, and exit', { timeout: 1_800_000 }, async (context) => {
   if (!isLong) context.skip('installs Jest from npm; use pnpm test:long');
-  const { packageManager, devDependencies } = JSON.parse(read('package.json')) as {
-    packageManager: string;
+  const { devDependencies } = JSON.parse(read('package.json')) as {
     devDependencies: Record<string, string>;
   };
   const folder = await mkdtemp(join(tmpdir(), 'raft-test-runners-'));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
-  const advice = await shell(root, `npx -y ${packageManager} --silent pack:all "${folder}"`);
-  const install = /^npm install .*raft-embedded-.*/m.exec(advice)?.[0] ?? expect.unreachable(advice);
   const plugins = /npm install --save-dev ([^`]+)/.exec(read(page))![1]!;
   const cwd = join(folder, 'app');
   await mkdir(cwd);
   const runners = `vitest@${devDependencies['vitest']} jest@30 ts-jest@29 typescript@5 @types/jest@30 @types/node@20 ${plugins}`;
-  await shell(cwd, `${install} ${runners} --prefix . --prefer-offline --no-audit --no-fund`);
+  await shell(cwd, `npm install ${runners} --prefix . --prefer-offline --no-audit --no-fund`);
+  await installFromBuild(cwd);
   const [forVitest = '', command = '', config = ''] = blocksOf(page).map(({ text }) => text);
 
   await writeFile(join(cwd, 'app.test.mjs'), forVitest);
