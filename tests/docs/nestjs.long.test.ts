@@ -1,0 +1,66 @@
+// Follows the NestJS recipe of docs/recipes.md.
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { launch } from '../process/support/programs.js';
+import { freeBasePort } from '../support/ports.js';
+import { isLong } from '../support/tier.js';
+import { blocksOf } from './documents.js';
+import { installFromBuild } from './install.js';
+
+const appModule = `
+import { Module } from '@nestjs/common';
+import { ClusterModule } from './cluster.module.js';
+@Module({ imports: [ClusterModule] })
+export class AppModule {}
+`;
+
+const compilerOptions = {
+  target: 'es2023',
+  module: 'nodenext',
+  types: ['node'],
+  strict: true,
+  skipLibCheck: true,
+  isolatedModules: true,
+  experimentalDecorators: true,
+  emitDecoratorMetadata: true,
+};
+
+test.for([
+  { version: 11, type: 'commonjs' },
+  { version: 12, type: 'module' },
+])('the recipe works with NestJS $version as $type', { timeout: 600_000 }, async ({ version, type }, context) => {
+  if (!isLong) context.skip('installs NestJS from npm; use pnpm test:long');
+  const cwd = await mkdtemp(join(tmpdir(), 'raft-nestjs-'));
+  onTestFinished(() => rm(cwd, { recursive: true, force: true }));
+  const shell = async (command: string): Promise<void> =>
+    expect(await launch('/bin/sh', ['-c', command], { cwd }).ended).toMatchObject({ code: 0 });
+  await writeFile(join(cwd, 'package.json'), JSON.stringify({ type }));
+  await writeFile(join(cwd, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
+  await writeFile(join(cwd, 'app.module.ts'), appModule);
+  for (const { file, text } of blocksOf('docs/recipes.md')) {
+    if (file !== undefined) await writeFile(join(cwd, file), text.replace('?? 3000)', "?? 3000, '127.0.0.1')"));
+  }
+  const nest = ['common', 'core', 'platform-express'].map((name) => `@nestjs/${name}@${version}`).join(' ');
+  await shell(`npm install ${nest} typescript@5 @types/node@20 --prefer-offline --no-audit --no-fund`);
+  await installFromBuild(cwd);
+  await shell('npx tsc');
+
+  const port = await freeBasePort();
+  const app = launch(process.execPath, ['main.js'], { cwd, env: { PORT: `${port}`, DASHBOARD_PORT: `${port + 1}` } });
+  onTestFinished(() => app.kill('SIGKILL'));
+  await app.says(/sending report/);
+  const post = (): Promise<Response> => fetch(`http://127.0.0.1:${port}/reports`, { method: 'POST' });
+  for (let count = 0; count < 100; count++) expect(await (await post()).json()).toHaveProperty('token');
+  const limited = await post();
+  expect(limited.status).toBe(429);
+  expect(limited.headers.get('Retry-After')).toMatch(/^[1-9]\d?$/);
+
+  // An open dashboard must not delay the shutdown.
+  const events = await fetch(`http://127.0.0.1:${port + 1}/events`);
+  expect(events.status).toBe(200);
+  app.kill('SIGTERM');
+  // NestJS raises the signal again after its hooks have run.
+  expect((await app.ended).code).toBe('SIGTERM');
+});
