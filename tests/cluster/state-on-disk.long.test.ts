@@ -1,25 +1,22 @@
 import { execFile } from 'node:child_process';
-import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { blocksOf, withPackageImports } from '../docs/documents.js';
 import { root } from '../repo/files.js';
 
 const execute = promisify(execFile);
 const script = fileURLToPath(new URL('support/accounts-node.mjs', import.meta.url));
 let folder: string;
 
-/** Extracts and compiles the example state machine from docs/state-machines.md. */
+/** Compiles the state machine in examples/leveldb. */
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'raft-state-'));
   await symlink(join(root, 'node_modules'), join(folder, 'node_modules'));
   await writeFile(join(folder, 'package.json'), '{ "type": "module" }');
-  const block = blocksOf('docs/state-machines.md').find(({ file }) => file === 'accounts.ts');
-  // accounts-node.mjs runs the workspace's packages, so the state machine must import the same ones.
-  await writeFile(join(folder, 'accounts.ts'), withPackageImports(block?.text ?? ''));
+  await copyFile(join(root, 'examples/leveldb/accounts.ts'), join(folder, 'accounts.ts'));
   const options = ['--noCheck', '--target', 'es2023', '--module', 'nodenext', 'accounts.ts'];
   await execute(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), ...options], { cwd: folder });
 });

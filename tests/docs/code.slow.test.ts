@@ -35,12 +35,22 @@ const tables = [
   ['packages/storage-file/README.md', '## Options', '@raft/storage-file', 'keyof FileStorageOptions'],
   ['packages/storage-level/README.md', '## Options', '@raft/storage-level', 'keyof LevelStorageOptions'],
   ['packages/transport-tcp/README.md', '## Options', '@raft/transport-tcp', 'keyof TcpTransportOptions'],
-  ['packages/transport-grpc/README.md', '## Options', '@raft/transport-grpc', 'keyof GrpcTransportOptions'],
+  [
+    'packages/transport-grpc/README.md',
+    '## Options',
+    '@raft/transport-grpc',
+    "Exclude<keyof GrpcTransportOptions, keyof import('@raft/transport-tcp').TcpTransportOptions>",
+  ],
   ['packages/service/README.md', '## Client options', '@raft/service', 'keyof StateMachineClientOptions<1>'],
   ['packages/service/README.md', '## Server options', '@raft/service', 'keyof ServiceOptions'],
   ['docs/testing.md', '## A state machine', '@raft/testkit', 'keyof StateMachineSuiteOptions<1, 1, 1, 1>'],
   ['docs/testing.md', '### Options of `simulate`', '@raft/testkit', 'keyof SimulationOptions'],
-  ['docs/testing.md', '### Options of `simulateMany`', '@raft/testkit', 'keyof BatchOptions'],
+  [
+    'docs/testing.md',
+    '### Options of `simulateMany`',
+    '@raft/testkit',
+    'Exclude<keyof BatchOptions, keyof SimulationOptions>',
+  ],
 ] as const;
 
 const compilerOptions = {
@@ -81,7 +91,7 @@ beforeAll(async () => {
   for (const { path, line, file = `line-${line}.ts`, text } of blocks)
     await save(join(projectOf(path), path, file), text);
   for (const [path, heading, from, type] of tables) {
-    const names = type.match(/\b(?!Exclude)[A-Z]\w+/g)?.join(', ');
+    const names = type.match(/(?<!\.)\b(?!Exclude)[A-Z]\w+/g)?.join(', ');
     const rows = namesInTables(path, heading).map((name) => `${name}: true`);
     const text = `import type { ${names} } from '${from}';\nconst rows: Record<${type}, true> = { ${rows.join(', ')} };\n`;
     await save(join('workspace', path, `${heading.replaceAll(/\W+/g, '-')}.ts`), text);

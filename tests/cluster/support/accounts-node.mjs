@@ -1,4 +1,4 @@
-// Runs a node with the on-disk state machine from docs/state-machines.md. The process is killed before database write
+// Runs a node with the on-disk state machine from examples/leveldb. The process is killed before database write
 // number `killAt`, or exits normally. Each run verifies the state that the previous one left, and continues from it.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';

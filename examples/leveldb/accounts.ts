@@ -1,0 +1,94 @@
+import type { Applied, Codec, StateMachine } from '@raft/core';
+import { ClassicLevel } from 'classic-level';
+
+type Command = { account: string; amount: number };
+
+const json = <T>(): Codec<T> => ({
+  encode: (value) => new TextEncoder().encode(JSON.stringify(value)),
+  decode: (bytes) => JSON.parse(new TextDecoder().decode(bytes)),
+});
+const keysOf = (copy: number) => ({ gte: `${copy}/`, lt: `${copy}0` });
+
+export class Accounts implements StateMachine<Command, number, string, number> {
+  readonly codec = json<Command>();
+  readonly resultCodec = json<number>();
+  readonly #db: ClassicLevel<string, any>;
+  /** The active copy and its applied index, in one record so that they change atomically. */
+  #head = { copy: 0, index: 0 };
+
+  constructor(directory: string) {
+    this.#db = new ClassicLevel(directory, { valueEncoding: 'json' });
+  }
+
+  async appliedIndex(): Promise<number> {
+    this.#head = (await this.#db.get('head')) ?? this.#head;
+    return this.#head.index;
+  }
+
+  async apply(entries: readonly Applied<Command>[]): Promise<number[]> {
+    const changed = new Map<string, number>();
+    const results: number[] = [];
+    for (const { command } of entries) {
+      const balance = (changed.get(command.account) ?? (await this.query(command.account))) + command.amount;
+      changed.set(command.account, balance);
+      results.push(balance);
+    }
+    const head = { ...this.#head, index: entries.at(-1)!.index };
+    const balances = [...changed].map(([account, value]) => [`${head.copy}/${account}`, value] as const);
+    await this.#put([...balances, ['head', head]]);
+    this.#head = head;
+    return results;
+  }
+
+  async query(account: string): Promise<number> {
+    return (await this.#db.get(`${this.#head.copy}/${account}`)) ?? 0;
+  }
+
+  async *snapshot(): AsyncGenerator<Uint8Array> {
+    const { copy } = this.#head;
+    // The iterator reads a point-in-time view while `apply` continues.
+    for await (const [key, balance] of this.#db.iterator(keysOf(copy))) {
+      yield new TextEncoder().encode(`${JSON.stringify([key.slice(2), balance])}\n`);
+    }
+  }
+
+  async restore(chunks: AsyncIterable<Uint8Array>, index = 0): Promise<void> {
+    const { copy } = this.#head;
+    const other = 1 - copy;
+    await this.#remove(other); // clean up after an interrupted restore
+    const decoder = new TextDecoder();
+    let rest = '';
+    for await (const chunk of chunks) {
+      const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n');
+      rest = lines.pop()!;
+      await this.#put(lines.map((line) => JSON.parse(line)).map(([account, value]) => [`${other}/${account}`, value]));
+    }
+    this.#head = { copy: other, index };
+    await this.#put([['head', this.#head]]);
+    await this.#remove(copy);
+  }
+
+  close(): Promise<void> {
+    return this.#db.close();
+  }
+
+  /** Always fsync: after a power failure, LevelDB can lose an unsynced write but keep later ones. */
+  #put(records: readonly (readonly [string, unknown])[]): Promise<void> {
+    return this.#db.batch(
+      records.map(([key, value]) => ({ type: 'put', key, value })),
+      { sync: true },
+    );
+  }
+
+  /** LevelDB's `clear` has no sync option. */
+  async #remove(copy: number): Promise<void> {
+    for (;;) {
+      const keys = await this.#db.keys({ ...keysOf(copy), limit: 1000 }).all();
+      if (keys.length === 0) return;
+      await this.#db.batch(
+        keys.map((key) => ({ type: 'del', key })),
+        { sync: true },
+      );
+    }
+  }
+}
