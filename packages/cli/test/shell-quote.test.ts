@@ -40,7 +40,8 @@ it('quotes the path of a program, but not its subcommand', (context) => {
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const dist = join(directory, "Ann's $clone", 'apps/server/dist');
   mkdirSync(dist, { recursive: true });
-  writeFileSync(join(dist, 'cluster.js'), 'console.log(process.argv[2])');
+  writeFileSync(join(dist, 'cluster.js'), '');
+  writeFileSync(join(dist, '../../../raft-cluster'), '#!/bin/sh\necho "$1"', { mode: 0o755 });
   const command = commandFor('raft-cluster stop', { env: {}, file: join(dist, 'main.js'), directory });
   expect(execFileSync('sh', ['-c', command], { cwd: directory, encoding: 'utf8' })).toBe('stop\n');
 });
