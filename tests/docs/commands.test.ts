@@ -10,7 +10,7 @@ import { readCommon } from '../../apps/client/src/flags/options.js';
 import { program as clientProgram, readRequest } from '../../apps/client/src/flags/commands.js';
 import { program as certificatesProgram, readCertificatesOptions } from '../../apps/server/src/certs/options.js';
 import { read } from '../repo/files.js';
-import { blocksOf, manual, namesInTables } from './documents.js';
+import { blocksOf, manual, sectionOf } from './documents.js';
 
 const { scripts } = JSON.parse(read('package.json')) as { scripts: Record<string, string> };
 
@@ -90,7 +90,9 @@ it.each([
   ['## raft-server token', tokenProgram],
   ['## raft-cluster', clusterProgram],
 ])("the server's README lists every flag: %s", (heading, program) => {
-  const documented = namesInTables('apps/server/README.md', heading).filter((name) => name.startsWith('--'));
+  const documented = (sectionOf('apps/server/README.md', heading).match(/^- `--.*?`:/gm) ?? []).flatMap(
+    (item) => item.match(/--[\w-]+/g) ?? [],
+  );
   expect(documented.toSorted()).toEqual(
     flagsOf(program)
       .map(({ name }) => `--${name}`)

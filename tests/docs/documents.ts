@@ -34,11 +34,16 @@ export const isGuide = (path: string): boolean => /^(README|docs\/)/.test(path);
 /** Converts a guide's imports for the workspace and the tarballs, which have the same modules under `@raft/`. */
 export const withPackageImports = (code: string): string => code.replaceAll("'raft-for-typescript/", "'@raft/");
 
-/** Returns the code-formatted name in the first column of every table under a heading, including its subheadings. */
-export function namesInTables(path: string, heading: string): string[] {
+/** Returns the text under a heading, including its subheadings. */
+export function sectionOf(path: string, heading: string): string {
   const [, section, ...more] = `\n${read(path)}`.split(`\n${heading}\n`);
   if (section === undefined || more.length > 0) throw new Error(`${path} has no heading "${heading}", or several`);
   const level = heading.indexOf(' ');
   const [own = ''] = section.split(new RegExp(`^#{1,${level}} `, 'm'));
-  return [...own.matchAll(/^\| `([^`]+)`/gm)].map(([, name]) => name ?? '');
+  return own;
+}
+
+/** Returns the code-formatted name in the first column of every table in a section. */
+export function namesInTables(path: string, heading: string): string[] {
+  return [...sectionOf(path, heading).matchAll(/^\| `([^`]+)`/gm)].map(([, name]) => name ?? '');
 }
