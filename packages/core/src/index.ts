@@ -7,6 +7,7 @@ export type {
   FunctionsStateMachine,
   StateFunctions,
   StateMachineDefinition,
+  ResultOf,
 } from './functions/define-state-machine.js';
 export { structuredCodec } from './functions/structured-codec.js';
 export { startNode } from './functions/start-node.js';

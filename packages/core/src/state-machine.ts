@@ -17,7 +17,10 @@ export interface Codec<T> {
   decode(bytes: Uint8Array): T;
 }
 
-/** A {@link Codec} whose looser `decode` keeps a state machine assignable to a type with fewer queries. */
+/**
+ * A {@link Codec} whose looser `decode` keeps a state machine assignable to a type with fewer queries.
+ * @inline
+ */
 interface QueryCodec<Query> {
   encode(query: Query): Uint8Array;
   decode(bytes: Uint8Array): unknown;
@@ -142,7 +145,7 @@ export interface StateMachine<
   digest?(): string | Uint8Array | Promise<string | Uint8Array>;
   /**
    * Replaces the state with a snapshot. `apply` and `query` are not called during a restore. If the snapshot is
-   * corrupt, iterating the chunks throws {@link StorageError} `RAFT_STORAGE_CORRUPT`, possibly only at the final
+   * corrupt, iterating the chunks throws `StorageError` `RAFT_STORAGE_CORRUPT`, possibly only at the final
    * checksum. Do not catch that error: the node fetches another snapshot and calls `restore` again, on whatever state
    * the first call left.
    *

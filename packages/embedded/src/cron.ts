@@ -6,7 +6,7 @@ import { scheduleParser } from './schedule.js';
 
 /**
  * Runs `job` at the times of a cron pattern, with an optional seconds field. Each scheduled time runs on one of the
- * instances that register `name`, and an interrupted run is taken over. Throws {@link InvalidArgumentError}.
+ * instances that register `name`, and an interrupted run is taken over. Throws `InvalidArgumentError`.
  */
 export type Cron = (
   name: string,

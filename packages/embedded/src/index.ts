@@ -5,7 +5,7 @@ export type { ClusterConnection, ConnectOptions } from './connect-cluster.js';
 export { joinCluster } from './join-cluster.js';
 export type { CloseOptions, Cluster, SharedCluster } from './join-cluster.js';
 export type { EmbeddedNode } from './member.js';
-export type { App, AppStateMachine } from './app/types.js';
+export type { AnyStateMachine, App, AppStateMachine, CommandOf } from './app/types.js';
 export type { ClientTokens } from './client-tokens.js';
 export type { JoinOptions } from './options.js';
 export type { Cron } from './cron.js';

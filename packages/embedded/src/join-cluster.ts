@@ -39,7 +39,7 @@ export interface Cluster {
   readonly whileLeader: (job: (context: JobContext) => unknown) => () => Promise<void>;
   /**
    * Resolves once this instance is a member and has caught up with a leader. Waits without a limit by default. Throws
-   * {@link TimeoutError}, which says what the instance is waiting for, {@link AbortedError} or {@link NodeStoppedError}.
+   * `TimeoutError`, which says what the instance is waiting for, `AbortedError` or {@link NodeStoppedError}.
    */
   readonly ready: (options?: CallOptions) => Promise<void>;
   /**
@@ -55,17 +55,24 @@ export interface Cluster {
 /** The result of `joinCluster` with `shared` or `thread`. The node may be running in another process or thread. */
 export type SharedCluster = Omit<Cluster, 'node'>;
 
+/** @inline */
 type WithoutNode = { readonly shared: true } | { readonly thread: true };
+/** @inline */
 interface WithNode {
   readonly shared?: false | undefined;
   readonly thread?: false | undefined;
 }
+/** @inline */
 type MaybeWithNode = { readonly shared: boolean | undefined } | { readonly thread: boolean | undefined };
-/** A URL says nothing about the machine's type, so pass that as the type argument. */
+/**
+ * A URL says nothing about the machine's type, so pass that as the type argument.
+ * @inline
+ */
 interface WithMachine<Machine> {
   readonly stateMachine: Machine | URL;
   readonly commandVersions?: CommandVersions<CommandOf<Machine>> | undefined;
 }
+/** @inline */
 interface WithApp<Machine> {
   readonly app: App<Machine>;
 }
@@ -77,7 +84,7 @@ const loadThread = () => import('./thread/thread-backend.js');
  * Starts this instance's node, with storage, TCP and the key-value store. Resolves without waiting for the other
  * instances: calls wait for a leader until they time out.
  *
- * Throws {@link InvalidArgumentError}, {@link StorageError}, {@link TransportError} or, if the node fails while it
+ * Throws {@link InvalidArgumentError}, `StorageError`, `TransportError` or, if the node fails while it
  * starts, {@link NodeStoppedError}, and leaves nothing running.
  */
 export function joinCluster<Machine extends AppStateMachine>(

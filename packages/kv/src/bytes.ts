@@ -6,7 +6,7 @@ export type Bytes = Uint8Array | string;
 
 const encoder = new TextEncoder();
 
-/** Throws {@link InvalidArgumentError} unless `value` is a string or holds nothing but bytes. */
+/** Throws `InvalidArgumentError` unless `value` is a string or holds nothing but bytes. */
 export function checkBytes(name: string, value: unknown): Bytes {
   // This runs for every key and value, so it is kept small enough to be inlined.
   return typeof value === 'string' || value instanceof Uint8Array ? value : convertBytes(name, value);

@@ -75,4 +75,4 @@ export type { KvLimitOptions, KvLimits } from './limits.js';
 
 // For running the state machine on a custom node.
 export { encodeCompareAndSet, encodeDelete, encodeSet } from './wire/command.js';
-export type { KvAnswer, KvQuery, KvResult } from './types.js';
+export type { KvAnswer, KvQuery, KvResult, StoredChange } from './types.js';

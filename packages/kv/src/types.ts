@@ -153,9 +153,7 @@ export interface KvChanges {
 /** The result of an applied command. */
 export type StoreResult =
   | EtcdResult
-  | ({ readonly type: 'set' } & SetResult)
-  | ({ readonly type: 'delete' } & DeleteResult)
-  | ({ readonly type: 'compareAndSet' } & CompareAndSetResult)
+  | KvResult
   /** Only a server adds `remainingMs` (see `counter-times.ts`). It is Infinity for a permanent key. */
   | ({ readonly type: 'transaction'; readonly remainingMs?: number } & TransactionResult)
   /** `id` is 0 if the lock was held and the request had `ifFree`. */
@@ -170,9 +168,7 @@ export type StoreResult =
       readonly type: 'rejected';
       readonly code: 'RAFT_LEASE_NOT_FOUND' | 'RAFT_INVALID_ARGUMENT';
       readonly message: string;
-    }
-  /** The entry is not a valid command. Nothing was changed. */
-  | { readonly type: 'malformed' };
+    };
 
 export type StoreQuery =
   | EtcdQuery
@@ -203,6 +199,51 @@ export type StoreQuery =
     }
   /** Lists the leases that got a lock or left its queue. `from` is 0, or the `next` of this node's previous answer. */
   | { readonly type: 'lockChanges'; readonly from: number }
+  | KvQuery;
+
+export interface HistoryBounds {
+  readonly type: 'historyBounds';
+  readonly latest: LogIndex;
+  /** The lowest revision at which an etcd watch can start. */
+  readonly oldest: LogIndex;
+  /** Details begin after this revision. */
+  readonly base: LogIndex;
+  /** The store is known to have had no keys at `base`. */
+  readonly isBaseEmpty: boolean;
+}
+
+export type StoreAnswer =
+  | HistoryBounds
+  | EtcdLargeRead
+  | EtcdResult
+  | ({ readonly type: 'getMany' } & GetManyResult)
+  | { readonly type: 'listLeases'; readonly leases: readonly LeaseInfo[]; readonly more: boolean }
+  | { readonly type: 'listLocks'; readonly locks: readonly StoredLock[]; readonly more: boolean }
+  | { readonly type: 'lease'; readonly lease: LeaseInfo | undefined }
+  | {
+      readonly type: 'leaseTime';
+      readonly lease: { ttlMs: number; remainingMs: number; keyCount: number; keys: Uint8Array[] } | undefined;
+    }
+  /** `remainingMs` is Infinity for a permanent key, and 0 for an absent one. */
+  | { readonly type: 'keyTime'; readonly remainingMs: number }
+  /** `delayMs` is undefined for a lease of an earlier history. `markerTtlMs` is the TTL of a marker to create, or 0. */
+  | { readonly type: 'lockDelay'; readonly delayMs: number | undefined; readonly markerTtlMs: number }
+  /** `leases` is undefined if the changes are no longer known, so any lease may be affected. */
+  | { readonly type: 'lockChanges'; readonly leases: readonly LogIndex[] | undefined; readonly next: number }
+  | KvAnswer;
+
+// Applications that call the node directly use the plain commands and queries below. The others are reachable only
+// through KvClient, so they stay out of these public unions, which applications may switch over exhaustively.
+
+/** The result of a command from `encodeSet`, `encodeDelete` or `encodeCompareAndSet`. */
+export type KvResult =
+  | ({ readonly type: 'set' } & SetResult)
+  | ({ readonly type: 'delete' } & DeleteResult)
+  | ({ readonly type: 'compareAndSet' } & CompareAndSetResult)
+  /** The entry is not a valid command. Nothing was changed. */
+  | { readonly type: 'malformed' };
+
+export type KvQuery =
   | {
       readonly type: 'get';
       readonly key: Uint8Array;
@@ -250,35 +291,7 @@ export type StoreQuery =
       readonly needsValue?: ((key: string) => boolean) | undefined;
     };
 
-export interface HistoryBounds {
-  readonly type: 'historyBounds';
-  readonly latest: LogIndex;
-  /** The lowest revision at which an etcd watch can start. */
-  readonly oldest: LogIndex;
-  /** Details begin after this revision. */
-  readonly base: LogIndex;
-  /** The store is known to have had no keys at `base`. */
-  readonly isBaseEmpty: boolean;
-}
-
-export type StoreAnswer =
-  | HistoryBounds
-  | EtcdLargeRead
-  | EtcdResult
-  | ({ readonly type: 'getMany' } & GetManyResult)
-  | { readonly type: 'listLeases'; readonly leases: readonly LeaseInfo[]; readonly more: boolean }
-  | { readonly type: 'listLocks'; readonly locks: readonly StoredLock[]; readonly more: boolean }
-  | { readonly type: 'lease'; readonly lease: LeaseInfo | undefined }
-  | {
-      readonly type: 'leaseTime';
-      readonly lease: { ttlMs: number; remainingMs: number; keyCount: number; keys: Uint8Array[] } | undefined;
-    }
-  /** `remainingMs` is Infinity for a permanent key, and 0 for an absent one. */
-  | { readonly type: 'keyTime'; readonly remainingMs: number }
-  /** `delayMs` is undefined for a lease of an earlier history. `markerTtlMs` is the TTL of a marker to create, or 0. */
-  | { readonly type: 'lockDelay'; readonly delayMs: number | undefined; readonly markerTtlMs: number }
-  /** `leases` is undefined if the changes are no longer known, so any lease may be affected. */
-  | { readonly type: 'lockChanges'; readonly leases: readonly LogIndex[] | undefined; readonly next: number }
+export type KvAnswer =
   | {
       readonly type: 'get';
       readonly found: KvValue | undefined;
@@ -295,13 +308,3 @@ export type StoreAnswer =
       /** No key was deleted after this revision. Without it, a watch cannot prove that it has missed nothing. */
       readonly latestDeletion?: LogIndex;
     };
-
-// Applications that call the node directly use the plain commands and queries below. The others are reachable only
-// through KvClient, so they stay out of these public unions, which applications may switch over exhaustively.
-
-/** The result of a command from `encodeSet`, `encodeDelete` or `encodeCompareAndSet`. */
-export type KvResult = Extract<StoreResult, { type: 'set' | 'delete' | 'compareAndSet' | 'malformed' }>;
-
-export type KvQuery = Extract<StoreQuery, { type: 'get' | 'list' | 'changes' }>;
-
-export type KvAnswer = Extract<StoreAnswer, { type: 'get' | 'list' | 'changes' | 'forgotten' }>;

@@ -23,6 +23,7 @@ const exclusiveOpen: Readonly<Partial<Record<NodeJS.Platform, number>>> = {
   win32: 0x10000000,
 };
 
+/** @inline */
 type Release = () => Promise<void>;
 
 /**

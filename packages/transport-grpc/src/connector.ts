@@ -16,7 +16,7 @@ export interface GrpcConnectorOptions extends NetworkConnectorOptions {
 /**
  * Opens channels to servers that use {@link grpcTransport}. A channel connects on its first request, and reconnects on
  * the next request after losing its connection. During the backoff after a failed attempt, requests reject immediately
- * with that attempt's error and `delivered: 'no'`. Throws {@link InvalidArgumentError}.
+ * with that attempt's error and `delivered: 'no'`. Throws `InvalidArgumentError`.
  */
 export function grpcConnector(options: GrpcConnectorOptions = {}): Connector {
   const { callPath = defaultCallPath } = options;

@@ -58,7 +58,7 @@ export interface GrpcTransport extends Transport {
  * Creates a transport that carries Raft messages and client requests over gRPC on a single port. A node opens two
  * streams, one for small messages and one for large ones, to each peer that a group refers to or that it must respond
  * to. Each stream has a dedicated connection. A node receives messages on the streams that the peer opened. The
- * transport also serves the standard health service. Throws {@link InvalidArgumentError}.
+ * transport also serves the standard health service. Throws `InvalidArgumentError`.
  */
 export function grpcTransport(options: GrpcTransportOptions): GrpcTransport {
   return new Grpc(options);

@@ -35,7 +35,7 @@ export type Block = (message: Message, group: GroupId) => boolean;
  */
 export interface MemoryNetwork {
   /**
-   * Creates a transport for a node. Its `start` throws {@link TransportError} `RAFT_ADDRESS_IN_USE` if another running
+   * Creates a transport for a node. Its `start` throws `TransportError` `RAFT_ADDRESS_IN_USE` if another running
    * transport has the same ID or address. Messages are routed by node ID, so `setPeers` has no effect.
    */
   transport(options: MemoryTransportOptions): Transport;
@@ -60,7 +60,7 @@ export interface MemoryNetwork {
    */
   heal(): void;
   heal(a: string, b: string): void;
-  /** Replaces the faults; `{}` or undefined removes them. Throws {@link InvalidArgumentError}. */
+  /** Replaces the faults; `{}` or undefined removes them. Throws `InvalidArgumentError`. */
   setFaults(faults: Faults | undefined): void;
   /** Drops every message for which `block` returns true on arrival. Returns a function that removes the block. */
   block(block: Block): () => void;

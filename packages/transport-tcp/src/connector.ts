@@ -13,7 +13,7 @@ export interface TcpConnectorOptions extends NetworkConnectorOptions {
 /**
  * Opens channels to servers that use {@link tcpTransport}. A channel connects on its first request, and reconnects on
  * the next request after losing its connection. During the backoff after a failed attempt, requests reject immediately
- * with that attempt's error and `delivered: 'no'`. Throws {@link InvalidArgumentError}.
+ * with that attempt's error and `delivered: 'no'`. Throws `InvalidArgumentError`.
  */
 export function tcpConnector(options: TcpConnectorOptions = {}): Connector {
   return networkConnector(options, {

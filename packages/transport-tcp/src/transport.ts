@@ -32,7 +32,7 @@ const spareConnections = 256;
  * Creates a transport that carries Raft messages and client requests as TCP frames on a single port. A node opens two
  * connections, one for small messages and one for large ones, to each peer that a group refers to or that it must
  * respond to. It sends messages only on the connections it opened, and receives them on those the peer opened. Throws
- * {@link InvalidArgumentError}.
+ * `InvalidArgumentError`.
  */
 export function tcpTransport(options: TcpTransportOptions): TcpTransport {
   return new Tcp(options);

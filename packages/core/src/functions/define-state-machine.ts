@@ -21,7 +21,9 @@ export type StateFunctions<State> = Readonly<Record<string, (state: State, ...ar
 export type ArgumentsOf<Function> = Function extends (state: never, ...args: infer Arguments) => unknown
   ? Arguments
   : never;
-type ResultOf<Function> = Function extends (...args: never) => infer Result ? Result : never;
+
+/** The return type of a command or query function. */
+export type ResultOf<Function> = Function extends (...args: never) => infer Result ? Result : never;
 
 /** A function call as a tuple: the function's name, followed by its arguments without the state. */
 export type FunctionCall<Functions> = {

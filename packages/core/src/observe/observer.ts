@@ -30,6 +30,7 @@ export interface ObserverOptions {
   readonly logger?: Logger | undefined;
 }
 
+/** @inline */
 type ObservedNode = Pick<RaftNode<never, unknown, never, unknown>, 'status' | 'on'>;
 
 interface Watch extends Pick<ObserverListeners, 'synced' | 'sent'> {

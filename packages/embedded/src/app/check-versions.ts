@@ -1,7 +1,7 @@
 import type { CommandVersions } from '@raft/core';
 import { checkInteger, checkObject, checkType, MAX_SECOND_VERSION } from '@raft/core/internal';
 
-/** Throws {@link InvalidArgumentError} unless the versions fit in the second half of a version pair. */
+/** Throws `InvalidArgumentError` unless the versions fit in the second half of a version pair. */
 export function checkCommandVersions(name: string, versions: CommandVersions<never> | undefined): void {
   if (versions === undefined) return;
   checkObject(name, versions);

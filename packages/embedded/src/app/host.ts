@@ -7,7 +7,7 @@ import { instanceOf } from './instance.js';
 import type { AppMachine } from './instance.js';
 import type { AppStateMachine } from './types.js';
 
-/** Adds the application's state machine to the store and its service. Throws {@link InvalidArgumentError}. */
+/** Adds the application's state machine to the store and its service. Throws `InvalidArgumentError`. */
 export function hostApp(
   store: KvStateMachine,
   option: AppStateMachine,

@@ -1,8 +1,9 @@
 import type { FunctionsStateMachine, StateMachine } from '@raft/core';
 import type { Client, FunctionsClient } from '@raft/service';
 
+/** The methods that `joinCluster` requires of a state machine. */
 // oxlint-disable-next-line typescript/no-explicit-any -- Commands are both arguments and results, so only `any` fits all.
-type AnyStateMachine = Pick<StateMachine<any, any, any, any>, 'apply' | 'query' | 'snapshot' | 'restore'>;
+export type AnyStateMachine = Pick<StateMachine<any, any, any, any>, 'apply' | 'query' | 'snapshot' | 'restore'>;
 
 /** A state machine, or a function that creates one, such as the result of `defineStateMachine`. */
 export type AppStateMachine = AnyStateMachine | (() => AnyStateMachine);
@@ -18,7 +19,10 @@ export type App<Machine> = Machine extends () => infer Instance
           apply(entries: readonly { command: infer Command; index: number; term: number }[]): infer Results;
           query(query: infer Query): infer Answer;
         }
-      ? Pick<Client<Command, ItemOf<Awaited<Results>>, Query, Awaited<Answer>>, 'propose' | 'read'>
+      ? Pick<
+          Client<Command, Awaited<Results> extends readonly (infer Result)[] ? Result : never, Query, Awaited<Answer>>,
+          'propose' | 'read'
+        >
       : never;
 
 /** The command type of `Machine`. */
@@ -27,5 +31,3 @@ export type CommandOf<Machine> = Machine extends () => infer Instance
   : Machine extends { apply(entries: readonly { command: infer Command; index: number; term: number }[]): unknown }
     ? Command
     : never;
-
-type ItemOf<List> = List extends readonly (infer Item)[] ? Item : never;

@@ -478,7 +478,7 @@ function compareAndSetResult(answer: Answer): CompareAndSetResult {
 
 const maxPageItems = 1000;
 
-/** Throws {@link InvalidArgumentError}. */
+/** Throws `InvalidArgumentError`. */
 function checkLimit(limit: number): void {
   if ((Number.isSafeInteger(limit) && limit >= 0) || limit === Number.POSITIVE_INFINITY) return;
   throw wrongNumber('limit', 'a non-negative integer', limit);

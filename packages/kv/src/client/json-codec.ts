@@ -2,6 +2,7 @@ import type { LogIndex } from '@raft/core';
 import { wrongType } from '@raft/core/internal';
 import { InvalidValueError, type SchemaIssue } from '../errors.js';
 
+/** @inline */
 type Validation<Value> =
   | { readonly value: Value; readonly issues?: undefined }
   | { readonly issues: readonly SchemaIssue[] };

@@ -20,7 +20,7 @@ const nextRevision = { type: 'changes', from: 0 } as const;
 
 /**
  * The routes of a key-value server, and their context. `batch` is separate because it has no unary method. Throws
- * {@link InvalidArgumentError} for invalid options.
+ * `InvalidArgumentError` for invalid options.
  */
 export function kvRoutes(
   node: StoreNode,

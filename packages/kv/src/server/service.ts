@@ -8,7 +8,7 @@ import { kvRoutes } from './routes.js';
 
 /**
  * Serves the key-value store, sessions and administration to remote clients. Pass it as `service` to `startNode`, or
- * its result as `onCall` to a transport. Throws {@link InvalidArgumentError} for invalid options.
+ * its result as `onCall` to a transport. Throws `InvalidArgumentError` for invalid options.
  */
 export function kvService(node: KvNode, options: KvServiceOptions = {}): CallHandler {
   return extendedKvService(node, options);

@@ -8,7 +8,7 @@ import type { KvServiceOptions } from './options.js';
 import { kvRoutes } from './routes.js';
 
 /**
- * Takes a serialized request and resolves with the serialized response. Rejects with a {@link RaftError}; any other
+ * Takes a serialized request and resolves with the serialized response. Rejects with a `RaftError`; any other
  * error is an internal error. `signal` aborts when the client stops waiting, and `caller` identifies the client.
  */
 export type UnaryMethod = (payload: Uint8Array, signal?: AbortSignal, caller?: Caller) => Promise<Uint8Array>;

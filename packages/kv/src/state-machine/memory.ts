@@ -16,7 +16,10 @@ export interface KvMemoryOptions {
   readonly logger?: Logger | undefined;
 }
 
-/** Details of the size that a state machine reports. */
+/**
+ * Details of the size that a state machine reports.
+ * @inline
+ */
 interface HeldParts {
   /** The part of the size that is in JavaScript objects, which must also fit in V8's heap. */
   readonly objectBytes?: number | undefined;

@@ -190,7 +190,7 @@ function writeLifetime(out: BlockWriter, { records, tickIndex }: ExpirationsView
 
 /**
  * Reads a snapshot of any format. After each block, calls `progress` and yields to the event loop. Throws
- * {@link StorageError} `RAFT_STORAGE_CORRUPT` if the stream is truncated, corrupt, has trailing data, or has an unknown
+ * `StorageError` `RAFT_STORAGE_CORRUPT` if the stream is truncated, corrupt, has trailing data, or has an unknown
  * format.
  */
 export async function readSnapshot(

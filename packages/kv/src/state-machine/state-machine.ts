@@ -129,7 +129,7 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
   /**
    * Replaces the state and the history. Before command version 2, snapshots have no history, so watches see only later
    * changes. If the stream is truncated or
-   * corrupt, throws {@link StorageError} `RAFT_STORAGE_CORRUPT` and leaves the store empty.
+   * corrupt, throws `StorageError` `RAFT_STORAGE_CORRUPT` and leaves the store empty.
    */
   async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
     // Release the old state first, since two may not fit in memory. The node does not read until the restore succeeds.

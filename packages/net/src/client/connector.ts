@@ -35,7 +35,7 @@ export function memberOptions(
   return { clusterId, member: { nodeId, clusterToken }, ...(tls && { tls }) };
 }
 
-/** Throws {@link InvalidArgumentError} for malformed certificates, keys and tokens. */
+/** Throws `InvalidArgumentError` for malformed certificates, keys and tokens. */
 export function networkConnector(
   options: NetworkConnectorOptions,
   framing: Pick<ChannelContext, 'limits' | 'connect' | 'headerBytes' | 'splitsBursts'>,

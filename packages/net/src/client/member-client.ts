@@ -18,7 +18,7 @@ export interface ClientIdentity {
   readonly member?: ConnectorMember | undefined;
 }
 
-/** Returns a function that creates the Hello for each connection. Throws {@link InvalidArgumentError}. */
+/** Returns a function that creates the Hello for each connection. Throws `InvalidArgumentError`. */
 export function clientHellos({ clusterId, targetId, member }: ClientIdentity): (token: string | undefined) => Hello {
   const secret = member?.clusterToken && new ClusterSecret(member.clusterToken);
   return (token) => {

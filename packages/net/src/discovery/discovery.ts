@@ -19,7 +19,7 @@ export interface DiscoveryOptions {
 
 /**
  * Returns a function that looks up the current addresses, sorted and without duplicates. It rejects if the source fails
- * or none of its hosts resolves. Throws {@link InvalidArgumentError} for an invalid source.
+ * or none of its hosts resolves. Throws `InvalidArgumentError` for an invalid source.
  */
 export function createDiscovery(source: Discover, options: DiscoveryOptions = {}): () => Promise<Address[]> {
   const fixed = parseDiscover(source);

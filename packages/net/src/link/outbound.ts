@@ -14,7 +14,7 @@ export interface Dialer {
   readonly limits: Limits;
   readonly clock: Clock;
   readonly tls: TlsIdentity | undefined;
-  /** Starts one connection attempt. Throws {@link InvalidArgumentError} for a malformed address. */
+  /** Starts one connection attempt. Throws `InvalidArgumentError` for a malformed address. */
   readonly connect: (options: DialOptions) => Outbound;
 }
 

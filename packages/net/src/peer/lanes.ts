@@ -3,7 +3,7 @@ import type { Hello } from '@raft/proto';
 import type { EnvelopeQueue, EnvelopeSource } from './envelope-queue.js';
 import type { LinkEnd, PeerDial, PeerLink, PeerWriter } from './peer.js';
 
-/** Opens one connection to a peer. Throws {@link InvalidArgumentError} for a malformed address. */
+/** Opens one connection to a peer. Throws `InvalidArgumentError` for a malformed address. */
 export type LaneDial = (address: Address, hello: Hello, events: LaneEvents) => PeerLink;
 
 export interface LaneEvents {

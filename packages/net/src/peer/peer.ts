@@ -47,7 +47,7 @@ export interface PeerLinkEvents {
   closed(end: LinkEnd): void;
 }
 
-/** Connects to a peer and sends the queued messages. Throws {@link InvalidArgumentError} for a malformed address. */
+/** Connects to a peer and sends the queued messages. Throws `InvalidArgumentError` for a malformed address. */
 export type PeerDial = (address: Address, hello: Hello, queue: EnvelopeQueue, events: PeerLinkEvents) => PeerLink;
 
 export interface PeerContext extends EnvelopeQueueContext {
@@ -116,7 +116,7 @@ export class Peer {
   /** Number of consecutive short-lived connections. */
   #shortLived = 0;
 
-  /** Throws {@link InvalidArgumentError} for a malformed address. */
+  /** Throws `InvalidArgumentError` for a malformed address. */
   constructor(id: NodeId, address: Address, context: PeerContext, isAbsent: () => boolean = () => false) {
     this.id = id;
     this.#isAbsent = isAbsent;

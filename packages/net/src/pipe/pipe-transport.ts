@@ -17,7 +17,7 @@ export interface PipeTransportOptions extends NetworkTransportOptions {
 
 /**
  * Creates a transport on top of a network that carries whole messages. It adds the handshake, bounded queues, a lower
- * priority for snapshot chunks, reconnection and pings. It serves no clients. Throws {@link InvalidArgumentError}.
+ * priority for snapshot chunks, reconnection and pings. It serves no clients. Throws `InvalidArgumentError`.
  */
 export function pipeTransport(options: PipeTransportOptions, network: PipeNetwork): Transport {
   return new PipeTransport(options, network);

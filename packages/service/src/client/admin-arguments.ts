@@ -9,7 +9,7 @@ import {
   wrongNumber,
 } from '@raft/core/internal';
 
-/** Accepts a Set in place of a list of ids. Throws {@link InvalidArgumentError}. */
+/** Accepts a Set in place of a list of ids. Throws `InvalidArgumentError`. */
 export function normalizeChange(given: MembershipChange, logger: Logger): MembershipChange {
   checkObject('change', given);
   const list = <Ids>(ids: Ids): Ids => (ids instanceof Set ? ([...ids] as Ids) : (ids ?? (undefined as Ids)));
@@ -19,7 +19,7 @@ export function normalizeChange(given: MembershipChange, logger: Logger): Member
   return change;
 }
 
-/** Checks names and types, and omits null settings. The server checks the ranges. Throws {@link InvalidArgumentError}. */
+/** Checks names and types, and omits null settings. The server checks the ranges. Throws `InvalidArgumentError`. */
 export function normalizeSettings(changes: Partial<NodeSettings>): Partial<NodeSettings> {
   checkObject('changes', changes);
   const settings: Record<string, unknown> = {};

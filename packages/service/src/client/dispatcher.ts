@@ -27,7 +27,7 @@ export class Dispatcher<Own extends Answer> {
   readonly #historyStage: HistoryStage;
   readonly #connection: ConnectionStage;
 
-  /** Connects lazily on the first call. Throws {@link InvalidArgumentError} for invalid options. */
+  /** Connects lazily on the first call. Throws `InvalidArgumentError` for invalid options. */
   constructor(given: ClientOptions, protocol: Protocol<Own>) {
     const options = (this.options = resolveClientOptions(given));
     const servers = (this.servers = new Servers(given.peers, given.connector, given.token));
@@ -68,7 +68,7 @@ export class Dispatcher<Own extends Answer> {
     this.#connection = connection;
   }
 
-  /** Resolves with the response, or rejects with one of the {@link RaftError}s listed on {@link ClusterClient}. */
+  /** Resolves with the response, or rejects with one of the `RaftError`s listed on {@link ClusterClient}. */
   call<Type extends Own['type'] | ClusterResponse['type']>(
     request: PreparedRequest<Type>,
     options: CallOptions,

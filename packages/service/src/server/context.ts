@@ -52,7 +52,7 @@ export class ServiceContext {
   readonly #application: Application;
   readonly #defaultTimeoutMs: number;
 
-  /** Throws {@link InvalidArgumentError} for invalid options. */
+  /** Throws `InvalidArgumentError` for invalid options. */
   constructor(node: ClusterNode, options: ServiceOptions, application: Application) {
     checkType('node.status', (node as Partial<ClusterNode> | undefined)?.status, 'function');
     checkServiceOptions(options);

@@ -18,7 +18,7 @@ export type ServedNode = ClusterNode &
 
 /**
  * Serves a node's state machine, sessions and administration to remote clients. Pass it as `service` to `startNode`, or
- * its result as `onCall` to a transport. Throws {@link InvalidArgumentError} for invalid options.
+ * its result as `onCall` to a transport. Throws `InvalidArgumentError` for invalid options.
  */
 export function nodeService(node: ServedNode, options: ServiceOptions = {}): CallHandler {
   const context = new ServiceContext(node, options, { barrier: (readOptions) => node.barrier(readOptions) });

@@ -1,10 +1,8 @@
 import type { RaftNode } from '@raft/core';
 
-type Node = RaftNode<never, unknown, never, unknown>;
-
 /** The part of a node that is independent of its state machine. Requests for a missing optional method fail. */
 export type ClusterNode = Pick<
-  Node,
+  RaftNode<never, unknown, never, unknown>,
   | 'status'
   | 'on'
   | 'snapshot'
@@ -15,4 +13,4 @@ export type ClusterNode = Pick<
   | 'previewMembership'
   | 'transferLeadership'
 > &
-  Partial<Pick<Node, 'configure' | 'check'>>;
+  Partial<Pick<RaftNode<never, unknown, never, unknown>, 'configure' | 'check'>>;

@@ -105,14 +105,14 @@ export class LogWriter {
     return this.#enqueue(batch, undefined);
   }
 
-  /** Removes entries up to `through`. Rejects with {@link InvalidArgumentError} if the log ends before that index. */
+  /** Removes entries up to `through`. Rejects with `InvalidArgumentError` if the log ends before that index. */
   async compact(through: LogIndex): Promise<void> {
     if (through < this.#queued.firstIndex) return;
     const term = through <= this.#queued.lastIndex ? this.#queued.termOf(through) : 0;
     await this.#enqueue({ entries: [] }, { index: through, term });
   }
 
-  /** Rejects with {@link InvalidArgumentError} and writes nothing if the batch is inconsistent with the log. */
+  /** Rejects with `InvalidArgumentError` and writes nothing if the batch is inconsistent with the log. */
   #enqueue(batch: LogBatch, compactTo: TermRun | undefined): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#options.failure.check();

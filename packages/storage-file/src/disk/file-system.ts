@@ -22,7 +22,7 @@ export interface FileSystem {
   syncDirectory(path: string, lane?: Lane): Promise<void>;
   /**
    * Locks a directory until the returned function is called or the process exits for any reason. Calls `warn` if the
-   * lock cannot exclude all other processes. Throws {@link StorageError} `RAFT_STORAGE_IN_USE` if another storage
+   * lock cannot exclude all other processes. Throws `StorageError` `RAFT_STORAGE_IN_USE` if another storage
    * instance, in any process, holds the lock.
    */
   lock(directory: string, warn: (message: string, error?: Error) => void): Promise<() => Promise<void>>;
@@ -54,7 +54,7 @@ export interface File {
   sync(lane?: Lane): Promise<void>;
   /** Resolves with the size in bytes. */
   size(): Promise<number>;
-  /** Waits for calls in progress. Later calls reject with {@link StorageError} `RAFT_STORAGE_CLOSED`. */
+  /** Waits for calls in progress. Later calls reject with `StorageError` `RAFT_STORAGE_CLOSED`. */
   close(): Promise<void>;
 }
 

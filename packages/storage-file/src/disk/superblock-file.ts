@@ -119,7 +119,7 @@ export async function reopenSuperblock(
 }
 
 /**
- * Opens the superblock. Throws {@link StorageError} `RAFT_STORAGE_IDENTITY` if the directory belongs to another node,
+ * Opens the superblock. Throws `StorageError` `RAFT_STORAGE_IDENTITY` if the directory belongs to another node,
  * or `RAFT_STORAGE_CORRUPT` if the superblock is corrupt.
  */
 export async function openSuperblock(
@@ -141,7 +141,7 @@ export async function openSuperblock(
   });
 }
 
-/** Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` when neither slot is valid. */
+/** Throws `StorageError` `RAFT_STORAGE_CORRUPT` when neither slot is valid. */
 export async function readSuperblock(file: File, path: string): Promise<SuperblockContent> {
   const bytes = Buffer.alloc(SUPERBLOCK_BYTES);
   await file.read(bytes, 0);

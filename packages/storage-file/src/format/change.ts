@@ -44,7 +44,7 @@ export function encodeChangeFile({ what, files }: DirectoryChange): Buffer {
 }
 
 /**
- * Returns undefined if the change is complete. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` for a corrupt file.
+ * Returns undefined if the change is complete. Throws `StorageError` `RAFT_STORAGE_CORRUPT` for a corrupt file.
  */
 export function decodeChangeFile(file: Buffer, path: string): DirectoryChange | undefined {
   const isComplete = file[0] === 0;

@@ -52,7 +52,7 @@ export interface SuperblockContent {
   readonly repairs: readonly string[];
 }
 
-/** Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` when neither slot is valid. */
+/** Throws `StorageError` `RAFT_STORAGE_CORRUPT` when neither slot is valid. */
 export function decodeSuperblockFile(file: Buffer, path: string): SuperblockContent {
   const newest = readNewestSlot(file, (bytes, position) => decodeSlot(bytes, position, path));
   if (!newest) throw new FileCorruptionError({ path, offset: 0 }, 'neither superblock slot is valid');

@@ -21,7 +21,7 @@ export interface ChangeTask {
 
 /**
  * Runs `work` on a staged file system and applies its changes to the directory atomically (see finish-change.ts).
- * Throws {@link InvalidArgumentError} if `copyTo` exists.
+ * Throws `InvalidArgumentError` if `copyTo` exists.
  */
 export async function changeDirectory(
   fileSystem: FileSystem,

@@ -26,6 +26,7 @@ import { verify } from './verify.js';
 
 const readBytes = 1024 * 1024;
 
+/** @inline */
 export interface InspectOptions {
   readonly directory: string;
   /** A file system for fault injection in tests. Defaults to the real file system. */
@@ -34,7 +35,7 @@ export interface InspectOptions {
 
 /**
  * Opens a stopped node's data directory for offline tools and completes any interrupted repair or recovery. Throws
- * {@link StorageError} `RAFT_STORAGE_IN_USE` if the directory is locked, or `RAFT_STORAGE_IO` if it does not contain
+ * `StorageError` `RAFT_STORAGE_IN_USE` if the directory is locked, or `RAFT_STORAGE_IO` if it does not contain
  * file storage.
  */
 export async function inspectFileStorage(options: InspectOptions): Promise<StorageInspector> {

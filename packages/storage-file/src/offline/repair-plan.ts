@@ -25,7 +25,7 @@ export interface PlannedRepair {
 }
 
 /**
- * Plans the repair of a directory whose superblock was read or rebuilt. Throws {@link StorageError}
+ * Plans the repair of a directory whose superblock was read or rebuilt. Throws `StorageError`
  * `RAFT_STORAGE_CORRUPT` if the directory cannot be repaired.
  */
 export async function planRepair(

@@ -19,7 +19,7 @@ import { writeLog } from './write-log.js';
 
 const zeros: Buffer = Buffer.alloc(1024 * 1024);
 
-/** See `StorageInspector.repair`. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` for unrepairable corruption. */
+/** See `StorageInspector.repair`. Throws `StorageError` `RAFT_STORAGE_CORRUPT` for unrepairable corruption. */
 export async function repair(
   fileSystem: FileSystem,
   directory: string,

@@ -7,7 +7,7 @@ import { openSnapshotFile } from './snapshot-reader.js';
 
 /**
  * Checks the newest snapshot file against the latest durable snapshot recorded in the superblock. `id` is 0 if there is
- * no file. `last` is the last entry that the file covers, if known. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT`
+ * no file. `last` is the last entry that the file covers, if known. Throws `StorageError` `RAFT_STORAGE_CORRUPT`
  * if the snapshot is missing or the file contains a different snapshot.
  */
 export function checkLatestSnapshot(
@@ -36,7 +36,7 @@ export interface LatestSnapshot {
 
 /**
  * Finds the latest snapshot at startup and removes older ones left by a crash. The data is verified later, when it is
- * read. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` if the snapshot is missing or its metadata is corrupt.
+ * read. Throws `StorageError` `RAFT_STORAGE_CORRUPT` if the snapshot is missing or its metadata is corrupt.
  */
 export async function findLatestSnapshot(
   fileSystem: FileSystem,

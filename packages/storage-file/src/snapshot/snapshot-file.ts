@@ -35,7 +35,7 @@ export interface SnapshotFile {
   readonly endCorruption: FileCorruptionError | undefined;
 }
 
-/** Reads header and end. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` when neither is valid. */
+/** Reads header and end. Throws `StorageError` `RAFT_STORAGE_CORRUPT` when neither is valid. */
 export async function readSnapshotFile(file: File, path: string, frameKey: string): Promise<SnapshotFile> {
   const fileBytes = await file.size();
   const head = await read(file, 0, Math.min(fileBytes, largestHeaderBytes));

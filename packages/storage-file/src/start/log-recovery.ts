@@ -29,7 +29,7 @@ export interface RecoveredLog {
 
 /**
  * Reads the whole log, truncates a torn write at its end, and makes the rest durable. Resolves with undefined if no log
- * was ever written. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` on corruption.
+ * was ever written. Throws `StorageError` `RAFT_STORAGE_CORRUPT` on corruption.
  */
 export async function recoverLog(options: RecoveryOptions): Promise<RecoveredLog | undefined> {
   const { directory, segmentBytes } = options;

@@ -17,7 +17,7 @@ export interface OpenedDirectory {
 
 /**
  * Runs the first phase of startup: completes an interrupted repair, reads or creates the superblock, and removes
- * temporary files. The caller must hold the lock. Throws {@link StorageError} `RAFT_STORAGE_IDENTITY` or
+ * temporary files. The caller must hold the lock. Throws `StorageError` `RAFT_STORAGE_IDENTITY` or
  * `RAFT_STORAGE_CORRUPT`.
  */
 export async function openDirectory(

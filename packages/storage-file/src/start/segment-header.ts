@@ -61,7 +61,7 @@ interface Place {
 
 /**
  * Examines a final segment that has no valid header. Returns normally if a crash tore the segment's first write, which
- * is harmless. Otherwise throws {@link StorageError} `RAFT_STORAGE_CORRUPT`.
+ * is harmless. Otherwise throws `StorageError` `RAFT_STORAGE_CORRUPT`.
  */
 export async function checkFirstWriteTorn(window: FileWindow, place: Place): Promise<void> {
   const { path, segment, salt, nextIndex } = place;

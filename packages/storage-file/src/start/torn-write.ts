@@ -36,7 +36,7 @@ export interface Tail extends ScanEnd {
 
 /**
  * Examines the data after the last valid frame. Resolves with the size of the torn write in bytes, which the caller
- * overwrites with zeros, or 0 if there is none. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` on corruption.
+ * overwrites with zeros, or 0 if there is none. Throws `StorageError` `RAFT_STORAGE_CORRUPT` on corruption.
  * `isSurelyTorn` means that the caller has already found a gap at `tail.brokenAt`.
  */
 export async function inspectTail(window: FileWindow, tail: Tail, isSurelyTorn = false): Promise<number> {

@@ -1,7 +1,10 @@
 import type { Operation } from './history.js';
 import { isUnknown } from './history.js';
 
-/** The value of a key; null: the key is absent. */
+/**
+ * The value of a key; null: the key is absent.
+ * @inline
+ */
 export type Value = string | null;
 
 /**

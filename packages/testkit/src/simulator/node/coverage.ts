@@ -123,6 +123,7 @@ const situations = [
   'convergences',
 ] as const;
 
+/** @useDeclaredType */
 export type Situation = SharedSituation | (typeof situations)[number] | (typeof coordinationSituations)[number];
 
 /** Situations that only the key-value store can produce. */
