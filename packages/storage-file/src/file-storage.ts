@@ -47,8 +47,8 @@ export interface FileStorageOptions {
 
 /**
  * Creates a storage backend that keeps the log in segment files and the latest snapshot in a separate file. Batches
- * that arrive while a write is in flight are written together with one fsync (group commit). Throws {@link
- * InvalidArgumentError} for invalid options.
+ * that arrive while a write is in flight are written together with one fsync (group commit). Throws
+ * `InvalidArgumentError` for invalid options.
  */
 export function fileStorage(options: FileStorageOptions): Storage {
   warnOfMisspeltOptions(options, { directory: true, segmentBytes: true, logger: true, fileSystem: true });
