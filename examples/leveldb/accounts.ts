@@ -2,6 +2,7 @@ import type { Applied, Codec, StateMachine } from '@raft/core';
 import { ClassicLevel } from 'classic-level';
 
 type Command = { account: string; amount: number };
+type Head = { copy: number; index: number };
 
 const json = <T>(): Codec<T> => ({
   encode: (value) => new TextEncoder().encode(JSON.stringify(value)),
@@ -12,16 +13,16 @@ const keysOf = (copy: number) => ({ gte: `${copy}/`, lt: `${copy}0` });
 export class Accounts implements StateMachine<Command, number, string, number> {
   readonly codec = json<Command>();
   readonly resultCodec = json<number>();
-  readonly #db: ClassicLevel<string, any>;
+  readonly #db: ClassicLevel<string, unknown>;
   /** The active copy and its applied index, in one record so that they change atomically. */
-  #head = { copy: 0, index: 0 };
+  #head: Head = { copy: 0, index: 0 };
 
   constructor(directory: string) {
     this.#db = new ClassicLevel(directory, { valueEncoding: 'json' });
   }
 
   async appliedIndex(): Promise<number> {
-    this.#head = (await this.#db.get('head')) ?? this.#head;
+    this.#head = ((await this.#db.get('head')) as Head | undefined) ?? this.#head;
     return this.#head.index;
   }
 
@@ -41,7 +42,7 @@ export class Accounts implements StateMachine<Command, number, string, number> {
   }
 
   async query(account: string): Promise<number> {
-    return (await this.#db.get(`${this.#head.copy}/${account}`)) ?? 0;
+    return ((await this.#db.get(`${this.#head.copy}/${account}`)) as number | undefined) ?? 0;
   }
 
   async *snapshot(): AsyncGenerator<Uint8Array> {
