@@ -59,6 +59,8 @@ export class Snapshots {
   readonly #receiver: SnapshotReceiver;
   #latest: SnapshotMeta | undefined;
   #restoring: Promise<void> | undefined;
+  /** Cleared one step before `#restoring`, as soon as the state is consistent again. */
+  #isInconsistent = false;
   #founding: Promise<boolean> | undefined;
   #onApplied: (() => void) | undefined;
   #endRestoring: () => void = () => {};
@@ -80,7 +82,7 @@ export class Snapshots {
         broken,
         reserve: () => this.#writing.lock(),
         betweenBatches: (task) => host.applier.betweenBatches(task),
-        appliedIndex: () => (this.#restoring === undefined ? host.applier.appliedIndex : 0),
+        appliedIndex: () => (this.#isInconsistent ? 0 : host.applier.appliedIndex),
         staggerFraction: (from) => this.#staggerFraction(from),
         begin: () => this.#begin(),
         createSnapshot: (meta) => storage.createSnapshot(meta),
@@ -263,6 +265,8 @@ export class Snapshots {
       if (raft.isSwitchingCluster) await this.#applyWholeLog();
       else if (this.#latest !== undefined || raft.lastIndex > 0) return false;
       if (this.#isStopped) return false;
+      // `recovered` changes the state, which from here on belongs to the new cluster.
+      this.#hideMachine();
       // A JavaScript state machine may return a promise.
       await Promise.resolve(machine.recovered?.(meta.index, context));
       // Drop all sessions. Their clients may have seen results that were lost, so a retry is not a first attempt.
@@ -321,7 +325,12 @@ export class Snapshots {
       enqueue((now) => {
         raft.snapshotInstalled(meta, now);
         applier.resume(meta.index);
-        if (isNewer) skippedTo(meta.index);
+        if (isNewer) {
+          // Queries wait until here, so that none sees the new state with the old configuration and cluster UUID.
+          this.#restoring = undefined;
+          this.#endRestoring();
+          skippedTo(meta.index);
+        }
         emit('snapshot', { index: meta.index, term: meta.term, source: 'installed' });
       });
       return true;
@@ -351,13 +360,13 @@ export class Snapshots {
   async #restore(): Promise<void> {
     this.#hideMachine();
     await restoreSnapshot(this.#host.storage, this.#host);
-    this.#restoring = undefined;
-    this.#endRestoring();
+    this.#isInconsistent = false;
   }
 
   /** Blocks applies and queries until a snapshot is restored, because the state may be inconsistent until then. */
   #hideMachine(): void {
     void this.#host.applier.pause();
+    this.#isInconsistent = true;
     this.#restoring ??= new Promise((resolve) => (this.#endRestoring = resolve));
   }
 }

@@ -2,6 +2,7 @@ import { memoryStorage } from '@raft/storage-memory';
 import { afterEach, expect, test } from 'vitest';
 import { EntryType, StorageError } from '../../../src/index.js';
 import type { Storage } from '../../../src/index.js';
+import { membershipControlOf } from '../../../src/internal.js';
 import { frameSnapshot } from '../../../src/node/snapshots/framing.js';
 import { testCluster } from '../support/cluster.js';
 import type { Member, Options, TestCluster } from '../support/cluster.js';
@@ -195,6 +196,52 @@ test('a read on a follower waits while its state machine is restored', async () 
   open();
   await cluster.clock.settle();
   expect(read.value?.length).toBeGreaterThan(10);
+});
+
+test('a query never sees the state of a snapshot that the status does not include yet', async () => {
+  await lagging();
+  const follower = cluster.member('3');
+  const { machine, node } = follower;
+  const [restore, query] = [machine.restore.bind(machine), machine.query.bind(machine)];
+  const reads: Promise<unknown>[] = [];
+  machine.restore = (chunks) => {
+    reads.push(node.read('all', { level: 'local' }));
+    return restore(chunks);
+  };
+  const seen: unknown[] = [];
+  machine.query = (asked) => {
+    const { appliedIndex, commitIndex } = node.status();
+    seen.push({ appliedIndex, isCommitted: commitIndex >= 20 });
+    return query(asked);
+  };
+  cluster.network.heal();
+  await cluster.clock.advance(1000);
+  await Promise.all(reads);
+  expect(seen).toEqual([{ appliedIndex: 20, isCommitted: true }]);
+});
+
+test('a query never sees the state that a node carries over to a new cluster before the node is in it', async () => {
+  cluster = testCluster({ options, storage: () => tappedStorage(undefined, { hasIdentity: true }) });
+  await propose(await cluster.elect(), ['a']);
+  await cluster.clock.advance(100);
+  cluster.network.isolate('3');
+  const { machine, node } = cluster.member('3');
+  const query = machine.query.bind(machine);
+  const reads: Promise<unknown>[] = [];
+  Object.assign(machine, { recovered: () => void reads.push(node.read('all', { level: 'local' })) });
+  const seen: unknown[] = [];
+  machine.query = (asked) => {
+    seen.push(node.status().clusterUuid);
+    return query(asked);
+  };
+  const control = membershipControlOf(node)!;
+  control.expectCluster('new');
+  await cluster.clock.advance(100);
+  const configuration = { ...control.raft.configuration, voters: ['3'], clusterUuid: 'new' };
+  void control.found(1000, configuration, { hasPredecessor: true });
+  await cluster.clock.advance(100);
+  await Promise.all(reads);
+  expect(seen).toEqual(['new']);
 });
 
 test('a local snapshot in progress is replaced by one from the leader, which its callers get', async () => {
