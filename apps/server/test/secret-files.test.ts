@@ -43,7 +43,7 @@ describe('the cluster token', () => {
     ['CR line endings', `${secret}\r# old:\rother\r`, [secret, 'other'], undefined],
     ['a # inside it', 'one # two\n', ['one # two'], undefined],
     ['a leading #', `#${secret}\n# a comment\n`, [`#${secret}`], undefined],
-    ['a comment before it', `# keep it secret\n${secret}\n`, [secret], /starts with a comment.*upgrading\.md/],
+    ['a comment before it', `# keep it secret\n${secret}\n`, [secret], /starts with a comment.*upgrading-previews\.md/],
     ['a one-word comment', `${secret}\n#todo\n`, [secret], /comment in line 2/],
     ['an escaped #', `${secret}\n\\#${secret}\n`, [secret, `#${secret}`], undefined],
   ])('is read from a file with %s', async (_, text, tokens, warning) => {
