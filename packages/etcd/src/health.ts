@@ -53,7 +53,7 @@ export class Health {
     };
   }
 
-  /** Returns undefined unless `url` is that of a health check. */
+  /** Returns undefined unless `url` is a health check's URL. */
   respond(url: string): Promise<HealthResponse> | undefined {
     const match = /^\/(health|readyz|livez)(?:\/(\w+))?(?:\?(.*))?$/.exec(url);
     if (match === null) return undefined;

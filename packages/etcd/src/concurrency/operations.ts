@@ -1,4 +1,4 @@
-// The parts of the transactions behind locks and elections. The key layout is that of etcd's Go client: a contender's
+// The parts of the transactions behind locks and elections. The key layout matches etcd's Go client: a contender's
 // key is NAME/LEASE, with the lease ID in hexadecimal, and the key that was created first holds the lock.
 import { CompareTarget, type EtcdResponse, SortOrder, SortTarget } from '@raft/kv/internal';
 import {

@@ -1,4 +1,4 @@
-// Encodes a large message in steps, between which the event loop can run. The output is that of the one-step encoders.
+// Encodes a large message in steps, between which the event loop can run. The output matches the one-step encoders.
 import { varintBytes, WireType, writeVarint } from '@raft/proto/wire';
 import { toJson } from './json.js';
 import { type Field, type Fields, isOmitted, type MessageType } from './message.js';

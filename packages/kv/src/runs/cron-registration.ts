@@ -45,7 +45,7 @@ export class Registration implements Due {
   readonly settings: CronSettings;
   /** Outlives a lost lock, so that this instance never takes over an attempt that it has finished. */
   readonly unrecorded: Set<Ending> = new Set();
-  /** The revision at which this instance last read or wrote the record. Earlier changes are old news. */
+  /** The revision at which this instance last read or wrote the record. Earlier changes are ignored. */
   revision: LogIndex = 0;
   /** The revision of this instance's latest write, as long as nobody else has written since. Otherwise 0. */
   savedRevision: LogIndex = 0;

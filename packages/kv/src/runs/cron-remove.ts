@@ -3,7 +3,7 @@ import type { Bytes } from '../bytes.js';
 import type { KvClient } from '../client/client.js';
 import { decodeCronRecord, encodeRecord, removedTtlMs } from './records.js';
 
-/** A job writes its record twice per run, so only a job that runs without pause can win many times in a row. */
+/** A job writes its record twice per run, so only a job that runs without pause can cause this many conflicts. */
 const maxAttempts = 20;
 
 /**

@@ -32,7 +32,7 @@ export class WriteBatcher {
   }
 
   /**
-   * Resolves with the revision of the write. If it had no company, or the transaction failed, resolves with undefined:
+   * Resolves with the revision of the write. If it was the only one, or the batch failed, resolves with undefined:
    * the caller then sends the write alone, which reveals its own outcome or error.
    */
   tryWrite(write: GuardedWrite): Promise<LogIndex | undefined> {

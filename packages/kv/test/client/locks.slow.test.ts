@@ -278,7 +278,7 @@ describe('once', () => {
     expect((await call(() => {})).ran).toBe(mode === 'retry');
     expect(await call(() => {})).toEqual({ ran: false });
     const { items } = await cluster.run(client.listPage('__once/'));
-    // The second record is that of the failure, which was retried.
+    // The second record describes the failed attempt, which was retried.
     expect(items.map(({ ephemeral }) => ephemeral)).toEqual(mode === 'retry' ? [undefined, true] : [undefined]);
   });
 

@@ -38,7 +38,7 @@ describe('formation', () => {
     }),
   );
 
-  it('delays the locks of founders and early members, but not those of later members', () =>
+  it('delays locks on founders and early members, but not on later members', () =>
     simulate(1, async (world) => {
       const founders = world.startMany(3);
       await world.ready(founders);
