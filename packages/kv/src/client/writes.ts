@@ -51,8 +51,8 @@ export interface IncrementResult {
   readonly value: number;
   readonly revision: LogIndex;
   /**
-   * With `ttlMs`: the milliseconds until the key expires. Absent if the server is of an earlier release, or if the TTL
-   * could not be read or set, which is logged.
+   * With `ttlMs`: the milliseconds until the key expires. Absent if the server runs an earlier release, if another
+   * write came before the TTL could be added, or if reading or setting the TTL failed, which is logged.
    */
   readonly remainingMs?: number;
 }
@@ -122,7 +122,7 @@ export async function increment(
       { compare: [{ key, revision }], success: setWithTtl(value) },
       { signal, timeoutMs: Math.max(1, Math.ceil(timeoutMs - (clock.now() - startedAt))) },
     );
-    return { value, revision: second.succeeded ? second.revision : revision, remainingMs: ttlMs };
+    return second.succeeded ? { value, revision: second.revision, remainingMs: ttlMs } : { value, revision };
   } catch (error) {
     // The increment was applied, so a caller that retried after an error would count twice.
     const message = `could not set the TTL of a counter; its next increment will try again: ${String(error)}`;

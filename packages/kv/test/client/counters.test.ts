@@ -34,7 +34,8 @@ describe('increment with ttlMs', () => {
     const { connect, run } = await virtualCluster();
     const { client } = connect();
     await run(client.set('k', '1'));
-    const [, { revision }] = await run(Promise.all([client.increment('k', 1, ttl), client.set('k', '7')]));
+    const [counter, { revision }] = await run(Promise.all([client.increment('k', 1, ttl), client.set('k', '7')]));
+    expect(counter).toEqual({ value: 2, revision: expect.any(Number) });
     const [item] = (await run(client.listPage('k'))).items;
     expect([item!.revision, item!.ephemeral]).toEqual([revision, undefined]);
   });
