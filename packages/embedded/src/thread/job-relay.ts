@@ -13,7 +13,7 @@ export class JobRelay {
   /** The function that stops each job. Undefined while the jobs are suspended. */
   readonly #jobs = new Map<number, (() => Promise<void>) | undefined>();
   readonly #runs = new Map<number, JobContext>();
-  /** Ends the wait for each task that has not returned. */
+  /** Ends the wait for each run that the application has not finished. */
   readonly #waits = new Set<() => void>();
   #lastRun = 0;
   #isSuspended = false;

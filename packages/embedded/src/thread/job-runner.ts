@@ -38,6 +38,7 @@ export class JobRunner {
     };
   }
 
+  /** Settles once the task has returned and its signal has aborted. Until then, the node holds back a successor. */
   async run({ job: id, run, token, heldUntil }: JobRun): Promise<void> {
     const job = this.#jobs.get(id);
     if (job === undefined) return;
@@ -58,18 +59,24 @@ export class JobRunner {
       if (isHeld()) timer = realTime.setTimeout(watch, Math.max(1, leaseMs()));
     };
     this.#runs.set(run, controller);
-    signal.addEventListener('abort', () => {
-      timer?.cancel();
-      this.#runs.delete(run);
+    const aborted = new Promise<void>((resolve) => {
+      signal.addEventListener('abort', () => {
+        timer?.cancel();
+        this.#runs.delete(run);
+        resolve();
+      });
     });
     watch();
     const running = job.idle.then(() => (isHeld() ? job.task({ signal, token, isHeld }) : undefined));
     job.idle = Promise.allSettled([running]);
     try {
       await running;
+      await aborted;
     } catch (error) {
       // The worker has only a copy of the reason, so it could not tell that the task has passed it on.
-      if (!signal.aborted || ![error, (error as Error | undefined)?.cause].includes(signal.reason)) throw error;
+      if (signal.aborted && [error, (error as Error | undefined)?.cause].includes(signal.reason)) return;
+      controller.abort(new AbortedError('the job threw an error', { cause: error }));
+      throw error;
     }
   }
 

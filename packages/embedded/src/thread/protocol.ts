@@ -70,7 +70,7 @@ export interface ApplicationMethods {
   discover(nothing: undefined, signal: AbortSignal | undefined): Promise<readonly Address[]>;
   lateResponse(late: { readonly id: number; readonly response: Uint8Array }): void;
   leaseLost(lost: { readonly key: number; readonly reason: Portable }): void;
-  /** Settles when the task does. Its signal stays valid until `abortRun`. */
+  /** Settles once the task has returned and its signal has aborted. */
   runJob(run: JobRun): Promise<void>;
   abortRun(abort: { readonly run: number; readonly reason: Portable }): void;
 }
