@@ -2,8 +2,9 @@ import { LeaseLostError } from '@raft/kv';
 import type { KvClient } from '@raft/kv';
 import { clientParts } from '@raft/kv/internal';
 import { toPortable } from './portable-errors.js';
-import type { LinkToApplication, WorkerMethods } from './protocol.js';
-import { clearTime, msUntil, setFromNow } from './shared-time.js';
+import type { LinkToApplication, SharedLease } from './protocol.js';
+import { setText } from './shared-text.js';
+import { msUntil, setFromNow } from './shared-time.js';
 
 type Leases = NonNullable<ReturnType<typeof clientParts.get>>['leases'];
 type KeptLease = NonNullable<ReturnType<Leases['adopt']>>;
@@ -25,13 +26,13 @@ export class LeaseKeeper {
     return this.#kept.size;
   }
 
-  add(request: Parameters<WorkerMethods['renewLease']>[0]): void {
-    const { key, renewedAt } = request;
+  add(request: SharedLease): void {
+    const { key, renewedAt, loss } = request;
     const grant = { ...request, ageMs: -msUntil(renewedAt) };
     const observer = {
       renewed: (ageMs: number): void => setFromNow(renewedAt, -ageMs),
       ended: (reason: LeaseLostError): void => {
-        clearTime(renewedAt);
+        setText(loss, reason.message);
         if (this.#kept.delete(key)) this.#link.notify('leaseLost', { key, reason: toPortable(reason) });
       },
     };

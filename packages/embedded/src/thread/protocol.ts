@@ -3,6 +3,7 @@ import type { DelegatedGrant } from '@raft/kv/internal';
 import type { JoinOptions, ResolvedOptions } from '../options.js';
 import type { Link } from './link.js';
 import type { Portable } from './portable-errors.js';
+import type { SharedText } from './shared-text.js';
 import type { ClockReading, SharedTime } from './shared-time.js';
 
 // The worker runs the same `Backend` as an application without `thread` would, and so can be the host or a guest of
@@ -29,14 +30,21 @@ export interface ClientRequest extends Pick<RequestOptions, 'timeoutMs' | 'recei
   readonly lateId: number | undefined;
 }
 
+export interface SharedLease extends Omit<DelegatedGrant, 'ageMs'> {
+  readonly key: number;
+  /** When the grant, or the last acknowledged renewal, was sent. A release still needs it after the lease has ended. */
+  readonly renewedAt: SharedTime;
+  /** Why the worker has stopped renewing the lease. */
+  readonly loss: SharedText;
+}
+
 export interface WorkerMethods {
   start(start: Start): Promise<{ readonly id: NodeId; readonly token: string }>;
   request(request: ClientRequest, signal: AbortSignal | undefined): Promise<Uint8Array>;
   closeChannel(channel: number): void;
   ready(timeoutMs: number, signal: AbortSignal | undefined): Promise<void>;
   inspect(request: unknown, signal: AbortSignal | undefined): Promise<unknown>;
-  /** `renewedAt` is when the grant, or the last acknowledged renewal, was sent. */
-  renewLease(lease: Omit<DelegatedGrant, 'ageMs'> & { readonly key: number; readonly renewedAt: SharedTime }): void;
+  renewLease(lease: SharedLease): void;
   leaseLocked(key: number): void;
   stopRenewing(key: number): void;
   addJob(job: number): void;

@@ -13,6 +13,7 @@ import { JobRunner } from './job-runner.js';
 import { Link } from './link.js';
 import { fromPortable } from './portable-errors.js';
 import type { ApplicationMethods, LinkToWorker, Start } from './protocol.js';
+import { newSharedText, readText } from './shared-text.js';
 import { msUntil, newSharedTime, readClock, setFromNow } from './shared-time.js';
 
 export { loadStateMachine } from './load-state-machine.js';
@@ -128,11 +129,13 @@ class ThreadBackend implements Backend {
   readonly renewLease: RenewalDelegate = ({ ageMs, ...grant }, onLost) => {
     const key = ++this.#lastLease;
     const renewedAt = newSharedTime();
+    const loss = newSharedText();
     setFromNow(renewedAt, -ageMs);
     this.#onLeaseLost.set(key, onLost);
-    this.#link.notify('renewLease', { ...grant, key, renewedAt });
+    this.#link.notify('renewLease', { ...grant, key, renewedAt, loss });
     return {
       ageMs: () => -msUntil(renewedAt),
+      loss: () => readText(loss),
       locked: () => this.#link.notify('leaseLocked', key),
       stop: () => {
         this.#onLeaseLost.delete(key);

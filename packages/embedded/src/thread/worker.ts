@@ -11,7 +11,14 @@ import { Link } from './link.js';
 import { loadStateMachine } from './load-state-machine.js';
 import { toPortable } from './portable-errors.js';
 import { compact } from './protocol.js';
-import type { ApplicationMethods, ClientRequest, LinkToApplication, Start, WorkerMethods } from './protocol.js';
+import type {
+  ApplicationMethods,
+  ClientRequest,
+  LinkToApplication,
+  SharedLease,
+  Start,
+  WorkerMethods,
+} from './protocol.js';
 import { alignClock } from './shared-time.js';
 import { startWatchdog } from './watchdog.js';
 
@@ -94,7 +101,7 @@ export class MemberWorker implements WorkerMethods {
     return this.#backend.inspect(request, signal);
   }
 
-  renewLease(lease: Parameters<WorkerMethods['renewLease']>[0]): void {
+  renewLease(lease: SharedLease): void {
     if (!this.#hasFailed) this.#leases.add(lease);
   }
 

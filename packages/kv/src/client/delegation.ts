@@ -15,8 +15,10 @@ export interface DelegatedGrant {
 
 /** What the holder of a lease can ask of whoever renews it. */
 export interface Renewal {
-  /** Like `DelegatedGrant.ageMs`, and current even if no message has been handled since. Infinity once the lease is lost. */
+  /** Like `DelegatedGrant.ageMs`, and current even if no message has been handled since. */
   ageMs(): number;
+  /** Why the lease was lost, even if `onLost` has not been called yet. */
+  loss(): string | undefined;
   locked(): void;
   stop(): void;
 }

@@ -76,7 +76,7 @@ export class HeldLease implements Lease, Due {
   }
 
   get deadline(): number {
-    if (this.renewal !== undefined) this.sentAt = this.#owner.clock.now() - this.renewal.ageMs();
+    this.#readRenewal();
     return this.sentAt + this.ttlMs * trustedShare;
   }
 
@@ -88,7 +88,10 @@ export class HeldLease implements Lease, Due {
 
   isHeld(): boolean {
     if (this.endReason !== undefined) return false;
-    if (!this.history.isCurrent) {
+    const loss = this.renewal?.loss();
+    if (loss !== undefined) {
+      this.end(new LeaseLostError(loss, { cause: this.renewalError }));
+    } else if (!this.history.isCurrent) {
       this.end(
         new LeaseLostError(`lease ${this.id} was lost: the cluster was restored or restarted empty, or has healed`),
       );
@@ -111,6 +114,7 @@ export class HeldLease implements Lease, Due {
     if (this.endReason !== undefined) return;
     this.endReason = reason;
     this.#owner.stopRenewing(this);
+    this.#readRenewal();
     this.renewal?.stop();
     this.observer?.ended(reason);
     this.#controller?.abort(reason);
@@ -122,5 +126,9 @@ export class HeldLease implements Lease, Due {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#owner.release(this);
+  }
+
+  #readRenewal(): void {
+    if (this.renewal !== undefined) this.sentAt = this.#owner.clock.now() - this.renewal.ageMs();
   }
 }
