@@ -28,28 +28,25 @@ export function knowsCommit(commit) {
  * this checkout, so they must be compatible with the versions in the earlier lockfile.
  * @param {string} commit
  * @param {string} directory
- * @param {{ serverOnly?: boolean }} options `serverOnly` skips the libraries if the server runs without them.
  */
-export function buildEarlier(commit, directory, { serverOnly = false } = {}) {
+export function buildEarlier(commit, directory) {
   mkdirSync(directory);
   execFileSync('tar', ['-x', '-C', directory], { input: git('archive', commit) });
   mkdirSync(join(directory, 'node_modules/@raft'), { recursive: true });
-  for (const name of readdirSync(join(root, 'node_modules')).filter((name) => name !== '@raft'))
+  for (const name of readdirSync(join(root, 'node_modules')).filter((name) => name !== '@raft' && name !== '.cache'))
     symlinkSync(join(root, 'node_modules', name), join(directory, 'node_modules', name));
   // Workspace symlinks are relative, so their copies resolve to the earlier commit's packages.
   const files = git('ls-tree', '-r', '--name-only', commit, '--', 'proto', 'packages', 'apps').toString().split('\n');
   for (const manifest of files.filter((path) => /^[^/]+(\/[^/]+)?\/package\.json$/.test(path))) {
     // A dependency between packages that has since been removed must not resolve to the present package.
     const { name } = JSON.parse(readFileSync(join(directory, manifest), 'utf8'));
-    if (name.startsWith('@raft/'))
-      symlinkSync(join(directory, dirname(manifest)), join(directory, 'node_modules', name));
+    if (name.startsWith('@raft/')) symlinkSync(join('../..', dirname(manifest)), join(directory, 'node_modules', name));
     const links = join(dirname(manifest), 'node_modules');
     if (existsSync(join(root, links)))
       cpSync(join(root, links), join(directory, links), { recursive: true, verbatimSymlinks: true });
   }
-  // The server's bundle is made from the sources, so it does not need the compiler, which takes most of the time.
+  compile(commit, directory);
   const bundler = join(directory, 'scripts/bundle.mjs');
-  if (!serverOnly || !existsSync(bundler)) compile(commit, directory);
   if (existsSync(bundler)) run(commit, join(directory, 'apps/server'), bundler);
 }
 

@@ -12,7 +12,7 @@ import { describeRollingUpgrade, useBuilds } from './support/upgrade.js';
 const earliest = '1d222dd';
 /** The last release that supports only command version 0. */
 const lastOfVersion0 = '217cc00';
-const builds = useBuilds({ withLibraries: [lastOfVersion0] });
+const builds = useBuilds();
 
 // upgrade.slow.test.ts covers the latest release.
 for (const release of releases.slice(0, -1)) describeRollingUpgrade(release, builds);

@@ -1,8 +1,6 @@
-import { execFile } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { KvClient } from '@raft/kv';
 import { grpcConnector } from '@raft/transport-grpc';
 import { tcpConnector } from '@raft/transport-tcp';
@@ -10,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
 import { knowsCommit } from '../../../scripts/earlier.mjs';
 import { freeBasePort } from '../../support/ports.js';
+import { builtRelease } from '../../support/releases.js';
 import type { Release } from '../../support/releases.js';
 import { isLong } from '../../support/tier.js';
 import { ServerCluster } from './cluster.js';
@@ -17,14 +16,14 @@ import { Ledger, verifyLedger, writeLoad } from './load.js';
 
 export interface Builds {
   /**
-   * Builds a commit on first use, and returns its directory. Directories whose paths start with that path are deleted
+   * Builds a commit on first use, and returns a link to it. Directories whose paths start with that path are deleted
    * along with it. Skips the test if the clone lacks the commit.
    */
   get(commit: string, context: TestContext): Promise<string>;
 }
 
-/** Provides builds of earlier servers to the tests of a file. `withLibraries` lists commits whose packages are needed too. */
-export function useBuilds({ withLibraries = [] }: { readonly withLibraries?: readonly string[] } = {}): Builds {
+/** Provides builds of earlier servers to the tests of a file. */
+export function useBuilds(): Builds {
   const started = new Map<string, Promise<unknown>>();
   let directory: string;
   beforeAll(async () => {
@@ -35,19 +34,15 @@ export function useBuilds({ withLibraries = [] }: { readonly withLibraries?: rea
     async get(commit, context) {
       if (!knowsCommit(commit)) context.skip(`this clone does not contain commit ${commit}`);
       const root = join(directory, commit);
-      if (!started.has(commit)) started.set(commit, build(commit, root, !withLibraries.includes(commit)));
+      if (!started.has(commit))
+        started.set(
+          commit,
+          builtRelease(commit).then((built) => symlink(built, root)),
+        );
       await started.get(commit);
       return root;
     },
   };
-}
-
-/** Uses a child process, because `buildEarlier` is synchronous and would block the test worker. */
-async function build(commit: string, root: string, serverOnly: boolean): Promise<void> {
-  const script = `
-    import { buildEarlier } from ${JSON.stringify(new URL('../../../scripts/earlier.mjs', import.meta.url))};
-    buildEarlier(...${JSON.stringify([commit, root, { serverOnly }])});`;
-  await promisify(execFile)(process.execPath, ['--input-type=module', '-e', script]);
 }
 
 const valueBytes = 100;
