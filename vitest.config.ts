@@ -25,7 +25,8 @@ export default defineConfig({
     hookTimeout: 180_000,
     expect: { poll: { timeout: 60_000, interval: 20 } },
     // The counts that .ci/run prints come from the JSON report.
-    reporters: ['default', './tests/support/skip-reporter.ts', ['json', { outputFile: 'reports/tests.json' }]],
+    reporters: ['default', './tests/support/skip-reporter.ts', 'json'],
+    outputFile: { json: 'reports/tests.json' },
     coverage: {
       provider: 'v8',
       include: ['packages/*/src/**/*.ts', 'proto/src/**/*.ts', 'apps/*/src/**/*.ts'],

@@ -13,6 +13,7 @@ jobs:
       fail-fast: false
       matrix:
         # The oldest and the newest supported Node.js. long.yml covers the versions between them.
+        # The newest runs every test here, so .ci/run does not need micromamba. Keep it equal to `newest` in that script.
         include:
           - { os: ubuntu-latest, node: 20 }
           - { os: ubuntu-latest, node: 26 }

@@ -13,11 +13,14 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** Runs `.ci/count.mjs` on a test report and returns its last output line and exit code. */
-function count(report: object | undefined, brokenSteps = 0): { line: string | undefined; code: number | null } {
-  const path = join(folder, report ? 'report.json' : 'missing.json');
-  if (report) writeFileSync(path, JSON.stringify(report));
-  const args = [join(root, '.ci/count.mjs'), path, String(brokenSteps)];
+/** Runs `.ci/count.mjs` on one or more test reports and returns its last output line and exit code. */
+function count(reports: object | undefined, brokenSteps = 0): { line: string | undefined; code: number | null } {
+  const paths = [reports].flat().map((report, index) => {
+    const path = join(folder, report ? `${index}.json` : 'missing.json');
+    if (report) writeFileSync(path, JSON.stringify(report));
+    return path;
+  });
+  const args = [join(root, '.ci/count.mjs'), String(brokenSteps), ...paths];
   const { stdout, status } = spawnSync(process.execPath, args, { encoding: 'utf8' });
   return { line: stdout.trimEnd().split('\n').at(-1), code: status };
 }
@@ -31,6 +34,12 @@ describe('the last line of a CI run', () => {
   it('counts passed and skipped tests', () => {
     expect(count(report(7, 0))).toEqual({ line: '7 passed, 0 failed', code: 0 });
     expect(count(report(7, 0, { numPendingTests: 2 }))).toEqual({ line: '7 passed, 0 failed, 2 skipped', code: 0 });
+  });
+
+  it('sums two runs, and fails if the second is empty or has no report', () => {
+    expect(count([report(7, 1), report(3, 2)], 2)).toEqual({ line: '10 passed, 3 failed', code: 1 });
+    expect(count([report(7, 0), report(0, 0)])).toEqual({ line: '7 passed, 1 failed', code: 1 });
+    expect(count([report(7, 0), undefined])).toEqual({ line: '7 passed, 1 failed', code: 1 });
   });
 
   it('counts failed tests', () => {
