@@ -6,7 +6,7 @@ import { tcpTransport } from '@raft/transport-tcp';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { freeBasePort } from '../support/ports.js';
 import { stallFreeClock } from '../support/stall-free-clock.js';
-import { eventually } from './support/eventually.js';
+import { until } from '../support/until.js';
 
 type AddressBook = Readonly<Record<NodeId, Address>>;
 type Node = RaftNode<Uint8Array, undefined, undefined, number>;
@@ -73,7 +73,7 @@ class MovableCluster {
   /** Waits for a leader, commits one command, and returns the leader. */
   async writes(): Promise<Node> {
     let leader: Node | undefined;
-    await eventually(() => {
+    await until(() => {
       const leaders = [...this.running.values()]
         .map(({ node }) => node)
         .filter((each) => each.status().role === 'leader');
@@ -92,7 +92,7 @@ class MovableCluster {
   async agree(addresses: AddressBook): Promise<void> {
     const known = (): AddressBook[] => [...this.running.values()].map(({ node }) => node.status().membership.addresses);
     const wanted = JSON.stringify(addresses);
-    await eventually(
+    await until(
       () => known().every((each) => JSON.stringify(each) === wanted),
       `all know ${wanted}: ${this.log.slice(-20).join('\n')}`,
     );
@@ -200,7 +200,7 @@ test('an unreachable member is logged once, with every address that was tried an
     `^1: cannot reach peer 2 at 127.0.0.1:${port + 1} .*ECONNREFUSED.* or at 127.0.0.1:${port + 6} .*raft-client members move 2=HOST:PORT"$`,
   );
   const warnings = (): number => cluster.log.filter((each) => line.test(each)).length;
-  await eventually(() => warnings() > 0, 'the warning is logged');
+  await until(() => warnings() > 0, 'the warning is logged');
   // The maximum backoff is 100 ms, so several more attempts have failed when this timer fires.
   await new Promise<void>((resolve) => void clock.setTimer(clock.now() + 500, resolve));
   expect(warnings()).toBe(1);

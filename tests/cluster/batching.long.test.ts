@@ -7,7 +7,7 @@ import { kvV1 } from '@raft/proto';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { expect, onTestFinished, test } from 'vitest';
-import { eventually } from './support/eventually.js';
+import { until } from '../support/until.js';
 import { History, type Seen } from './support/history.js';
 import { skipStalls } from '../support/stall-free-clock.js';
 
@@ -103,7 +103,7 @@ test('a history of 256 callers on one client is linearizable across two failover
   const running = Promise.all(Array.from({ length: callers }, async (_, caller) => runCaller(caller)));
   const progress = async (): Promise<void> => {
     const target = batched + 3000;
-    await Promise.race([running, eventually(() => batched >= target, 'more commands are sent in batches', 30_000)]);
+    await Promise.race([running, until(() => batched >= target, 'more commands are sent in batches', 30_000)]);
   };
 
   for (let failover = 0; failover < 2; failover++) {
@@ -111,7 +111,7 @@ test('a history of 256 callers on one client is linearizable across two failover
     const leader = servers.find(({ id, node }) => id !== muted && node.status().role === 'leader')!;
     batchedWhileMuted = 0;
     muted = leader.id;
-    await eventually(
+    await until(
       () => batchedWhileMuted > 0 && leader.node.status().appliedIndex === leader.node.status().lastIndex,
       'a batch is applied without a response',
     );

@@ -4,10 +4,11 @@ import type { ConnectionLimits, NetworkConnectorOptions } from '@raft/net';
 import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { virtualClock } from '../../packages/transport-memory/test/support/virtual-clock.js';
-import { numbered, until, withData } from '../../packages/testkit/src/transport-suite/world.js';
+import { numbered, withData } from '../../packages/testkit/src/transport-suite/world.js';
 import * as grpc from '../../packages/transport-grpc/test/support/raw.js';
 import * as tcp from '../../packages/transport-tcp/test/support/raw.js';
+import { until } from '../support/until.js';
+import { virtualClock } from '../support/virtual-clock.js';
 import { createProxy } from './support/proxy.js';
 import { skipStalls } from '../support/stall-free-clock.js';
 
@@ -62,7 +63,7 @@ describe.each(transports)('$name', ({ create, connector, probe }) => {
     await transport.start();
     const levels: string[] = [];
     // The clock does not advance, so the backoff never ends.
-    const clock = virtualClock();
+    const clock = virtualClock({ holdDeferred: true });
     const channel = connect(transport.address, { clusterId: 'other', clock, logger: (level) => levels.push(level) });
     const refusal = { code: 'RAFT_CHANNEL_REFUSED', delivered: 'no', message: expect.stringContaining('"other"') };
     await expect(channel.request(request)).rejects.toMatchObject(refusal);
@@ -87,12 +88,12 @@ describe.each(transports)('$name', ({ create, connector, probe }) => {
   });
 
   test('measures idle time from the last response, not from the request', async () => {
-    const clock = virtualClock();
+    const clock = virtualClock({ holdDeferred: true });
     const { transport, calls } = node('1', { clock, limits: { maxClients: 1, idleTimeoutMs: 100 } });
     await transport.start();
     const slow = connect(transport.address).request(request);
     await until(() => calls.length === 1, 'the call arrives');
-    clock.advance(200);
+    clock.advanceSync(200);
     calls[0]!.respond(request);
     await slow;
     await expect(connect(transport.address).request(request)).rejects.toMatchObject({ code: 'RAFT_CHANNEL_REFUSED' });

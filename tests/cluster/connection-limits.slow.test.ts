@@ -1,6 +1,7 @@
 import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock } from '@raft/core';
 import type { Channel } from '@raft/core';
 import { encodeCalls } from '@raft/proto';
@@ -9,11 +10,10 @@ import type { ConnectionLimits, MutualTls, TokenOptions } from '@raft/net';
 import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { afterEach, describe, expect, test } from 'vitest';
-import { until } from '../../packages/testkit/src/transport-suite/world.js';
-import { pause } from './support/eventually.js';
 import { makeAuthority } from '../support/certificates.js';
 import { frame, helloFrame } from '../../packages/transport-tcp/test/support/raw.js';
 import { skipStalls } from '../support/stall-free-clock.js';
+import { until } from '../support/until.js';
 
 skipStalls();
 
@@ -167,7 +167,7 @@ describe.each(['tcp', 'grpc'] as const)('%s', (kind) => {
 async function requestUntilServed(channel: Channel, attempts = 500): Promise<void> {
   await request(channel).catch(async (error: unknown) => {
     if (attempts === 0) throw error;
-    await pause(20);
+    await sleep(20);
     await requestUntilServed(channel, attempts - 1);
   });
 }
@@ -251,7 +251,7 @@ describe.each(['tcp', 'grpc'] as const)('%s: frameTimeoutMs', (kind) => {
     const { stream, isClosed, log, message } = await open(limits);
     for (let at = 0; at < 1000 && !isClosed(); at++) {
       stream.write(message.subarray(at, at + 1));
-      await pause(10);
+      await sleep(10);
     }
     expect(log).toEqual([expect.stringMatching(/^closed the connection .* was not complete within 1000 ms$/)]);
   });
@@ -259,7 +259,7 @@ describe.each(['tcp', 'grpc'] as const)('%s: frameTimeoutMs', (kind) => {
   test('restarts for each frame, even if there is always a partial frame', async () => {
     const { stream, isClosed, log, message } = await open(limits);
     stream.write(message.subarray(0, 100));
-    for (const end = systemClock().now() + 1500; systemClock().now() < end; await pause(10)) {
+    for (const end = systemClock().now() + 1500; systemClock().now() < end; await sleep(10)) {
       stream.write(Buffer.concat([message.subarray(100), message.subarray(0, 100)]));
     }
     expect([log, isClosed()]).toEqual([[], false]);

@@ -6,9 +6,9 @@ import { fileStorage } from '@raft/storage-file';
 import { levelStorage } from '@raft/storage-level';
 import { memoryStorage } from '@raft/storage-memory';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { until } from '../support/until.js';
 import { Caller } from './support/caller.js';
 import { Cluster } from './support/cluster.js';
-import { eventually } from './support/eventually.js';
 import { memory } from './support/networks.js';
 import { skipStalls } from '../support/stall-free-clock.js';
 
@@ -164,7 +164,7 @@ describe.each<[string, (id: NodeId) => Storage, Corrupt]>([
     const others = made.ids.filter((id) => id !== laggard);
     await made.leader(others);
     await write(made, 5, 40);
-    await eventually(
+    await until(
       () => others.every((id) => made.runningNode(id).node.status().firstIndex > lastIndex + 1),
       'the logs are compacted',
     );
@@ -181,10 +181,7 @@ describe.each<[string, (id: NodeId) => Storage, Corrupt]>([
     }
     const { snapshotIndex } = made.runningNode(laggard).node.status();
     made.heal();
-    await eventually(
-      () => made.runningNode(laggard).node.status().snapshotIndex > snapshotIndex,
-      'a snapshot is installed',
-    );
+    await until(() => made.runningNode(laggard).node.status().snapshotIndex > snapshotIndex, 'a snapshot is installed');
     expect(log.filter(({ level }) => level === 'error').map(({ message }) => message)).toContainEqual(
       expect.stringMatching(new RegExp(`cannot send the snapshot to ${laggard}: .*; taking a new one`, 's')),
     );
@@ -196,7 +193,7 @@ describe.each<[string, (id: NodeId) => Storage, Corrupt]>([
     const laggard = await withLaggard(made);
     corruptionOf(laggard).next = true;
     made.heal();
-    await eventually(
+    await until(
       () => log.some(({ message }) => message.startsWith("cannot read back the leader's snapshot")),
       'the corruption is detected',
     );
@@ -208,7 +205,7 @@ describe.each<[string, (id: NodeId) => Storage, Corrupt]>([
     const leader = await made.leader();
     await write(made, 0, 40);
     const id = made.ids.find((each) => each !== leader.id) as NodeId;
-    await eventually(
+    await until(
       () => made.runningNode(id).node.status().appliedIndex >= leader.node.status().lastIndex,
       'all is applied',
     );

@@ -11,7 +11,7 @@ import type { RunningServer } from '../../apps/server/src/node/compose.js';
 import { readFlags } from '../../apps/server/src/flags/flags.js';
 import { program, readOptions } from '../../apps/server/src/node/options.js';
 import { freeBasePort } from '../support/ports.js';
-import { eventually } from './support/eventually.js';
+import { until } from '../support/until.js';
 
 // Tests what a user sees when the servers' disks are full. The first write may have an unknown outcome, because its
 // command may already be in a log. Later writes are rejected with the reason.
@@ -49,7 +49,7 @@ async function start(transport: string, size: number, disk: { isFull: boolean })
       return startServer({ ...options, storage, version: '0', logger: () => {}, onFatal: () => {} });
     }),
   );
-  await eventually(() => servers.every((server) => server.status().leaderId !== undefined), 'all know a leader');
+  await until(() => servers.every((server) => server.status().leaderId !== undefined), 'all know a leader');
   return addresses.join(',');
 }
 
@@ -99,7 +99,7 @@ describe.each(['tcp', 'grpc'])('raft-client over %s', (transport) => {
     expect(refused).toMatchObject({ code: 1, error: { code: 'RAFT_STORAGE_FULL' } });
     expect(refused.error.message).toBe("the leader's disk is full; free some space and try again");
     disk.isFull = false;
-    await eventually(() => servers.every((server) => !server.status().diskFull), 'all servers detect the free space');
+    await until(() => servers.every((server) => !server.status().diskFull), 'all servers detect the free space');
     expect((await set(peers, transport, 'after')).code).toBe(0);
   });
 });

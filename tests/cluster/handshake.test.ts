@@ -2,8 +2,8 @@ import type { NodeId, Transport } from '@raft/core';
 import { grpcTransport } from '@raft/transport-grpc';
 import { tcpTransport } from '@raft/transport-tcp';
 import { afterEach, describe, expect, test } from 'vitest';
-import { eventually } from './support/eventually.js';
 import { freeBasePort } from '../support/ports.js';
+import { until } from '../support/until.js';
 
 const makers = { tcp: tcpTransport, grpc: grpcTransport };
 type Kind = keyof typeof makers;
@@ -96,7 +96,7 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
     one.setPeers('default', new Map([['2', remote.address]]));
     const reason =
       'node "1" belongs to cluster uuid-a, but node "2" belongs to cluster uuid-b; a node needs an empty data directory to join a different cluster';
-    await eventually(
+    await until(
       () => log.some((line) => line.includes(reason)) && otherLog.some((line) => line.includes(reason)),
       'both log the reason',
     );
@@ -115,10 +115,10 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
     const isConnected = (name: keyof typeof made): boolean =>
       made[name].log.findLast((line) => line.includes('peer 1'))?.startsWith('connected') === true;
     await connect('empty 2');
-    await eventually(() => isConnected('empty 2'), 'the empty node connects');
+    await until(() => isConnected('empty 2'), 'the empty node connects');
     await connect('member 2');
-    await eventually(() => isConnected('member 2') && !isConnected('empty 2'), 'the member replaces it');
-    await eventually(
+    await until(() => isConnected('member 2') && !isConnected('empty 2'), 'the member replaces it');
+    await until(
       () => log.some((line) => line.includes('node "2" is already connected')),
       'the empty node logs the reason',
     );

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { startNode } from '@raft/core';
 import { KvClient, kvService, KvStateMachine } from '@raft/kv';
 import { memoryStorage } from '@raft/storage-memory';
@@ -5,7 +6,7 @@ import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { expect, it, onTestFinished } from 'vitest';
 import { freeBasePort } from '../support/ports.js';
-import { eventually, pause } from './support/eventually.js';
+import { until } from '../support/until.js';
 import { createProxy } from './support/proxy.js';
 import { skipStalls } from '../support/stall-free-clock.js';
 
@@ -62,13 +63,13 @@ it.each([
           { ttlMs },
         );
         const leaderAt = (): number => nodes.findIndex((node) => node.status().role === 'leader');
-        await eventually(() => leaderAt() >= 0, 'a leader');
+        await until(() => leaderAt() >= 0, 'a leader');
         // The stalled proxy keeps the clients' connections open, so they cannot tell that the node is gone.
         const at = leaderAt();
         proxies[at]!.set('stalled');
         await nodes[at]!.stop();
         // Only renewals through the new leader can keep the lock for this long.
-        await pause(ttlMs + 200);
+        await sleep(ttlMs + 200);
         expect([isHeld(), hasWaiterRun]).toEqual([true, false]);
         expect(await write(holder, token)).toMatchObject({ succeeded: true });
       },

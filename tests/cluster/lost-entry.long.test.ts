@@ -6,10 +6,10 @@ import { fileStorage } from '@raft/storage-file';
 import { levelStorage } from '@raft/storage-level';
 import { memoryStorage } from '@raft/storage-memory';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { until } from '../support/until.js';
 import { Caller } from './support/caller.js';
 import { leaderOrNone } from './support/campaigns.js';
 import { Cluster } from './support/cluster.js';
-import { eventually } from './support/eventually.js';
 import { memory } from './support/networks.js';
 import { skipStalls } from '../support/stall-free-clock.js';
 
@@ -48,14 +48,11 @@ async function acknowledgeX(storage: (id: NodeId) => Storage, end: 'stopped' | '
   // Wait until the leader has logged every member's storage ID and all nodes have applied it.
   const knowsAll = ({ stores = {}, membership, appliedIndex }: NodeStatus): boolean =>
     Object.values(stores).filter(Boolean).length === 3 && appliedIndex >= membership.index;
-  await eventually(
-    () => made.runningNodes.every(({ node }) => knowsAll(node.status())),
-    'the identities of all storages',
-  );
+  await until(() => made.runningNodes.every(({ node }) => knowsAll(node.status())), 'the identities of all storages');
   made.partition(['3'], 'cut');
   const leader = await made.leader(['1', '2']);
   await caller.setSurely('x', value);
-  await eventually(
+  await until(
     () => ['1', '2'].every((id) => made.runningNode(id).node.status().appliedIndex === leader.node.status().lastIndex),
     'X on 1 and 2',
   );
@@ -140,8 +137,8 @@ describe('loss of an acknowledged entry X (inmemory)', () => {
     made.runningNode('1').node.on('membership', ({ voters }) => void votersSeen.push(voters.join()));
     await leadsWithX(made);
     // Node 2 rejoins as a learner. Once it is promoted to voter, it forms a quorum with node 3.
-    await eventually(() => votersSeen.includes('1,3'), 'node 2 is a learner');
-    await eventually(
+    await until(() => votersSeen.includes('1,3'), 'node 2 is a learner');
+    await until(
       () =>
         made.runningNodes.every(({ node }) => {
           const { voters, outgoing } = node.status().membership;

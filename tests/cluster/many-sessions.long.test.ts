@@ -5,8 +5,8 @@ import type { KvResult } from '@raft/kv';
 import { memoryStorage } from '@raft/storage-memory';
 import { beforeAll, expect, test, vi } from 'vitest';
 import { isLong } from '../support/tier.js';
+import { until } from '../support/until.js';
 import { Cluster } from './support/cluster.js';
-import { eventually } from './support/eventually.js';
 import { clusterId, grpc, memory, tcp } from './support/networks.js';
 import { skipStalls } from '../support/stall-free-clock.js';
 import { fileStores, levelStores, memoryStores } from './support/stores.js';
@@ -68,7 +68,7 @@ beforeAll(async () => {
     retainedEntries: 0,
   });
   await node.start();
-  await eventually(() => node.status().role === 'leader', 'a leader');
+  await until(() => node.status().role === 'leader', 'a leader');
   await node.propose(encodeSet(key, value));
   ids = await each(sessions, () => node.registerSession({ timeoutMs }));
   const outcomes = await each(sessions * results, (n) => {
@@ -128,11 +128,7 @@ test.each(pairs)(
     try {
       await fill(stores.storage('1'));
       await cluster.start();
-      await eventually(
-        () => cluster.runningNode('2').node.status().snapshotIndex === meta.index,
-        'the snapshot',
-        timeoutMs,
-      );
+      await until(() => cluster.runningNode('2').node.status().snapshotIndex === meta.index, 'the snapshot', timeoutMs);
       await check(cluster);
       await cluster.stop('2');
       await cluster.start('2');

@@ -12,7 +12,7 @@ import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { makeToken, tokenLine } from '../../apps/server/src/auth/tokens.js';
 import { freeBasePort } from '../support/ports.js';
-import { eventually } from './support/eventually.js';
+import { until } from '../support/until.js';
 import { startNode } from './support/node.js';
 import type { TestServer } from './support/node.js';
 
@@ -38,7 +38,7 @@ describe.each(['tcp', 'grpc'] as const)('three servers with tokens, over %s', (k
     const args = ['--peers', peers, '--transport', kind, '--auth-tokens', file];
     const env = { RAFT_CLUSTER_TOKEN: 'a long random text for this test' };
     servers.push(...(await Promise.all(['1', '2', '3'].map(async (id) => startNode(['--id', id, ...args], env)))));
-    await eventually(() => servers.every((server) => server.status().leaderId !== undefined), 'all know a leader');
+    await until(() => servers.every((server) => server.status().leaderId !== undefined), 'all know a leader');
   });
   afterEach(async () => {
     await Promise.all(clients.splice(0).map(async (client) => client[Symbol.asyncDispose]()));
@@ -125,10 +125,7 @@ describe.each(['tcp', 'grpc'] as const)('the cluster token over %s', (kind) => {
       await Promise.all(nodes.map(async (node) => node.start()));
       for (const [at, node] of nodes.entries()) node.setPeers('g', new Map([[String(2 - at), nodes[1 - at]!.address]]));
       const outcome = /^(connected to|refused by) peer/;
-      await eventually(
-        () => logs.every((log) => log.some((line) => outcome.test(line))),
-        `an outcome: ${String(logs)}`,
-      );
+      await until(() => logs.every((log) => log.some((line) => outcome.test(line))), `an outcome: ${String(logs)}`);
       return logs.map((log) => log.some((line) => line.startsWith('connected to')));
     } finally {
       await Promise.all(nodes.map(async (node) => node.close()));

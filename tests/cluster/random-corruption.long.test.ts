@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom, StorageError, UnknownOutcomeError } from '@raft/core';
 import type { LogLevel, NodeId, Random, Storage, StorageInspector } from '@raft/core';
 import { encodeSet } from '@raft/kv';
@@ -10,10 +11,10 @@ import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
 import { afterEach, beforeEach, describe, test } from 'vitest';
 import { seed } from '../support/seed.js';
 import { isLong } from '../support/tier.js';
+import { until } from '../support/until.js';
 import { leaderOrNone } from './support/campaigns.js';
 import { Cluster } from './support/cluster.js';
 import { corrupt, corruptionKinds } from './support/corrupt.js';
-import { eventually, pause } from './support/eventually.js';
 import { memory } from './support/networks.js';
 import { skipStalls } from '../support/stall-free-clock.js';
 
@@ -123,12 +124,12 @@ async function originOf(kind: Kind): Promise<Origin> {
   const whole = [leader, follower] as const;
   // An election may add an entry meanwhile.
   const lastIndex = (): number => made.runningNode(leader).node.status().lastIndex;
-  await eventually(
+  await until(
     () => whole.every((id) => made.runningNode(id).node.status().appliedIndex === lastIndex()),
     'all on two nodes',
   );
   // Let background work finish.
-  await pause(100);
+  await sleep(100);
   copyTo('killed', whole);
   await made.stop(...made.ids);
   copyTo('clean stop', made.ids);

@@ -8,7 +8,7 @@ import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import type { TcpTransport, TcpTransportOptions } from '@raft/transport-tcp';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { makeAuthority } from '../support/certificates.js';
-import { eventually } from './support/eventually.js';
+import { until } from '../support/until.js';
 
 const authority = makeAuthority('ours');
 const { ca } = authority;
@@ -60,7 +60,7 @@ describe.each([
   test('requires a certificate by default, even with both kinds of token', async () => {
     const { transport, log } = await start({ tls: own });
     await expect(ask(transport.address, { tls: { ca } }, 'secret')).rejects.toThrow(/requires a client certificate/);
-    await eventually(() => log.some((line) => line.endsWith('it sent no certificate')), 'the server logs the cause');
+    await until(() => log.some((line) => line.endsWith('it sent no certificate')), 'the server logs the cause');
   });
 
   test.each<[string, TlsConfig, RegExp]>([
@@ -78,7 +78,7 @@ describe.each([
     const { transport } = await start();
     const peer = await start({ nodeId: '2' });
     peer.transport.setPeers('g', new Map([['1', transport.address]]));
-    await eventually(() => peer.transport.stats().peers['1']?.connected === true, 'the peer connects');
+    await until(() => peer.transport.stats().peers['1']?.connected === true, 'the peer connects');
     expect(await ask(transport.address, { tls: { ca }, member: { nodeId: '2', clusterToken } })).toBe('2 undefined');
   });
 
@@ -90,7 +90,7 @@ describe.each([
     const tls = authority.issue('2');
     const peer = await start({ nodeId: '2', tls, clusterToken: token });
     peer.transport.setPeers('g', new Map([['1', transport.address]]));
-    for (const lines of [log, peer.log]) await eventually(() => lines.some((line) => line.includes(reason)), reason);
+    for (const lines of [log, peer.log]) await until(() => lines.some((line) => line.includes(reason)), reason);
     const asMember = ask(transport.address, { tls, member: { nodeId: '2', clusterToken: token } });
     if (token === undefined) expect(await asMember).toBe('undefined undefined');
     else await expect(asMember).rejects.toThrow(/cluster token/);
@@ -126,7 +126,7 @@ describe.each([
     const tls = { ...tokenTls, ...(serverName !== undefined && { serverName }) };
     await expect(ask(address, { tls })).rejects.toMatchObject({ code: 'RAFT_CHANNEL_LOST' });
     (await start({ nodeId: '2', tls })).transport.setPeers('g', new Map([['1', address]]));
-    await eventually(() => names.length >= 2, 'both have connected');
+    await until(() => names.length >= 2, 'both have connected');
     expect(new Set(names)).toEqual(new Set([expected]));
   });
 });

@@ -1,6 +1,7 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'node:tls';
 import { KvClient } from '@raft/kv';
 import { openTlsFiles } from '@raft/cli';
@@ -13,8 +14,8 @@ import { startServer } from '../../apps/server/src/node/compose.js';
 import type { RunningServer } from '../../apps/server/src/node/compose.js';
 import { program, readOptions } from '../../apps/server/src/node/options.js';
 import { freeBasePort } from '../support/ports.js';
-import { eventually, pause } from './support/eventually.js';
 import { skipStalls } from '../support/stall-free-clock.js';
+import { until } from '../support/until.js';
 
 skipStalls();
 
@@ -73,7 +74,7 @@ class Cluster {
 
   async ready(): Promise<void> {
     const statuses = [...this.#running.values()];
-    await eventually(() => statuses.every((server) => server.status().leaderId !== undefined), 'a leader');
+    await until(() => statuses.every((server) => server.status().leaderId !== undefined), 'a leader');
   }
 
   async close(): Promise<void> {
@@ -97,14 +98,14 @@ function load(client: KvClient): Load {
   const ended = Array.from({ length: callers }, async (_, caller) => {
     for (; !isStopped; writes++) {
       await client.set(`key-${caller}`, String(writes)).catch((error: unknown) => void errors.push(String(error)));
-      await pause(1);
+      await sleep(1);
     }
   });
   return {
     async progress() {
       // Each caller may already have one write in flight.
       const enough = writes + 2 * callers;
-      await eventually(() => writes >= enough, 'writes are done');
+      await until(() => writes >= enough, 'writes are done');
     },
     async stop() {
       isStopped = true;
@@ -162,7 +163,7 @@ describe.each(['tcp', 'grpc'] as const)('a cluster over %s', (kind) => {
     await expect(late.set('key', 'value', { timeoutMs: 300 })).rejects.toThrow(/timed out after 300 ms/);
     // The client may time out before a server has read its first bytes.
     const refusal = /warn refused a connection .*: it is not using TLS/;
-    await eventually(() => cluster.log.some((line) => refusal.test(line)), String(refusal));
+    await until(() => cluster.log.some((line) => refusal.test(line)), String(refusal));
     late.close();
   });
 
@@ -175,7 +176,7 @@ describe.each(['tcp', 'grpc'] as const)('a cluster over %s', (kind) => {
     await cluster.makeCertificates();
     const isRead = (id: string): boolean =>
       cluster.log.some((line) => line.startsWith(`${id} info reloaded TLS certificates`));
-    await eventually(() => ids.every(isRead), 'the new certificates are read');
+    await until(() => ids.every(isRead), 'the new certificates are read');
     const present = await presented(cluster.addresses[0] ?? '');
     await writers.progress();
     expect(await writers.stop()).toEqual([]);

@@ -10,7 +10,7 @@ import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { freeBasePort } from '../support/ports.js';
-import { eventually } from './support/eventually.js';
+import { until } from '../support/until.js';
 import { startNode } from './support/node.js';
 import type { TestServer } from './support/node.js';
 
@@ -42,7 +42,7 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
     const args = ['--id', '1', '--peers', `1=${address}`, '--transport', kind, '--auth-tokens', tokens];
     const pages = ['--http', '127.0.0.1:0', '--advertise', 'node-1.test:7001', '--http-hosts', 'status.test'];
     server = await startNode([...args, ...pages], { RAFT_CLUSTER_TOKEN: clusterToken.tokens[0]! });
-    await eventually(() => server.status().role === 'leader', 'it leads');
+    await until(() => server.status().role === 'leader', 'it leads');
   });
   afterAll(async () => {
     await server.close();
@@ -50,7 +50,7 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
   });
 
   const says = async (pattern: RegExp): Promise<void> =>
-    eventually(() => server.log.some((line) => pattern.test(line)), `${pattern} in:\n${server.log.join('\n')}`, 10_000);
+    until(() => server.log.some((line) => pattern.test(line)), `${pattern} in:\n${server.log.join('\n')}`, 10_000);
 
   test.each<[string, { clusterId?: string; token?: string | undefined; target?: string }, string]>([
     ['from another cluster', { clusterId: 'other' }, 'wrong cluster: expected "other", but this is cluster "raft"'],
@@ -76,7 +76,7 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
     try {
       transport.setPeers('default', new Map([[target, address]]));
       await says(new RegExp(`^warn refused peer "2" from 127\\.0\\.0\\.1:\\d+: ${reason}`));
-      await eventually(
+      await until(
         () => log.some((line) => line.includes(`refused by peer ${target}`) && line.includes(reason)),
         'the peer logs the reason',
       );

@@ -3,9 +3,9 @@ import { KvClient } from '@raft/kv';
 import type { KvClientOptions } from '@raft/kv';
 import { kvV1 } from '@raft/proto';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { virtualClock } from '../../packages/service/test/fakes/clock.js';
 import { watch } from '../../packages/service/test/fakes/outcome.js';
 import { Requests } from '../../packages/net/src/client/requests.js';
+import { virtualClock } from '../support/virtual-clock.js';
 
 const megabyte = new Uint8Array(1_000_000);
 const moving = 'timed out while still transferring data to or from a: raise the timeout';

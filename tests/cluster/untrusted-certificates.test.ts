@@ -7,7 +7,7 @@ import type { GrpcTls } from '@raft/transport-grpc';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { afterEach, describe, expect, test } from 'vitest';
 import { makeAuthority } from '../support/certificates.js';
-import { eventually } from './support/eventually.js';
+import { until } from '../support/until.js';
 
 const makers = { tcp: tcpTransport, grpc: grpcTransport };
 const connectors: Readonly<Record<Kind, (options: { tls?: GrpcTls }) => Connector>> = {
@@ -44,7 +44,7 @@ async function start(kind: Kind, nodeId: string, tls: GrpcTls | undefined): Prom
 }
 
 async function expectLogged({ log }: Started, pattern: RegExp): Promise<void> {
-  await eventually(() => log.some((line) => pattern.test(line)), String(pattern), 10_000).catch((error: unknown) => {
+  await until(() => log.some((line) => pattern.test(line)), String(pattern), 10_000).catch((error: unknown) => {
     throw new Error(`no matching line in the log:\n${log.join('\n')}`, { cause: error });
   });
 }

@@ -7,7 +7,7 @@ import { tcpTransport } from '@raft/transport-tcp';
 import { test } from 'vitest';
 import { startLink } from '../support/link.js';
 import { stallFreeClock } from '../support/stall-free-clock.js';
-import { eventually } from '../cluster/support/eventually.js';
+import { until } from '../support/until.js';
 
 const link = { roundTripMs: 200, bitsPerSecond: 8_000_000 };
 /** Takes more than two election timeouts to transfer over the link. */
@@ -45,7 +45,7 @@ test.concurrent.for([
     });
     for (const node of nodes) await node.start();
     const isLeader = (node: (typeof nodes)[number]): boolean => node.status().role === 'leader';
-    await eventually(() => nodes.some(isLeader), 'a leader is elected');
+    await until(() => nodes.some(isLeader), 'a leader is elected');
     const leader = nodes.find(isLeader)!;
     await leader.propose(encodeSet('before', 'x'), { timeoutMs: 60_000 });
     const { term } = leader.status();

@@ -2,7 +2,6 @@ import { closeSync, existsSync, openSync } from 'node:fs';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { isRunning } from '../src/cluster/process-identity.js';
 import type { ProcessIdentity } from '../src/cluster/process-identity.js';
@@ -52,12 +51,6 @@ async function client(...args: string[]): Promise<[code: Outcome['code'], output
 async function processes(): Promise<ProcessIdentity[]> {
   const state = JSON.parse(await readFile(join(cwd, '.raft-cluster', 'cluster.json'), 'utf8')) as ClusterState;
   return state.nodes.flatMap(({ process }) => process ?? []);
-}
-
-async function allEnded(nodes: readonly ProcessIdentity[]): Promise<boolean> {
-  const deadline = performance.now() + 60_000;
-  while (nodes.some(isRunning) && performance.now() < deadline) await sleep(20);
-  return !nodes.some(isRunning);
 }
 
 describe('raft-cluster', () => {
@@ -132,7 +125,7 @@ describe('raft-cluster', () => {
     running.kill('SIGKILL');
     await running.ended;
     expect(nodes).toHaveLength(3);
-    expect(await allEnded(nodes)).toBe(true);
+    await expect.poll(() => nodes.filter(isRunning)).toEqual([]);
   });
 
   it('runs in the background until stopped, and rejects a second start', async () => {

@@ -87,13 +87,9 @@ async function get(pod: string, path: string): Promise<Response> {
   return fetch(`http://127.0.0.1:${portOf(pod, 7700)}${path}`, { headers: { authorization: `Bearer ${token}` } });
 }
 
-async function waitFor(check: () => Promise<void>): Promise<void> {
-  await vi.waitFor(check, { interval: 50 });
-}
-
 async function waitUntilReady(names: Iterable<string>): Promise<void> {
   for (const name of names) {
-    await waitFor(async () => expect((await get(name, '/readyz')).status, `${name} is ready`).toBe(200));
+    await vi.waitFor(async () => expect((await get(name, '/readyz')).status, `${name} is ready`).toBe(200));
   }
 }
 
@@ -170,7 +166,7 @@ async function expectCluster(voters: readonly string[], clusterUuid: NodeStatus[
   expect([...pods.keys()].toSorted()).toEqual(voters);
   await waitUntilReady(voters);
   for (const pod of voters) {
-    await waitFor(async () =>
+    await vi.waitFor(async () =>
       expect(await statusOf(pod)).toMatchObject({ clusterUuid, membership: { voters, learners: [], outgoing: [] } }),
     );
   }

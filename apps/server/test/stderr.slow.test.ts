@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { queryObjects } from 'node:v8';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { until } from '../../../tests/support/until.js';
 import { NonBlockingOutput } from '../src/node/stderr.js';
 
 test('retrying writes to a stalled reader does not leak memory', async (context) => {
@@ -22,13 +22,13 @@ test('retrying writes to a stalled reader does not leak memory', async (context)
   const before = queryObjects(Error, { format: 'count' });
   const output = new NonBlockingOutput(pipe);
   output.write('x'.repeat(2 ** 20 + 1));
-  while (attempts.count < 20) await sleep(20);
+  await until(() => attempts.count >= 20, '20 attempts');
   expect(queryObjects(Error, { format: 'count' }) - before).toBeLessThan(5);
 
   while (output.writableLength > 0) {
     const { count } = attempts;
     readSync(pipe, Buffer.alloc(2 ** 20));
-    while (attempts.count === count && output.writableLength > 0) await sleep(5);
+    await until(() => attempts.count > count || output.writableLength === 0, 'the next attempt');
   }
   closeSync(pipe);
 });

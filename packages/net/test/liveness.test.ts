@@ -1,34 +1,18 @@
-import type { Clock } from '@raft/core';
 import { beforeEach, describe, expect, test } from 'vitest';
+import { type VirtualClock, virtualClock } from '../../../tests/support/virtual-clock.js';
 import { Liveness } from '../src/link/liveness.js';
 
-let now: number;
-let timer: { at: number; task: () => void } | undefined;
+let clock: VirtualClock;
 let pings: number[];
 let dead: number | undefined;
 const socket = { unsentBytes: 0, progress: 0, receivedBytes: 0 };
 
-const clock: Clock = {
-  now: () => now,
-  setTimer(at, task) {
-    const own = { at, task };
-    timer = own;
-    return { cancel: () => void (timer = timer === own ? undefined : timer) };
-  },
-  defer: (task) => task(),
-};
-
-/** Advances the clock and fires each timer exactly on time. */
-function advance(ms: number, each: () => void = () => {}): void {
-  const end = now + ms;
-  while (timer !== undefined && timer.at <= end) {
-    const { at, task } = timer;
-    timer = undefined;
-    now = at;
-    each();
-    task();
+/** Advances the clock, and calls `activity` every millisecond. */
+function advanceWith(ms: number, activity: () => void): void {
+  for (let passed = 0; passed < ms; passed++) {
+    activity();
+    clock.advanceSync(1);
   }
-  now = end;
 }
 
 function liveness(always: boolean): Liveness {
@@ -39,8 +23,8 @@ function liveness(always: boolean): Liveness {
     get blockedAt() {
       return socket.unsentBytes > 0 ? socket.progress : undefined;
     },
-    ping: () => void pings.push(now),
-    destroy: () => void (dead = now),
+    ping: () => void pings.push(clock.now()),
+    destroy: () => void (dead = clock.now()),
   };
   return new Liveness(link, clock, 1000, always);
 }
@@ -48,8 +32,7 @@ function liveness(always: boolean): Liveness {
 const receive = (): void => void (socket.receivedBytes += 1);
 
 beforeEach(() => {
-  now = 0;
-  timer = undefined;
+  clock = virtualClock();
   pings = [];
   dead = undefined;
   Object.assign(socket, { unsentBytes: 0, progress: 0, receivedBytes: 0 });
@@ -58,33 +41,31 @@ beforeEach(() => {
 describe('a peer', () => {
   test('is pinged continuously, and disconnected within the timeout after the last data from it', () => {
     liveness(true);
-    advance(10_000, receive);
+    advanceWith(10_000, receive);
     expect(pings.length).toBeGreaterThan(30);
     expect(dead).toBeUndefined();
-    const diedAt = now;
-    advance(1000);
+    const diedAt = clock.now();
+    clock.advanceSync(1000);
     expect(dead).toBeLessThanOrEqual(diedAt + 1000);
     expect(dead).toBeGreaterThan(diedAt + 500);
   });
 
   test('gets a fresh timeout after this process was suspended', () => {
     liveness(true);
-    advance(250);
+    clock.advanceSync(250);
     expect(pings).toEqual([250]);
-    const { task } = timer!;
-    now = 8000;
-    task();
+    clock.stall(7750);
     expect(dead).toBeUndefined();
-    advance(1000);
+    clock.advanceSync(1000);
     expect(dead).toBeGreaterThanOrEqual(8750);
   });
 
   test('stays connected while it slowly reads a long queue, and is disconnected once it stops reading', () => {
     liveness(true);
     socket.unsentBytes = 1000;
-    advance(5000, () => void (socket.progress += 1));
+    advanceWith(5000, () => void (socket.progress += 1));
     expect(dead).toBeUndefined();
-    advance(1250);
+    clock.advanceSync(1250);
     expect(dead).toBeDefined();
   });
 });
@@ -92,16 +73,16 @@ describe('a peer', () => {
 describe('a client', () => {
   test('is pinged only after a write, and not while idle', () => {
     const monitor = liveness(false);
-    advance(5000);
-    expect([pings, timer]).toEqual([[], undefined]);
+    clock.advanceSync(5000);
+    expect([pings, clock.timers]).toEqual([[], 0]);
     monitor.wrote();
-    advance(300);
+    clock.advanceSync(300);
     expect(pings).toEqual([5250]);
     receive();
-    advance(5000);
-    expect([pings.length, timer, dead]).toEqual([1, undefined, undefined]);
+    clock.advanceSync(5000);
+    expect([pings.length, clock.timers, dead]).toEqual([1, 0, undefined]);
     monitor.wrote();
-    advance(1000);
+    clock.advanceSync(1000);
     expect(dead).toBe(11_300);
   });
 });

@@ -1,7 +1,8 @@
-import type { Clock, Message } from '@raft/core';
+import type { Message } from '@raft/core';
 import { beforeEach, describe, expect, test } from 'vitest';
 import type { Hello } from '@raft/proto';
 import { decodeEnvelope } from '@raft/proto';
+import { type VirtualClock, virtualClock } from '../../../tests/support/virtual-clock.js';
 import { throttledLog } from '../src/log/throttled-log.js';
 import { Peers } from '../src/peer/peers.js';
 import type { EnvelopeQueue } from '../src/peer/envelope-queue.js';
@@ -20,35 +21,12 @@ interface Link {
   sent(): number[];
 }
 
-let now: number;
-let timers: { at: number; task: () => void }[];
+let clock: VirtualClock;
 let links: Link[];
 let down: string[];
 let up: string[];
 let lines: string[];
 let peers: Peers;
-
-const clock: Clock = {
-  now: () => now,
-  setTimer(at, task) {
-    const timer = { at, task };
-    timers.push(timer);
-    return { cancel: () => void (timers = timers.filter((each) => each !== timer)) };
-  },
-  defer: (task) => task(),
-};
-
-function advance(ms: number): void {
-  const end = now + ms;
-  for (;;) {
-    const [next] = timers.filter(({ at }) => at <= end).toSorted((a, b) => a.at - b.at);
-    if (next === undefined) break;
-    timers = timers.filter((each) => each !== next);
-    now = Math.max(now, next.at);
-    next.task();
-  }
-  now = end;
-}
 
 function dial(address: string, hello: Hello, queue: EnvelopeQueue, events: PeerLinkEvents) {
   let opened = false;
@@ -80,8 +58,7 @@ const at = (...pairs: [string, string][]): Map<string, string> => new Map(pairs)
 const open = (): Link[] => links.filter(({ closed }) => closed === undefined);
 
 beforeEach(() => {
-  now = 0;
-  timers = [];
+  clock = virtualClock();
   links = [];
   down = [];
   up = [];
@@ -111,9 +88,9 @@ describe('a flapping peer', () => {
     for (let i = 0; i < times; i++) {
       const link = links.at(-1) as Link;
       link.open();
-      advance(openMs);
+      clock.advanceSync(openMs);
       link.events.closed({ reason: 'the peer reconnected', opened: true, refused: false });
-      advance(1000);
+      clock.advanceSync(1000);
     }
   };
 
@@ -132,7 +109,7 @@ describe('a flapping peer', () => {
     for (let i = 0; i < 100; i++) {
       peers.setPeers('g', at(['2', i % 2 === 0 ? 'two:2' : 'two:3']));
       links.at(-1)!.open();
-      advance(500);
+      clock.advanceSync(500);
     }
     expect(links.length).toBe(100);
     expect(lines.length).toBeLessThan(20);
@@ -168,10 +145,10 @@ describe('a peer that is not a member of any group', () => {
     peers.disconnected('2');
     expect(links[0]!.closed).toBe('closed by this node');
     peers.send('g', [to('2', 2)]);
-    advance(60_000);
+    clock.advanceSync(60_000);
     expect(links).toHaveLength(1);
     expect(peers.stats).toEqual({});
-    expect(timers).toEqual([]);
+    expect(clock.timers).toBe(0);
   });
 
   test('is dialed at its new address when it reconnects from there', () => {
@@ -188,13 +165,13 @@ describe('a peer that is not a member of any group', () => {
     peers.send('g', [to('2', 1)]);
     links[0]!.open();
     for (let i = 0; i < 10; i += 1) {
-      advance(10_000);
+      clock.advanceSync(10_000);
       peers.send('g', [to('2', 2 + i)]);
     }
     expect(links[0]!.closed).toBeUndefined();
-    advance(61_000);
+    clock.advanceSync(61_000);
     expect(links[0]!.closed).toBe('closed by this node');
-    expect(timers).toEqual([]);
+    expect(clock.timers).toBe(0);
     peers.send('g', [to('2', 99)]);
     expect(open().map(({ address }) => address)).toEqual(['two:2']);
   });
@@ -248,9 +225,9 @@ describe('a peer that is a group member', () => {
     peers.setPeers('g', at(['2', 'two:1']));
     for (let attempt = 1; attempt <= 10; attempt++) {
       expect(links).toHaveLength(attempt);
-      advance(3000);
+      clock.advanceSync(3000);
       links.at(-1)!.events.closed({ reason: 'no handshake within 3000 ms', opened: false, refused: false });
-      advance(0);
+      clock.advanceSync(0);
     }
   });
 
@@ -265,12 +242,12 @@ describe('a peer that is a group member', () => {
     peers.setPeers('g', at(['2', 'two:2']));
     links[0]!.events.closed({ reason: 'away', opened: false, refused: false });
     expect([down, up]).toEqual([[], []]);
-    advance(20);
+    clock.advanceSync(20);
     links[1]!.open();
     expect([down, up]).toEqual([[], ['2']]);
     links[1]!.events.closed({ reason: 'broke', opened: true, refused: false });
     expect([down, up]).toEqual([['2'], ['2']]);
-    advance(40);
+    clock.advanceSync(40);
     links[2]!.open();
     expect([down, up]).toEqual([['2'], ['2', '2']]);
   });
@@ -292,7 +269,7 @@ describe('a peer with fallback addresses', () => {
     expect(lines).toEqual([
       'cannot reach peer 2 at log:2 (nobody) or at flag:2 (nobody) or at own:2 (nobody); retrying; if it has moved, update its address with "raft-client members move 2=HOST:PORT"',
     ]);
-    advance(20);
+    clock.advanceSync(20);
     for (let i = 0; i < 3; i += 1) fail(links.at(-1)!);
     expect(tried().slice(3)).toEqual(['log:2', 'flag:2', 'own:2']);
     expect(lines).toHaveLength(1);
@@ -367,7 +344,7 @@ test('close ends all connections and timers, and later calls have no effect', as
   peers.disconnected('4');
   await closed;
   expect(open()).toEqual([]);
-  expect(timers).toEqual([]);
+  expect(clock.timers).toBe(0);
   peers.setPeers('g', at(['5', 'five:5']));
   peers.connected('6', 'six:6');
   peers.send('g', [to('6', 1), to('2', 2)]);

@@ -3,8 +3,9 @@ import type { Call } from '@raft/core';
 import { decodeCalls, decodeReplies, encodeCalls, encodeReplies } from '@raft/proto';
 import { describe, expect, test } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
-import { virtualClock } from '../../transport-memory/test/support/virtual-clock.js';
-import { openChannel, quick, startNode, tick, until } from './support/nodes.js';
+import { until } from '../../../tests/support/until.js';
+import { virtualClock } from '../../../tests/support/virtual-clock.js';
+import { openChannel, quick, startNode, tick } from './support/nodes.js';
 import type { Node } from './support/nodes.js';
 import { callPath, hello, rawClient, rawStream } from './support/raw.js';
 import { accept, startRawServer } from './support/raw-server.js';
@@ -205,13 +206,13 @@ describe('a channel', () => {
 
   test('does not deliver a request before the handshake', async () => {
     const { address, streams } = await startRawServer(callPath);
-    const clock = virtualClock();
+    const clock = virtualClock({ holdDeferred: true });
     const channel = openChannel(address, { clock });
     const request = channel.request(bytes('x'), { timeoutMs: 100 });
     await until(() => streams.length === 1, 'it connects');
     const received: Uint8Array[] = [];
     streams[0]!.on('data', (message: Uint8Array) => void received.push(message));
-    clock.advance(100);
+    clock.advanceSync(100);
     await expect(request).rejects.toMatchObject({ code: 'RAFT_TIMEOUT', delivered: 'no' });
     const aborted = new AbortController();
     const other = channel.request(bytes('y'), { signal: aborted.signal });

@@ -1,9 +1,10 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { expect, test } from 'vitest';
+import { until } from '../../../tests/support/until.js';
 import { grpcConnector, grpcTransport } from '../src/index.js';
 import { withinTimers } from '../../../tests/support/timers.js';
-import { numbered, openChannel, quick, startNode, tick, until, withData } from './support/nodes.js';
+import { numbered, openChannel, quick, startNode, tick, withData } from './support/nodes.js';
 import { startProxy } from './support/proxy.js';
 
 /** Sockets, servers and timers that keep this process alive. */

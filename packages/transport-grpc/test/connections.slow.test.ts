@@ -9,11 +9,12 @@ import { parseAddress } from '@raft/net';
 import { checksPerTimeout } from '@raft/net/internal';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
-import { virtualClock } from '../../transport-memory/test/support/virtual-clock.js';
+import { until } from '../../../tests/support/until.js';
+import { virtualClock } from '../../../tests/support/virtual-clock.js';
 import { AcceptedConnection } from '../src/accepted-connection.js';
 import { RequestProgress } from '../src/request-progress.js';
 import { message as fields, stringField } from '../src/services/fields.js';
-import { openChannel, startNode, until } from './support/nodes.js';
+import { openChannel, startNode } from './support/nodes.js';
 import { callPath, peerPath } from './support/raw.js';
 
 skipStalls();
@@ -327,9 +328,9 @@ describe('a stream that ends in an error', () => {
 describe('a stream that the server ends while the client keeps it open', () => {
   const stepMs = 1000;
 
-  /** Starts a server whose checks run only on `clock.advance`, and a client with the given flow-control window. */
+  /** Starts a server whose checks run only on `clock.advanceSync`, and a client with the given flow-control window. */
   async function start(initialWindowSize: number, headers = {}) {
-    const clock = virtualClock();
+    const clock = virtualClock({ holdDeferred: true });
     const node = await startNode({
       clock,
       limits: { silenceTimeoutMs: 60_000, peerTimeoutMs: checksPerTimeout * stepMs, maxClients: 1 },
@@ -355,12 +356,12 @@ describe('a stream that the server ends while the client keeps it open', () => {
     const timers = vi.spyOn(globalThis, 'setTimeout');
     onTestFinished(() => timers.mockRestore());
     const { clock, session, stream, statuses } = await start(65_535, { 'grpc-timeout': '1H' });
-    clock.advance(2 * stepMs);
+    clock.advanceSync(2 * stepMs);
     // grpc-js uses real timers for deadlines, so fire its timer directly.
     const [reachDeadline] = timers.mock.calls.find(([, ms]) => ms === 3_600_000)!;
     reachDeadline();
     await until(() => statuses.length > 0, 'the status');
-    clock.advance(2 * stepMs);
+    clock.advanceSync(2 * stepMs);
     await until(() => stream.closed, 'it is reset');
     expect([statuses, session.destroyed]).toEqual([[status.DEADLINE_EXCEEDED], false]);
   });
@@ -369,7 +370,7 @@ describe('a stream that the server ends while the client keeps it open', () => {
     const { clock, node, session, stream, statuses, send } = await start(0);
     await send(oneCall);
     await send(tooLong);
-    clock.advance(stepMs);
+    clock.advanceSync(stepMs);
     session.settings({ initialWindowSize: 65_535 });
     await until(() => statuses.length > 0 || stream.closed, 'the end');
     expect([statuses, node.log]).toEqual([[status.RESOURCE_EXHAUSTED], []]);
@@ -384,7 +385,7 @@ describe('a stream that the server ends while the client keeps it open', () => {
     expect([node.transport.stats().clients, statuses]).toEqual([0, []]);
     // Another stream keeps the connection open.
     await once(open(session, callPath), 'response');
-    clock.advance(ms);
+    clock.advanceSync(ms);
     session.settings({ initialWindowSize: 65_535 });
     await until(() => statuses.length > 0 || stream.closed, 'the end');
     expect([statuses, session.destroyed]).toEqual([expected, false]);
@@ -410,7 +411,7 @@ describe('a stream that the server ends while the client keeps it open', () => {
       await once(open(session, callPath, { authorization: 'Bearer valid' }), 'response');
       counts.push(node.transport.stats().clients);
       // Long enough to trigger another scan for idle clients, but too short for a new client to count as idle.
-      clock.advance(stepMs);
+      clock.advanceSync(stepMs);
     }
     expect(counts).toEqual([2, 2, 2, 2]);
     session.settings({ initialWindowSize: 65_535 });
@@ -443,7 +444,7 @@ describe('the message timeout restarts', () => {
 
   /** Starts a server with a virtual clock, and opens a stream that is read only on demand. */
   async function start(path: string) {
-    const clock = virtualClock();
+    const clock = virtualClock({ holdDeferred: true });
     let responded = 0;
     const made = (): Uint8Array => (responded++, response);
     const node = await startNode({
@@ -468,13 +469,13 @@ describe('the message timeout restarts', () => {
     await new Promise((resolve) => void stream.write(oneCall.subarray(0, 6), resolve));
     // The ping acknowledgment shows that the server has received everything sent before it.
     await new Promise((resolve) => void session.ping(resolve));
-    clock.advance(700);
+    clock.advanceSync(700);
     stream.end(oneCall.subarray(6));
     await until(() => responded() === 1, 'the response is created');
     await read(1);
-    clock.advance(700);
+    clock.advanceSync(700);
     expect(log).toEqual([]);
-    clock.advance(700);
+    clock.advanceSync(700);
     expect(log).toEqual([expect.stringContaining('not complete within 1000 ms')]);
   });
 
@@ -483,7 +484,7 @@ describe('the message timeout restarts', () => {
     stream.write(message(encodeCalls(Array.from({ length: 50 }, (_, id) => ({ id, payload: Uint8Array.of(1) })))));
     for (let round = 0; round < 4; round++) {
       await read(2.5 * response.length);
-      clock.advance(700);
+      clock.advanceSync(700);
       expect(log).toEqual([]);
     }
   });

@@ -5,7 +5,7 @@ import { Duplex } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { encodeCalls } from '@raft/proto';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { until } from '../../testkit/src/transport-suite/world.js';
+import { until } from '../../../tests/support/until.js';
 import { defaultCallPath } from '../src/method.js';
 import { openChannel, startNode } from './support/nodes.js';
 

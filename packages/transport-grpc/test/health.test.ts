@@ -3,8 +3,9 @@ import { Metadata, status } from '@grpc/grpc-js';
 import type { Client, Server, StatusObject } from '@grpc/grpc-js';
 import { systemClock } from '@raft/core';
 import { expect, test } from 'vitest';
+import { until } from '../../../tests/support/until.js';
 import { Health } from '../src/services/health.js';
-import { startNode, tick, until } from './support/nodes.js';
+import { startNode, tick } from './support/nodes.js';
 import { rawClient, rawUnary } from './support/raw.js';
 
 // Manually encoded grpc.health.v1 messages. The request's `service` and the response's `status` are both field 1.

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { findNamesByLookupHostOnly } from '../../../tests/support/names.js';
-import { openChannel, startNode, until } from './support/nodes.js';
+import { until } from '../../../tests/support/until.js';
+import { openChannel, startNode } from './support/nodes.js';
 
 test('peers and clients resolve host names with the shared lookup, even names that end in a number', async () => {
   findNamesByLookupHostOnly();

@@ -5,8 +5,9 @@ import { decodeEnvelope, encodeEnvelope } from '@raft/proto';
 import { describe, expect, test } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { seed } from '../../../tests/support/seed.js';
-import { virtualClock } from '../../transport-memory/test/support/virtual-clock.js';
-import { numbered, quick, startNode, tick, until, withData } from './support/nodes.js';
+import { until } from '../../../tests/support/until.js';
+import { virtualClock } from '../../../tests/support/virtual-clock.js';
+import { numbered, quick, startNode, tick, withData } from './support/nodes.js';
 import type { Node } from './support/nodes.js';
 import { startProxy } from './support/proxy.js';
 import { hello, peerPath, rawClient, rawStream } from './support/raw.js';
@@ -227,7 +228,7 @@ describe('a peer', () => {
   });
 
   test('that restarts is redialed soon, even if it does not connect to this node', async () => {
-    const clock = virtualClock();
+    const clock = virtualClock({ holdDeferred: true });
     const a = await startNode({ limits: {}, clock });
     const b = await startNode({ nodeId: '2' });
     a.transport.setPeers('g', new Map([['2', b.address]]));
@@ -235,7 +236,7 @@ describe('a peer', () => {
     await b.transport.close();
     const inTime = (condition: () => boolean): (() => boolean) => {
       return () => {
-        clock.advance(1);
+        clock.advanceSync(1);
         return condition();
       };
     };

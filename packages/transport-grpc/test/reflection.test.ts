@@ -3,7 +3,8 @@ import type { Client } from '@grpc/grpc-js';
 import { fileDescriptors } from '@raft/proto/descriptors';
 import protobuf from 'protobufjs';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { startNode, tick, until } from './support/nodes.js';
+import { until } from '../../../tests/support/until.js';
+import { startNode, tick } from './support/nodes.js';
 import { rawClient, rawStream } from './support/raw.js';
 
 // These tests build a reflection client from the .proto files, as a gRPC tool would.

@@ -7,7 +7,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { startLink } from '../../../tests/support/link.js';
 import type { Link, LinkShape } from '../../../tests/support/link.js';
-import { numbered, openChannel, quick, startNode, until, withData } from './support/nodes.js';
+import { until } from '../../../tests/support/until.js';
+import { numbered, openChannel, quick, startNode, withData } from './support/nodes.js';
 
 skipStalls();
 

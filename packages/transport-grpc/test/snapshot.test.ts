@@ -1,8 +1,9 @@
 import type { Message } from '@raft/core';
 import { decodeEnvelope } from '@raft/proto';
 import { expect, test } from 'vitest';
+import { until } from '../../../tests/support/until.js';
 import { pattern, piece } from '../../testkit/src/transport-suite/world.js';
-import { numbered, quick, startNode, tick, until, withData } from './support/nodes.js';
+import { numbered, quick, startNode, tick, withData } from './support/nodes.js';
 import { peerPath } from './support/raw.js';
 import { accept, startRawServer } from './support/raw-server.js';
 

@@ -2,11 +2,12 @@ import { connect } from 'node:net';
 import { Client, credentials, status } from '@grpc/grpc-js';
 import { InvalidArgumentError } from '@raft/core';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { until } from '../../../tests/support/until.js';
 import { grpcConnector, grpcTransport } from '../src/index.js';
 import type { GrpcTls } from '../src/index.js';
 import { makeAuthority } from '../../../tests/support/certificates.js';
 import { withinTimers } from '../../../tests/support/timers.js';
-import { numbered, openChannel, startNode, until } from './support/nodes.js';
+import { numbered, openChannel, startNode } from './support/nodes.js';
 import { rawUnary } from './support/raw.js';
 
 describe('mutual TLS', () => {

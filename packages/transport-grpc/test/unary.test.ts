@@ -11,9 +11,10 @@ import {
   UnknownOutcomeError,
 } from '@raft/core';
 import { describe, expect, test } from 'vitest';
+import { until } from '../../../tests/support/until.js';
 import type { UnaryMethod } from '../src/index.js';
 import { withinTimers } from '../../../tests/support/timers.js';
-import { quick, startNode, until } from './support/nodes.js';
+import { quick, startNode } from './support/nodes.js';
 import { rawClient, rawUnary } from './support/raw.js';
 
 async function serve(method: UnaryMethod): ReturnType<typeof startNode> {

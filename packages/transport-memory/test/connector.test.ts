@@ -3,7 +3,7 @@ import type { Call } from '@raft/core';
 import { memoryNetwork } from '@raft/transport-memory';
 import type { MemoryNetwork } from '@raft/transport-memory';
 import { describe, expect, test } from 'vitest';
-import { virtualClock } from './support/virtual-clock.js';
+import { virtualClock } from '../../../tests/support/virtual-clock.js';
 
 const echo = (call: Call): void => call.respond(call.payload);
 
@@ -39,19 +39,19 @@ describe('an in-memory channel', () => {
   });
 
   test('times out if requests are blocked, and the node receives nothing', async () => {
-    const clock = virtualClock();
+    const clock = virtualClock({ holdDeferred: true });
     const network = memoryNetwork({ clock });
     const calls: Call[] = [];
     await served(network, (call) => void calls.push(call));
     network.cutOneWay('client', '1');
     const request = outcomeOf(network.connector().connect('1').request(new Uint8Array(1), { timeoutMs: 100 }));
-    clock.advance(101);
+    clock.advanceSync(101);
     expect(await request).toBe('RAFT_TIMEOUT maybe');
     expect(calls.length).toBe(0);
   });
 
   test('times out if responses are blocked, even though the node responded', async () => {
-    const clock = virtualClock();
+    const clock = virtualClock({ holdDeferred: true });
     const network = memoryNetwork({ clock });
     const calls: Call[] = [];
     await served(network, (call) => {
@@ -62,7 +62,7 @@ describe('an in-memory channel', () => {
     const request = outcomeOf(
       network.connector({ id: 'app' }).connect('1').request(new Uint8Array(1), { timeoutMs: 100 }),
     );
-    clock.advance(101);
+    clock.advanceSync(101);
     expect(await request).toBe('RAFT_TIMEOUT maybe');
     expect(calls.length).toBe(1);
   });

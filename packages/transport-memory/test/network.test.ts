@@ -3,10 +3,9 @@ import type { Message, Transport } from '@raft/core';
 import { memoryNetwork } from '@raft/transport-memory';
 import type { MemoryNetwork, MemoryNetworkOptions } from '@raft/transport-memory';
 import { describe, expect, test } from 'vitest';
+import { type VirtualClock, virtualClock } from '../../../tests/support/virtual-clock.js';
 import { inbox, numbered, pattern, withData } from '../../testkit/src/transport-suite/world.js';
 import type { Inbox } from '../../testkit/src/transport-suite/world.js';
-import { virtualClock } from './support/virtual-clock.js';
-import type { VirtualClock } from './support/virtual-clock.js';
 
 interface Setting {
   readonly clock: VirtualClock;
@@ -19,7 +18,7 @@ interface Setting {
 }
 
 function setting(options: MemoryNetworkOptions = {}, count = 3): Setting {
-  const clock = virtualClock();
+  const clock = virtualClock({ holdDeferred: true });
   const network = memoryNetwork({ clock, ...options });
   const nodes: Setting['nodes'] = {};
   for (let i = 1; i <= count; i += 1) {
@@ -44,7 +43,7 @@ function reach({ send, received, clock }: Setting): string[] {
   for (const from of ['1', '2', '3']) {
     for (const to of ['1', '2', '3']) {
       send(from, to, 1);
-      clock.advance(1);
+      clock.advanceSync(1);
       if (received(to).length > 0) pairs.push(`${from}>${to}`);
     }
   }
@@ -58,7 +57,7 @@ describe('without faults', () => {
     const { clock, nodes, send, received } = setting();
     for (let i = 1; i <= 5; i += 1) send('1', '2', i);
     expect(nodes['2']?.box.calls.length).toBe(0);
-    clock.advance(0);
+    clock.advanceSync(0);
     expect(nodes['2']?.box.calls.length).toBe(1);
     expect(received('2')).toEqual([1, 2, 3, 4, 5]);
   });
@@ -67,7 +66,7 @@ describe('without faults', () => {
     const { clock, network, nodes, send, received } = setting({ maxQueuedBytes: 10_000 });
     for (let i = 1; i <= 10; i += 1) nodes['1']?.transport.send('g', [withData('1', '2', i, pattern(3000, i))]);
     send('1', '3', 5);
-    clock.advance(0);
+    clock.advanceSync(0);
     expect(nodes['2']?.box.messages.map((message) => message.type === 'appendEntries' && message.prevLogIndex)).toEqual(
       [0, 1, 2],
     );
@@ -75,7 +74,7 @@ describe('without faults', () => {
     expect(received('3')).toEqual([5]);
     received('2');
     send('1', '2', 6);
-    clock.advance(0);
+    clock.advanceSync(0);
     expect(received('2')).toEqual([6]);
   });
 
@@ -131,9 +130,9 @@ describe('partitions', () => {
   test('drop messages in flight, and persist when a node restarts', async () => {
     const { clock, network, nodes, send, received } = setting({ faults: { delayMs: { min: 10, max: 10 } } });
     send('1', '2', 1);
-    clock.advance(5);
+    clock.advanceSync(5);
     network.cut('1', '2');
-    clock.advance(20);
+    clock.advanceSync(20);
     expect(received('2')).toEqual([]);
     expect(network.stats.dropped).toBe(1);
     await nodes['2']?.transport.close();
@@ -142,11 +141,11 @@ describe('partitions', () => {
     again.attach('g', box);
     await again.start();
     send('1', '2', 2);
-    clock.advance(20);
+    clock.advanceSync(20);
     expect(box.messages.length).toBe(0);
     network.heal();
     send('1', '2', 3);
-    clock.advance(20);
+    clock.advanceSync(20);
     expect(box.messages.map(({ term }) => term)).toEqual([3]);
   });
 
@@ -154,11 +153,11 @@ describe('partitions', () => {
     const { clock, network, send, received } = setting();
     const end = network.block((message: Message, group) => group === 'g' && message.term % 2 === 0);
     for (let i = 1; i <= 6; i += 1) send('1', '2', i);
-    clock.advance(0);
+    clock.advanceSync(0);
     expect(received('2')).toEqual([1, 3, 5]);
     end();
     send('1', '2', 8);
-    clock.advance(0);
+    clock.advanceSync(0);
     expect(received('2')).toEqual([8]);
   });
 });
@@ -167,7 +166,7 @@ describe('faults', () => {
   const many = 2000;
   const burst = (s: Setting): number[] => {
     for (let i = 1; i <= many; i += 1) s.send('1', '2', i);
-    s.clock.advance(10_000);
+    s.clock.advanceSync(10_000);
     return s.received('2');
   };
 
@@ -180,9 +179,9 @@ describe('faults', () => {
     });
     for (let i = 1; i <= 100; i += 1) {
       s.send('1', '2', i);
-      s.clock.advance(3);
+      s.clock.advanceSync(3);
     }
-    s.clock.advance(100);
+    s.clock.advanceSync(100);
     expect(arrivals.length).toBe(100);
     for (const [i, at] of arrivals.entries()) {
       expect(at - i * 3).toBeGreaterThanOrEqual(10);
@@ -225,12 +224,12 @@ describe('faults', () => {
     s.send('1', '2', 2);
     s.network.setFaults(undefined);
     s.send('1', '2', 3);
-    s.clock.advance(0);
+    s.clock.advanceSync(0);
     expect(s.received('2')).toEqual([1]);
-    s.clock.advance(50);
+    s.clock.advanceSync(50);
     expect(s.received('2')).toEqual([2, 3]);
     s.send('1', '2', 4);
-    s.clock.advance(0);
+    s.clock.advanceSync(0);
     expect(s.received('2')).toEqual([4]);
   });
 
@@ -249,7 +248,7 @@ describe('faults', () => {
 describe('a node that becomes unreachable', () => {
   /** Returns the `peerDown` notifications since the last call, as `node:peer`. */
   const reported = ({ nodes, clock }: Setting): string[] => {
-    clock.advance(1);
+    clock.advanceSync(1);
     return Object.entries(nodes).flatMap(([id, { box }]) => box.down.splice(0).map((peer) => `${id}:${peer}`));
   };
 
@@ -280,7 +279,7 @@ describe('a node that becomes unreachable', () => {
     const world = setting();
     const { network, nodes } = world;
     const back = (): string[] => {
-      world.clock.advance(1);
+      world.clock.advanceSync(1);
       return Object.entries(nodes).flatMap(([id, { box }]) => box.up.splice(0).map((peer) => `${id}:${peer}`));
     };
     back();

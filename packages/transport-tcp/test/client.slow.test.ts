@@ -4,8 +4,9 @@ import type { Call, CallHandler, Channel } from '@raft/core';
 import { decodeCalls, decodeReplies, encodeCalls, encodeReplies } from '@raft/proto';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
-import { inbox, numbered, pattern, sendUntilReceived, turn, until } from '../../testkit/src/transport-suite/world.js';
-import { virtualClock } from '../../transport-memory/test/support/virtual-clock.js';
+import { until } from '../../../tests/support/until.js';
+import { virtualClock } from '../../../tests/support/virtual-clock.js';
+import { inbox, numbered, pattern, sendUntilReceived, turn } from '../../testkit/src/transport-suite/world.js';
 import { FrameKind } from '../src/frame.js';
 import { frame, helloFrame, logBook, rawConnect, rawServer } from './support/raw.js';
 import type { LogBook, Raw, RawServer } from './support/raw.js';
@@ -197,7 +198,7 @@ describe('the server', () => {
    * Starts a client that requests far more than it reads, and reads in short bursts for longer than the frame timeout.
    */
   async function readInRounds(limits: { maxClientRequests?: number }, beforeRound?: (client: Raw) => void) {
-    const clock = virtualClock();
+    const clock = virtualClock({ holdDeferred: true });
     const { address, transport } = await world.start({
       nodeId: '1',
       clock,
@@ -216,7 +217,7 @@ describe('the server', () => {
       client.socket.resume();
       await until(() => transport.stats().requests < requests - 1, 'it has read');
       client.socket.pause();
-      clock.advance(600);
+      clock.advanceSync(600);
     }
     return { clock, transport, client };
   }
@@ -225,7 +226,7 @@ describe('the server', () => {
     const ping = (raw: Raw): void => raw.send(frame(FrameKind.ping, new Uint8Array(0)));
     const { clock, transport, client } = await readInRounds({}, ping);
     expect(log.at('warn')).toEqual([]);
-    await until(() => (ping(client), clock.advance(100), transport.stats().clients === 0), 'it is disconnected');
+    await until(() => (ping(client), clock.advanceSync(100), transport.stats().clients === 0), 'it is disconnected');
     expect(log.at('warn')).toEqual([
       expect.stringMatching(/a client.*it has not read any data for 1000 ms \(\d+ bytes pending\)$/),
     ]);
@@ -237,13 +238,13 @@ describe('the server', () => {
     const { clock, transport, client } = await readInRounds(limits);
     expect(log.at('warn')).toEqual([]);
     expect(transport.stats().requests).toBeGreaterThan(limits.maxClientRequests);
-    await until(() => (clock.advance(100), transport.stats().clients === 0), 'it is disconnected');
+    await until(() => (clock.advanceSync(100), transport.stats().clients === 0), 'it is disconnected');
     expect(log.at('warn')).toEqual([expect.stringMatching(/a client.*it has not read any data for 1000 ms/)]);
     client.socket.destroy();
   });
 
   test('does not count time paused by backpressure toward the frame timeout', async () => {
-    const [clock, held] = [virtualClock(), [] as Call[]];
+    const [clock, held] = [virtualClock({ holdDeferred: true }), [] as Call[]];
     const limits = { frameTimeoutMs: 1000, maxClientRequests: 1 };
     const { address } = await world.start({
       nodeId: '1',
@@ -258,7 +259,7 @@ describe('the server', () => {
     // The second frame spans many socket reads.
     client.send(call(1, 1), call(2, 1_000_000));
     await until(() => held.length === 1, 'the first has arrived');
-    clock.advance(2000);
+    clock.advanceSync(2000);
     held[0]!.respond(new Uint8Array(0));
     await until(() => held.length === 2 || log.at('warn').length > 0, 'the second has arrived');
     expect(log.at('warn')).toEqual([]);
@@ -373,7 +374,7 @@ describe('a channel', () => {
   });
 
   test('passes a late response to onLateAnswer, and cancels timed-out requests without that callback', async () => {
-    const clock = virtualClock();
+    const clock = virtualClock({ holdDeferred: true });
     const { channel, raw } = await toRaw({ clock });
     const late: number[] = [];
     const onLateAnswer = (response: Uint8Array): void => void late.push(...response);
@@ -383,7 +384,7 @@ describe('a channel', () => {
       channel.request(new Uint8Array(1), times),
     ];
     await until(() => (server?.connections.length ?? 0) === 1 && calls(raw()).length === 1, 'they arrive');
-    clock.advance(100);
+    clock.advanceSync(100);
     expect(await Promise.all(requests.map(outcomeOf))).toEqual(['RAFT_TIMEOUT maybe', 'RAFT_TIMEOUT maybe']);
     await until(() => calls(raw()).length === 2, 'one is cancelled');
     const { payload } = raw().frames.findLast(({ kind }) => kind === FrameKind.calls)!;
@@ -428,7 +429,7 @@ describe('a channel', () => {
   });
 
   test('times out each request at its own deadline, using one timer', async () => {
-    const clock = virtualClock();
+    const clock = virtualClock({ holdDeferred: true });
     const { channel, raw } = await toRaw({ clock });
     const ends: string[] = [];
     const note = async (name: string, timeoutMs: number): Promise<void> => {
@@ -437,10 +438,10 @@ describe('a channel', () => {
     const requests = [note('late', 150), note('soon', 50), note('later', 250), note('never', Infinity)];
     await until(() => (server?.connections.length ?? 0) === 1 && calls(raw()).length === 1, 'they arrive');
     for (const [at, deadline] of [50, 150, 250].entries()) {
-      clock.advance(deadline - clock.now() - 1);
+      clock.advanceSync(deadline - clock.now() - 1);
       await turn();
       expect(ends).toHaveLength(at);
-      clock.advance(1);
+      clock.advanceSync(1);
       await turn();
     }
     expect(ends).toEqual(['soon RAFT_TIMEOUT maybe', 'late RAFT_TIMEOUT maybe', 'later RAFT_TIMEOUT maybe']);
@@ -513,11 +514,11 @@ describe('a channel', () => {
   });
 
   test('closes if the server goes silent while a request is pending', async () => {
-    const clock = virtualClock();
+    const clock = virtualClock({ holdDeferred: true });
     const { channel, raw } = await toRaw({ clock, limits: { silenceTimeoutMs: 60 } });
     const end = outcomeOf(channel.request(new Uint8Array(1), { timeoutMs: 30_000 }));
     await until(() => (server?.connections.length ?? 0) === 1 && calls(raw()).length === 1, 'it arrives');
-    clock.advance(60);
+    clock.advanceSync(60);
     expect(await end).toBe('RAFT_CHANNEL_LOST maybe');
     expect(raw().frames.filter(({ kind }) => kind === FrameKind.ping)).toHaveLength(1);
   });

@@ -4,7 +4,7 @@ import { connect, createServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 import { setImmediate as nextIteration } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
-import { until } from '../../testkit/src/transport-suite/world.js';
+import { until } from '../../../tests/support/until.js';
 import { Connection } from '../src/connection.js';
 import { FrameKind } from '../src/frame.js';
 import { frame } from './support/raw.js';

@@ -3,7 +3,8 @@ import { decodeHelloReply, encodeHello, PROTOCOL_VERSION, raftV1 } from '@raft/p
 import type { Hello } from '@raft/proto';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
-import { inbox, numbered, sendUntilReceived, turn, until } from '../../testkit/src/transport-suite/world.js';
+import { until } from '../../../tests/support/until.js';
+import { inbox, numbered, sendUntilReceived, turn } from '../../testkit/src/transport-suite/world.js';
 import { FrameKind } from '../src/frame.js';
 import { frame, helloFrame, logBook, rawConnect, rawServer } from './support/raw.js';
 import type { LogBook, Raw } from './support/raw.js';

@@ -2,13 +2,13 @@ import { InvalidArgumentError, TransportError } from '@raft/core';
 import type { Call } from '@raft/core';
 import { tcpTransport } from '@raft/transport-tcp';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { until } from '../../../tests/support/until.js';
 import {
   inbox,
   numbered,
   pattern,
   sendUntilReceived,
   turn,
-  until,
   withData,
 } from '../../testkit/src/transport-suite/world.js';
 import { withinTimers } from '../../../tests/support/timers.js';

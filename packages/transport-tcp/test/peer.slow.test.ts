@@ -2,17 +2,16 @@ import { systemClock } from '@raft/core';
 import { decodeEnvelope } from '@raft/proto';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
+import { until } from '../../../tests/support/until.js';
+import { type VirtualClock, virtualClock } from '../../../tests/support/virtual-clock.js';
 import {
   inbox,
   numbered,
   pattern,
   sendUntilReceived,
   turn,
-  until,
   withData,
 } from '../../testkit/src/transport-suite/world.js';
-import { virtualClock } from '../../transport-memory/test/support/virtual-clock.js';
-import type { VirtualClock } from '../../transport-memory/test/support/virtual-clock.js';
 import { FrameKind } from '../src/frame.js';
 import { logBook, rawServer } from './support/raw.js';
 import type { LogBook, Raw, RawServer } from './support/raw.js';
@@ -27,7 +26,7 @@ let server: RawServer | undefined;
 let clock: VirtualClock;
 
 beforeEach(() => {
-  clock = virtualClock();
+  clock = virtualClock({ holdDeferred: true });
   world = tcpWorld();
   log = logBook();
   server = undefined;
@@ -211,11 +210,11 @@ describe('a peer that vanished', () => {
     for (let i = 1; i < 100; i += 1) {
       node.transport.send('g', [numbered('1', '2', i)]);
       await turn();
-      clock.advance(1);
+      clock.advanceSync(1);
     }
     await turn();
     expect(node.transport.stats().peers['2']?.connected).toBe(true);
-    clock.advance(1);
+    clock.advanceSync(1);
     await until(() => node.transport.stats().peers['2']?.connected === false, 'the connection is closed');
     expect(log.at('warn')[0]).toMatch(/^lost the connection to peer 2 at .*: no response for 100 ms; retrying$/);
     expect(peer.frames.filter(({ kind }) => kind === FrameKind.ping).length).toBe(1);
@@ -227,10 +226,10 @@ describe('a peer that vanished', () => {
     for (const group of ['g', 'i']) {
       node.transport.attach(group, { receive() {}, peerDown: (id) => void reported.push(`${group} ${id}`) });
     }
-    clock.advance(59);
+    clock.advanceSync(59);
     await turn();
     expect(reported).toEqual([]);
-    clock.advance(1);
+    clock.advanceSync(1);
     await until(() => reported.length > 0, 'the groups are notified');
     expect(reported).toEqual(['g 2', 'i 2']);
     await until(() => peer.frames.length > 1, 'it was pinged');

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
-import { inbox, numbered, pattern, until, withData } from '../../testkit/src/transport-suite/world.js';
+import { until } from '../../../tests/support/until.js';
+import { inbox, numbered, pattern, withData } from '../../testkit/src/transport-suite/world.js';
 import { startLink } from '../../../tests/support/link.js';
 import type { Link } from '../../../tests/support/link.js';
 import { logBook } from './support/raw.js';

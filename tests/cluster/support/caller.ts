@@ -1,9 +1,9 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { NodeStoppedError, RaftError } from '@raft/core';
 import type { CallOptions } from '@raft/core';
 import { encodeCompareAndSet, encodeSet } from '@raft/kv';
 import type { KvAnswer, KvResult } from '@raft/kv';
 import type { Cluster, KvRaftNode } from './cluster.js';
-import { pause } from './eventually.js';
 
 /** The outcome of a command. `refused` means that it was definitely not applied. */
 export type Outcome =
@@ -73,7 +73,7 @@ export class Caller {
         return await get(this.#leader(), key, { timeoutMs: 1000 });
       } catch (error) {
         if (!(error instanceof RaftError)) throw error;
-        await pause(10);
+        await sleep(10);
       }
     }
   }
@@ -82,7 +82,7 @@ export class Caller {
     for (;;) {
       const outcome = await call(this.#leader());
       if (outcome.end !== 'refused') return outcome;
-      await pause(10);
+      await sleep(10);
     }
   }
 

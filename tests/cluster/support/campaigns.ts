@@ -1,6 +1,6 @@
 import type { NodeId } from '@raft/core';
+import { until } from '../../support/until.js';
 import type { Cluster } from './cluster.js';
-import { eventually } from './eventually.js';
 
 /** The average number of failed elections per node after which the test concludes that none can win. */
 const campaigns = 4;
@@ -16,7 +16,7 @@ export async function leaderOrNone(cluster: Cluster, ids: readonly NodeId[]): Pr
     }),
   );
   leader = ids.find((id) => cluster.runningNode(id).node.status().role === 'leader');
-  await eventually(
+  await until(
     () => begun >= campaigns * ids.length || leader !== undefined,
     `${campaigns} campaigns of each of ${ids.join(', ')}, or a leader`,
   );

@@ -1,9 +1,9 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { RaftError, seededRandom } from '@raft/core';
 import type { NodeId, Random } from '@raft/core';
 import { compareAndSet, get, set } from './caller.js';
 import type { Outcome } from './caller.js';
 import type { Cluster, KvRaftNode } from './cluster.js';
-import { pause } from './eventually.js';
 import { History } from './history.js';
 import type { Seen } from './history.js';
 
@@ -51,7 +51,7 @@ async function runCaller(cluster: Cluster, history: History, seed: number, isOve
       });
     }
     // There is probably no leader, so back off briefly.
-    if (node === undefined || history.counts.notDone > notDone) await pause(5);
+    if (node === undefined || history.counts.notDone > notDone) await sleep(5);
   }
 }
 
@@ -113,13 +113,13 @@ async function injectFaults(cluster: Cluster, random: Random, isOver: () => bool
     async () => {
       const id = random() < 0.5 ? any() : (leaders(cluster)[0] ?? any());
       await cluster.stop(id);
-      await pause(random() * 100);
+      await sleep(random() * 100);
       await cluster.start(id);
     },
   ];
   while (!isOver()) {
     await kinds[Math.floor(random() * kinds.length)]?.();
-    await pause(20 + random() * 150);
+    await sleep(20 + random() * 150);
   }
   cluster.heal();
 }

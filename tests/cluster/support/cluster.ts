@@ -2,7 +2,7 @@ import { createNode } from '@raft/core';
 import type { Entry, NodeId, RaftNode, RaftNodeOptions, Storage, Transport } from '@raft/core';
 import { KvStateMachine } from '@raft/kv';
 import type { KvAnswer, KvQuery, KvResult } from '@raft/kv';
-import { eventually } from './eventually.js';
+import { until } from '../../support/until.js';
 import { clusterId } from './networks.js';
 import type { Network } from './networks.js';
 import type { Passage } from './proxy.js';
@@ -109,7 +109,7 @@ export class Cluster {
     among: readonly NodeId[] = this.runningNodes.map((runningNode) => runningNode.id),
   ): Promise<RunningNode> {
     let found: RunningNode | undefined;
-    await eventually(
+    await until(
       () => {
         const statuses = among.map((id) => this.runningNode(id).node.status());
         const leader = statuses.filter(({ role }) => role === 'leader').sort((a, b) => b.term - a.term)[0];
@@ -147,7 +147,7 @@ export class Cluster {
 
   /** Waits until all nodes have applied the same log, checks that their states are equal, and returns that state. */
   async converge(limitMs?: number): Promise<Map<string, string>> {
-    await eventually(
+    await until(
       () => {
         const statuses = this.runningNodes.map((runningNode) => runningNode.node.status());
         const [first] = statuses;

@@ -1,10 +1,10 @@
 import { describe, expect, test, vi } from 'vitest';
 import { seed } from '../../support/seed.js';
+import { until } from '../../support/until.js';
 import { Caller, get, set } from './caller.js';
 import { churn } from './churn.js';
 import { Cluster } from './cluster.js';
 import type { ClusterOptions } from './cluster.js';
-import { eventually } from './eventually.js';
 import type { Network } from './networks.js';
 import { skipStalls } from '../../support/stall-free-clock.js';
 import type { Stores } from './stores.js';
@@ -49,7 +49,7 @@ export function clusterSuite(name: string, { network, stores }: Parts): void {
           cluster.runningNodes
             .map(({ node }) => node.status())
             .map(({ term, leaderId }) => leaderId && `${leaderId} ${term}`);
-        await eventually(
+        await until(
           () => views().every((view, _, [first]) => view !== undefined && view === first),
           'one leader and term',
         );
@@ -199,7 +199,7 @@ export function clusterSuite(name: string, { network, stores }: Parts): void {
           const before = written;
           await cluster.stop(id);
           await cluster.start(id);
-          await eventually(() => written > before + 20, 'writes continue');
+          await until(() => written > before + 20, 'writes continue');
         }
         isOver = true;
         await load;

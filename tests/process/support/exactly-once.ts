@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom } from '@raft/core';
 import { seed } from '../../support/seed.js';
+import { until } from '../../support/until.js';
 import { CallError, CounterCluster } from './counter-cluster.js';
 import type { CounterOptions } from './counter-cluster.js';
 
@@ -140,9 +141,7 @@ async function killLeaders(cluster: CounterCluster, ledger: Ledger, options: Exa
   const ended = (): number => ledger.acknowledged.size + ledger.givenUp.size;
   for (let kill = 1; kill <= options.kills; kill++) {
     const due = Math.floor((kill * options.increments) / (options.kills + 1));
-    for (const deadline = performance.now() + 120_000; ended() < due; await sleep(5)) {
-      if (performance.now() > deadline) throw new Error(`only ${ended()} of ${due} increments completed in time`);
-    }
+    await until(() => ended() >= due, `${due} increments`, 120_000);
     const leader = await cluster.leader();
     await cluster.kill(leader);
     await cluster.leader();

@@ -4,6 +4,7 @@ import { RaftError } from '@raft/core';
 import { KvClient } from '@raft/kv';
 import { grpcConnector } from '@raft/transport-grpc';
 import { tcpConnector } from '@raft/transport-tcp';
+import { until } from '../../support/until.js';
 import { ServerCluster } from './cluster.js';
 
 export interface FailoverOptions {
@@ -134,23 +135,15 @@ async function killLeaders(cluster: ServerCluster, ledger: Ledger, options: Fail
   const outagesMs: number[] = [];
   for (let kill = 1; kill <= options.kills; kill++) {
     const due = Math.floor((kill * options.writes) / (options.kills + 1));
-    await eventually(`${due} writes`, 120_000, () => ledger.acknowledged.size >= due);
+    await until(() => ledger.acknowledged.size >= due, `${due} writes`, 120_000);
     const leader = await cluster.leader();
     const killedAt = performance.now();
     await cluster.kill(leader);
-    await eventually(`a write after kill ${kill}`, 30_000, () => ledger.latestBegin > killedAt);
+    await until(() => ledger.latestBegin > killedAt, `a write after kill ${kill}`, 30_000);
     outagesMs.push(performance.now() - killedAt);
     cluster.start(leader);
   }
   return outagesMs;
-}
-
-async function eventually(what: string, timeoutMs: number, reached: () => boolean): Promise<void> {
-  const deadline = performance.now() + timeoutMs;
-  while (!reached()) {
-    if (performance.now() > deadline) throw new Error(`no ${what} within ${timeoutMs} ms`);
-    await sleep(5);
-  }
 }
 
 /** Reads all keys back. Returns how many writes with an unknown outcome were applied. */

@@ -14,6 +14,7 @@ import type { TestContext } from 'vitest';
 import { root } from '../../repo/files.js';
 import { startDnsServer } from '../../support/dns-server.js';
 import type { DnsServer } from '../../support/dns-server.js';
+import { until } from '../../support/until.js';
 import { slowMachineEvents } from './slow-machine.js';
 
 /** A line that deployed-app.mjs prints. */
@@ -40,10 +41,6 @@ export interface Instance {
 export const port = 22_042;
 export const discover: string = `app.test:${port}`;
 const token = 'a-client-token-for-tests';
-
-async function until(what: string, condition: () => boolean): Promise<void> {
-  await expect.poll(condition, { message: `timed out waiting until ${what}` }).toBe(true);
-}
 
 /** Runs processes as a container platform does: each has its own IP address, and one DNS name lists those that exist. */
 export class Platform {
@@ -134,7 +131,7 @@ export class Platform {
     });
     this.instances.push(instance);
     this.#publish();
-    await until(`${host} is ready`, () => instance.id !== undefined);
+    await until(() => instance.id !== undefined, `${host} is ready`);
     return instance;
   }
 
@@ -146,11 +143,11 @@ export class Platform {
       status?.outgoing.length === 0 &&
       status.voters.every((id) => ids.includes(id)) &&
       (ids.length < 3 || status.voters.length === 3);
-    await until('the voters have settled', () => this.instances.every(isSettled));
+    await until(() => this.instances.every(isSettled), 'the voters have settled');
     const since = Date.now();
     const hasWritten = ({ host }: Instance): boolean =>
       this.events('wrote').some((each) => each.host === host && each.at > since);
-    await until('every instance has written', () => this.instances.every(hasWritten));
+    await until(() => this.instances.every(hasWritten), 'every instance has written');
   }
 
   /** Waits until the job of every second so far has run. A killed instance may hold one up until its lock expires. */

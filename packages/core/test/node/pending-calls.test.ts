@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { virtualClock } from '../../../../tests/support/virtual-clock.js';
 import { TimeoutError } from '../../src/index.js';
 import { PendingCalls } from '../../src/node/calls/pending-calls.js';
-import { virtualClock } from './support/virtual-clock.js';
 
 const late = (): TimeoutError => new TimeoutError('too late');
 
@@ -15,7 +15,7 @@ function wait(calls: PendingCalls, timeouts: readonly number[]): number[] {
 }
 
 test('calls expire on time and in deadline order, regardless of the order in which they were added', async () => {
-  const clock = virtualClock();
+  const clock = virtualClock({ startMs: 1000, holdDeferred: true });
   const calls = new PendingCalls(clock);
   const timeouts = Array.from({ length: 100 }, (_, n) => 1 + ((n * 37) % 100));
   const passed = wait(calls, timeouts);
@@ -28,7 +28,7 @@ test('calls expire on time and in deadline order, regardless of the order in whi
 });
 
 test('a resolved or aborted call does not expire and is not retained until its deadline', async () => {
-  const clock = virtualClock();
+  const clock = virtualClock({ startMs: 1000, holdDeferred: true });
   const calls = new PendingCalls(clock);
   const ends: string[] = [];
   const giveUp = new AbortController();
@@ -65,7 +65,7 @@ test('thousands of calls that expire together yield to the event loop in between
 });
 
 test('a call added after stop is rejected immediately', async () => {
-  const calls = new PendingCalls(virtualClock());
+  const calls = new PendingCalls(virtualClock({ startMs: 1000, holdDeferred: true }));
   calls.stop(late);
   await expect(calls.sleep({ timeoutMs: 1 })).rejects.toThrow('too late');
   expect(calls.size).toBe(0);

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { virtualClock } from '../../../../tests/support/virtual-clock.js';
 import type { Raft } from '../../src/consensus/raft.js';
 import { EntryType } from '../../src/index.js';
 import type { ForwardedCommand, ProposeResponse } from '../../src/index.js';
@@ -6,13 +7,12 @@ import { Proposals } from '../../src/node/commands/proposals.js';
 import { PendingCalls } from '../../src/node/calls/pending-calls.js';
 import { watch } from './support/outcome.js';
 import type { Outcome } from './support/outcome.js';
-import { virtualClock } from './support/virtual-clock.js';
 
 const limits = { maxMessageBytes: 1000, maxInflightBytes: 10_000, maxUncommittedBytes: 10_000, retryDelayMs: 50 };
 
 /** Queues one call with `count` commands. */
 function proposed(count: number) {
-  const clock = virtualClock();
+  const clock = virtualClock({ startMs: 1000, holdDeferred: true });
   const proposals = new Proposals(new PendingCalls(clock), {
     ...limits,
     minResponseTimeoutMs: 500,

@@ -2,13 +2,12 @@ import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import type { MemoryNetwork } from '@raft/transport-memory';
 import { afterEach, expect, test } from 'vitest';
+import { type VirtualClock, virtualClock } from '../../../../tests/support/virtual-clock.js';
 import { createNode } from '../../src/index.js';
 import type { Storage, Transport } from '../../src/index.js';
 import type { TestNode } from './support/cluster.js';
 import { watch } from './support/outcome.js';
 import { recorder } from './support/recorder.js';
-import { virtualClock } from './support/virtual-clock.js';
-import type { VirtualClock } from './support/virtual-clock.js';
 
 const ids = ['1', '2', '3'] as const;
 
@@ -49,7 +48,7 @@ async function start(count: number): Promise<Groups> {
 }
 
 function make(count: number): Groups {
-  const clock = virtualClock();
+  const clock = virtualClock({ startMs: 1000, holdDeferred: true });
   const network = memoryNetwork({ clock });
   const transports = new Map<string, Transport>();
   const storages = new Map<string, Storage>();

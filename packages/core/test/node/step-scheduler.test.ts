@@ -1,32 +1,16 @@
 import { expect, test } from 'vitest';
-import type { Clock } from '../../src/clock.js';
+import { virtualClock } from '../../../../tests/support/virtual-clock.js';
 import { StepScheduler } from '../../src/node/steps/step-scheduler.js';
 
-/** A scheduler whose steps each request a deadline `delayMs` later. Time advances in whole milliseconds. */
+/** A scheduler whose steps each request a deadline `delayMs` later. */
 function scheduler(delayMs: number): { steps: StepScheduler; ranAt: number[]; advanceTo: (to: number) => void } {
-  let now = 0;
-  const timers = new Set<{ at: number; task: () => void }>();
-  const clock: Clock = {
-    now: () => now,
-    defer: (task) => task(),
-    setTimer(at, task) {
-      const timer = { at, task };
-      timers.add(timer);
-      return { cancel: () => void timers.delete(timer) };
-    },
-  };
+  const clock = virtualClock();
   const ranAt: number[] = [];
-  const steps: StepScheduler = new StepScheduler(clock, () => {
-    ranAt.push(now);
-    steps.scheduleBy(now + delayMs);
+  const steps: StepScheduler = new StepScheduler({ ...clock, defer: (task) => task() }, () => {
+    ranAt.push(clock.now());
+    steps.scheduleBy(clock.now() + delayMs);
   });
-  const advanceTo = (to: number): void => {
-    while (now < to) {
-      now++;
-      for (const timer of timers) if (timer.at <= now && timers.delete(timer)) timer.task();
-    }
-  };
-  return { steps, ranAt, advanceTo };
+  return { steps, ranAt, advanceTo: (to) => clock.advanceSync(to - clock.now()) };
 }
 
 test('runs no step for a deadline that a later step has postponed', () => {

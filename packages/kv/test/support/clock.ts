@@ -1,1 +1,1 @@
-export { virtualClock, type VirtualClock } from '../../../service/test/fakes/clock.js';
+export { virtualClock } from '../../../../tests/support/virtual-clock.js';

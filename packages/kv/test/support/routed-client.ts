@@ -3,8 +3,8 @@ import { kvV1 } from '@raft/proto';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { expect, onTestFinished } from 'vitest';
+import { virtualClock } from '../../../../tests/support/virtual-clock.js';
 import { KvClient, kvService, KvStateMachine } from '../../src/index.js';
-import { virtualClock } from './clock.js';
 import { watch } from './outcome.js';
 
 const members = { 1: '1', 2: '2', 3: '3' };

@@ -3,8 +3,8 @@ import { kvV1 } from '@raft/proto';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork, type MemoryNetwork } from '@raft/transport-memory';
 import { onTestFinished } from 'vitest';
+import { type VirtualClock, virtualClock } from '../../../../tests/support/virtual-clock.js';
 import { KvClient, type KvClientOptions, kvService, KvStateMachine, type LeaseInfo } from '../../src/index.js';
-import { virtualClock, type VirtualClock } from './clock.js';
 import { watch } from './outcome.js';
 
 export interface TestClient {

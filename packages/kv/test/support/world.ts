@@ -1,6 +1,6 @@
+import { type VirtualClock, virtualClock } from '../../../../tests/support/virtual-clock.js';
 import { KvClient, type KvClientOptions } from '../../src/index.js';
 import { encodeError } from '../../src/wire/response.js';
-import { virtualClock, type VirtualClock } from './clock.js';
 import { FakeServers } from './servers.js';
 
 export interface World {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { virtualClock } from '../../../../tests/support/virtual-clock.js';
 import { connect } from '../../src/index.js';
 import type { SeedingConnector } from '../../src/internal.js';
-import { virtualClock } from '../fakes/clock.js';
 import { watch } from '../fakes/outcome.js';
 import { FakeServers, leads, type Script, silent } from '../fakes/servers.js';
 

@@ -10,6 +10,7 @@ import {
 } from '@raft/core';
 import { OutOfOrderError } from '@raft/core/internal';
 import { describe, expect, it } from 'vitest';
+import { virtualClock } from '../../../../tests/support/virtual-clock.js';
 import { protoCommand } from '../../src/client/batch.js';
 import { ByteWindow } from '../../src/client/byte-window.js';
 import { type Attempt, ClientCall } from '../../src/client/call.js';
@@ -29,7 +30,6 @@ import { HistoryChangedError } from '../../src/errors.js';
 import { LeaderWait } from '../../src/server/leader-wait.js';
 import { protoRequest } from '../../src/wire/request.js';
 import type { ErrorResponse } from '../../src/wire/response.js';
-import { virtualClock } from '../fakes/clock.js';
 import { type Asked, FakeServers, leads } from '../fakes/servers.js';
 
 const ok: Outcome = { type: 'ok' };

@@ -9,8 +9,8 @@ import {
   type RequestOptions,
 } from '@raft/core';
 import { kvV1 } from '@raft/proto';
+import { type VirtualClock } from '../../../../tests/support/virtual-clock.js';
 import { encodeError } from '../../src/wire/response.js';
-import type { VirtualClock } from './clock.js';
 
 /** A request received by a fake server. */
 export interface Asked {

@@ -1,7 +1,7 @@
 import type { CallOptions, Codec } from '@raft/core';
+import { type VirtualClock, virtualClock } from '../../../../tests/support/virtual-clock.js';
 import { type ClientOptions, type ClusterClient, connect } from '../../src/index.js';
 import { BatchingClient } from './batching-client.js';
-import { virtualClock, type VirtualClock } from './clock.js';
 import { FakeServers } from './servers.js';
 
 /** A client of a state machine whose commands, queries and results are strings. */

@@ -1,10 +1,10 @@
 import type { Call, Caller } from '@raft/core';
 import { kvV1 } from '@raft/proto';
 import { afterEach, expect, it, vi } from 'vitest';
+import { virtualClock } from '../../../../tests/support/virtual-clock.js';
 import { nodeService } from '../../src/index.js';
 import { ServiceContext } from '../../src/server/context.js';
 import { encodeBatch } from '../../src/wire/batch.js';
-import { virtualClock } from '../fakes/clock.js';
 import { ask, type Asked, BytesNode, proposal, requestOf, settled } from '../fakes/node.js';
 
 const MiB = 1024 * 1024;

@@ -66,15 +66,6 @@ export function withData(from: string, to: string, index: number, bytes: number)
   };
 }
 
-/** Resolves once `condition` holds; fails with `what` after `withinMs`. */
-export async function until(condition: () => boolean, what: string, withinMs = 60_000): Promise<void> {
-  const end = performance.now() + withinMs;
-  while (!condition()) {
-    if (performance.now() > end) throw new Error(`timed out after ${withinMs} ms waiting for: ${what}`);
-    await tick();
-  }
-}
-
 export function tick(): Promise<void> {
   return new Promise((resolve) => {
     setTimeout(resolve, 1);

@@ -1,13 +1,12 @@
 import { memoryNetwork } from '@raft/transport-memory';
 import type { MemoryNetwork } from '@raft/transport-memory';
+import { type VirtualClock, virtualClock } from '../../../../../tests/support/virtual-clock.js';
 import { createNode } from '../../../src/index.js';
 import type { LogLevel, Message, NodeId, RaftNode, RaftNodeOptions, Transport } from '../../../src/index.js';
 import { recorder } from './recorder.js';
 import type { Ask, Recorder } from './recorder.js';
 import { tappedStorage } from './tapped-storage.js';
 import type { TappedStorage } from './tapped-storage.js';
-import { virtualClock } from './virtual-clock.js';
-import type { VirtualClock } from './virtual-clock.js';
 
 export type Options = RaftNodeOptions<string, string, Ask, readonly string[]>;
 export type TestNode = RaftNode<string, string, Ask, readonly string[]>;
@@ -64,7 +63,7 @@ export function testCluster({
   transport: ownTransports = () => ({}),
   storage: makeStorage = () => tappedStorage(),
 }: ClusterOptions = {}): TestCluster {
-  const clock = virtualClock();
+  const clock = virtualClock({ startMs: 1000, holdDeferred: true });
   const network = memoryNetwork({ clock });
   const bootstrap = Object.fromEntries(ids.map((id) => [id, address(id)]));
   const members = new Map<NodeId, Member>();

@@ -1,4 +1,5 @@
 import { memoryStorage } from '@raft/storage-memory';
+import { type VirtualClock, virtualClock } from '../../../../../tests/support/virtual-clock.js';
 import type { InstallSnapshot, InstallSnapshotResponse, SnapshotMeta, SnapshotReader } from '../../../src/index.js';
 import type { Storage } from '../../../src/index.js';
 import { frameSnapshot } from '../../../src/node/snapshots/framing.js';
@@ -6,8 +7,6 @@ import { SnapshotReceiver } from '../../../src/node/snapshots/receiver.js';
 import { SnapshotSender } from '../../../src/node/snapshots/sender.js';
 import type { SenderOptions } from '../../../src/node/snapshots/sender.js';
 import { Mutex } from '../../../src/node/snapshots/mutex.js';
-import { virtualClock } from './virtual-clock.js';
-import type { VirtualClock } from './virtual-clock.js';
 
 export const CHUNK_BYTES = 100;
 export const SILENCE_MS = 400;
@@ -66,7 +65,7 @@ export async function snapshotLink(
   options: Partial<SenderOptions> = {},
   ids: readonly string[] = ['2'],
 ): Promise<SnapshotLink> {
-  const clock = virtualClock();
+  const clock = virtualClock({ startMs: 1000, holdDeferred: true });
   const content = await framed(bytes);
   const source = await opened('1');
   await save(source, metaAt(10), content);

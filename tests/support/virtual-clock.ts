@@ -1,4 +1,4 @@
-import type { Clock } from '../../../src/index.js';
+import type { Clock } from '@raft/core';
 
 /** A clock that only advances when the test tells it to, which makes runs deterministic. */
 export interface VirtualClock extends Clock {
@@ -8,6 +8,8 @@ export interface VirtualClock extends Clock {
   settle(): Promise<void>;
   /** Advances time by `ms`, firing timers one at a time and settling after each. */
   advance(ms: number): Promise<void>;
+  /** Like `advance`, but no promise callbacks or I/O run in between. */
+  advanceSync(ms: number): void;
   /** Simulates an event loop that is blocked for `ms`. Due timers fire late, ahead of the deferred tasks. */
   stall(ms: number): void;
   /** Advances time one timer at a time until `condition` is true. Throws if that takes more than `limitMs`. */
@@ -25,18 +27,26 @@ interface Alarm {
   readonly task: () => void;
 }
 
-export function virtualClock(): VirtualClock {
-  let now = 1000;
-  let deferred: (() => void)[] = [];
+interface VirtualClockOptions {
+  readonly startMs?: number;
+  /** Holds deferred tasks until the test drives the clock. By default, the real event loop runs them. */
+  readonly holdDeferred?: boolean;
+}
+
+export function virtualClock({ startMs = 0, holdDeferred = false }: VirtualClockOptions = {}): VirtualClock {
+  let now = startMs;
+  const deferred: (() => void)[] = [];
   const alarms = new Set<Alarm>();
 
   const promises = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve));
 
+  function runDeferred(): void {
+    for (const task of deferred.splice(0)) task();
+  }
+
   async function turn(): Promise<void> {
     await promises();
-    const tasks = deferred;
-    deferred = [];
-    for (const task of tasks) task();
+    runDeferred();
     await promises();
   }
 
@@ -57,12 +67,11 @@ export function virtualClock(): VirtualClock {
   }
 
   /** Fires the earliest timer that is due by `limit`. Returns false if there is none. */
-  async function ring(limit: number): Promise<boolean> {
+  function ring(limit: number): boolean {
     const alarm = takeAlarm(limit);
     if (alarm === undefined) return false;
     now = Math.max(now, alarm.at);
     alarm.task();
-    await settle();
     return true;
   }
 
@@ -73,25 +82,33 @@ export function virtualClock(): VirtualClock {
       alarms.add(alarm);
       return { cancel: () => void alarms.delete(alarm) };
     },
-    defer: (task) => void deferred.push(task),
+    defer: (task) => void (holdDeferred ? deferred.push(task) : setImmediate(task)),
     turn,
     settle,
     async advance(ms) {
       const end = now + ms;
       await settle();
-      while (await ring(end));
+      while (ring(end)) await settle();
       now = end;
       await settle();
     },
+    advanceSync(ms) {
+      const end = now + ms;
+      do {
+        while (deferred.length > 0) runDeferred();
+      } while (ring(end));
+      now = end;
+    },
     stall(ms) {
       now += ms;
-      for (let alarm = takeAlarm(now); alarm !== undefined; alarm = takeAlarm(now)) alarm.task();
+      while (ring(now));
     },
     async until(condition, what, limitMs = 10_000) {
       const end = now + limitMs;
       await settle();
       while (!condition()) {
-        if (!(await ring(end))) throw new Error(`timed out after ${limitMs} ms waiting until ${what}`);
+        if (!ring(end)) throw new Error(`timed out after ${limitMs} ms waiting until ${what}`);
+        await settle();
       }
     },
     get deferred() {
