@@ -3,7 +3,7 @@ import { fromPortable, toPortable } from './portable-errors.js';
 import type { Portable } from './portable-errors.js';
 
 /** A worker or its parent port. */
-type Port = { on(event: string, listener: (message: Message) => void): unknown; postMessage(message: unknown): void };
+type Port = { on(event: string, listener: (envelope: Envelope) => void): unknown; postMessage(message: unknown): void };
 
 /** What one thread offers the other. `signal` is set if the caller can abort. */
 type Methods<Offered> = Record<keyof Offered, (argument: never, signal: AbortSignal | undefined) => unknown>;
@@ -20,6 +20,9 @@ type Message =
   | { readonly type: 'abort'; readonly id: number }
   | { readonly type: 'result'; readonly id: number; readonly value: unknown }
   | { readonly type: 'failure'; readonly id: number; readonly error: Portable };
+
+/** Others use the port too, such as `node --watch` and monitoring agents. */
+type Envelope = { readonly raftLink?: Message } | null | undefined;
 
 interface Pending {
   readonly resolve: (value: never) => void;
@@ -39,7 +42,9 @@ export class Link<Own extends Methods<Own>, Other extends Methods<Other>> {
   constructor(port: Port, own: Own) {
     this.#port = port;
     this.#own = own;
-    port.on('message', (message: Message) => this.#receive(message));
+    port.on('message', (envelope) => {
+      if (envelope?.raftLink !== undefined) this.#receive(envelope.raftLink);
+    });
   }
 
   /** Rejects with the method's error, with {@link AbortedError}, or with the error that was passed to {@link end}. */
@@ -76,7 +81,7 @@ export class Link<Own extends Methods<Own>, Other extends Methods<Other>> {
 
   #post(message: Message): void {
     // oxlint-disable-next-line unicorn/require-post-message-target-origin -- The port is not a window.
-    this.#port.postMessage(message);
+    this.#port.postMessage({ raftLink: message });
   }
 
   #take(id: number): Pending | undefined {

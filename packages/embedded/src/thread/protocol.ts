@@ -14,12 +14,12 @@ export interface Start {
   readonly options: JoinOptions;
   readonly resolved: Omit<ResolvedOptions, 'logger'>;
   readonly hasDiscoverFunction: boolean;
-  readonly stateMachineUrl: string | undefined;
   readonly owner: string;
   readonly maxBlockedMs: number;
   readonly clock: ClockReading;
-  /** `dns.setServers` affects only the thread that calls it. */
+  /** The settings of `node:dns` affect only the thread that makes them. */
   readonly nameServers: readonly string[] | undefined;
+  readonly dnsOrder: 'ipv4first' | 'ipv6first' | 'verbatim' | undefined;
 }
 
 export interface ClientRequest extends Pick<RequestOptions, 'timeoutMs' | 'receivingTimeoutMs'> {
@@ -39,6 +39,7 @@ export interface SharedLease extends Omit<DelegatedGrant, 'ageMs'> {
 }
 
 export interface WorkerMethods {
+  load(stateMachineUrl: string | undefined): Promise<void>;
   start(start: Start): Promise<{ readonly id: NodeId; readonly token: string }>;
   request(request: ClientRequest, signal: AbortSignal | undefined): Promise<Uint8Array>;
   closeChannel(channel: number): void;

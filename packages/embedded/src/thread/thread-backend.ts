@@ -1,5 +1,5 @@
-import { existsSync } from 'node:fs';
-import { Worker } from 'node:worker_threads';
+import dns from 'node:dns';
+import type { Worker } from 'node:worker_threads';
 import { InvalidArgumentError, NodeStoppedError } from '@raft/core';
 import type { JobContext, NodeId, RaftError } from '@raft/core';
 import { realTime } from '@raft/core/internal';
@@ -12,14 +12,13 @@ import { WorkerConnector } from './channel.js';
 import { JobRunner } from './job-runner.js';
 import { Link } from './link.js';
 import { fromPortable } from './portable-errors.js';
+import { withoutPreloads } from './preloads.js';
 import type { ApplicationMethods, LinkToWorker, Start } from './protocol.js';
 import { newSharedText, readText } from './shared-text.js';
 import { msUntil, newSharedTime, readClock, setFromNow } from './shared-time.js';
+import { startWorker, startWorkerWithPreloads } from './start-worker.js';
 
 export { loadStateMachine } from './load-state-machine.js';
-
-/** The name of this module in the package; see scripts/bundle-library.mjs. */
-const fileName = 'raft-member-thread.js';
 
 /** The entry point of the worker. Tools that trace an application's files find the worker's code through this import. */
 export async function runMember(): Promise<object> {
@@ -30,24 +29,44 @@ export async function runMember(): Promise<object> {
 export async function joinInThread(
   options: JoinOptions,
   resolved: ResolvedOptions,
-  { owner, stateMachineUrl }: Pick<Start, 'owner' | 'stateMachineUrl'>,
+  { owner, stateMachineUrl }: { readonly owner: string; readonly stateMachineUrl: string | undefined },
 ): Promise<Backend & { readonly renewLease: RenewalDelegate }> {
   const { discover, stateMachine: _stateMachine, logger: _logger, onFatal: _onFatal, ...rest } = options;
   const { logger: _guardedLogger, members, ...common } = resolved;
   const { maxBlockedMs = 60_000 } = options;
   const hasDiscoverFunction = typeof discover === 'function';
   for (const [name, value] of Object.entries(rest)) checkPlain(name, value);
-  const backend = new ThreadBackend(options, resolved);
+  const backend = await loadBackend(options, resolved, stateMachineUrl);
   await backend.start({
     options: rest,
     resolved: { ...common, members: members && hasDiscoverFunction ? { ...members, discover: [] } : members },
     hasDiscoverFunction,
-    stateMachineUrl,
     owner,
     maxBlockedMs,
     nameServers: customServers(),
+    dnsOrder: dns.getDefaultResultOrder?.(),
   });
   return backend;
+}
+
+/**
+ * Preloaded modules open ports and start agents, so they should run only once. But one of them may be the loader that the
+ * state machine or this library needs, and only trying can tell.
+ */
+async function loadBackend(
+  options: JoinOptions,
+  resolved: ResolvedOptions,
+  stateMachineUrl: string | undefined,
+): Promise<ThreadBackend> {
+  const skipping = withoutPreloads();
+  const backend = new ThreadBackend(startWorker(skipping), options, resolved);
+  try {
+    return await backend.load(stateMachineUrl);
+  } catch (error) {
+    if (skipping === undefined) throw error;
+    resolved.logger('debug', "restarting the member's thread with the preloaded modules", { error });
+    return new ThreadBackend(startWorkerWithPreloads(), options, resolved).load(stateMachineUrl);
+  }
 }
 
 /** The worker gets a copy, which would silently lack a getter's later values and a class's methods. */
@@ -63,27 +82,12 @@ function checkPlain(name: string, value: unknown): void {
   for (const [key, descriptor] of descriptors) checkPlain(`${name}.${key}`, descriptor.value);
 }
 
-function startWorker(): Worker {
-  // Bundlers rewrite `new URL(name, import.meta.url)`, and leave `import.meta.url` undefined in CommonJS.
-  const url = (import.meta.url as string | undefined)?.replace(/[^/]*$/, fileName);
-  if (url?.startsWith('file:') !== true || !existsSync(new URL(url))) {
-    throw new InvalidArgumentError(
-      'cannot use thread in a bundle, because the worker loads its code from node_modules; mark the package that you import joinCluster from, raft-for-typescript or @raft/embedded, as external (esbuild: --external:NAME; Next.js: serverExternalPackages), and deploy it with the bundle',
-    );
-  }
-  // A file cannot be the main script if the process was started with --input-type.
-  return new Worker(`import(${JSON.stringify(url)}).then(({ runMember }) => runMember())`, {
-    eval: true,
-    name: 'raft',
-  });
-}
-
 /** The application's side of a member that runs in a worker thread. */
 class ThreadBackend implements Backend {
   id: NodeId = '';
   token = '';
   readonly connector: WorkerConnector;
-  readonly #worker = startWorker();
+  readonly #worker: Worker;
   readonly #link: LinkToWorker;
   readonly #jobs: JobRunner;
   readonly #onLeaseLost = new Map<number, (reason: LeaseLostError) => void>();
@@ -96,7 +100,8 @@ class ThreadBackend implements Backend {
   #hasExited = false;
   #isStopping = false;
 
-  constructor(options: JoinOptions, resolved: ResolvedOptions) {
+  constructor(worker: Worker, options: JoinOptions, resolved: ResolvedOptions) {
+    this.#worker = worker;
     this.#link = new Link(this.#worker, this.#methods(options, resolved));
     this.#jobs = new JobRunner(this.#link);
     this.connector = new WorkerConnector(this.#link, options.shared !== true);
@@ -116,10 +121,20 @@ class ThreadBackend implements Backend {
     });
   }
 
-  async start(start: Omit<Start, 'clock'>): Promise<void> {
+  async load(stateMachineUrl: string | undefined): Promise<this> {
     await this.#loaded;
+    await this.#orTerminate(this.#link.call('load', stateMachineUrl));
+    return this;
+  }
+
+  async start(start: Omit<Start, 'clock'>): Promise<void> {
+    const starting = this.#link.call('start', { ...start, clock: readClock() });
+    ({ id: this.id, token: this.token } = await this.#orTerminate(starting));
+  }
+
+  async #orTerminate<Result>(step: Promise<Result>): Promise<Result> {
     try {
-      ({ id: this.id, token: this.token } = await this.#link.call('start', { ...start, clock: readClock() }));
+      return await step;
     } catch (error) {
       await this.#worker.terminate();
       throw error;

@@ -1,6 +1,7 @@
 import dns from 'node:dns';
 import { parentPort } from 'node:worker_threads';
 import type { Channel, Logger, Timer } from '@raft/core';
+import type { AppStateMachine } from '../app/types.js';
 import type { Backend } from '../backend.js';
 import { localKv } from '../local-clients.js';
 import { startBackend } from '../start-backend.js';
@@ -10,6 +11,7 @@ import { LeaseKeeper } from './lease-keeper.js';
 import { Link } from './link.js';
 import { loadStateMachine } from './load-state-machine.js';
 import { toPortable } from './portable-errors.js';
+import { registerTsx } from './preloads.js';
 import { compact } from './protocol.js';
 import type {
   ApplicationMethods,
@@ -29,7 +31,8 @@ const maxWaitingLines = 10_000;
 export class MemberWorker implements WorkerMethods {
   readonly #link: LinkToApplication = new Link<WorkerMethods, ApplicationMethods>(parentPort!, this);
   readonly #channels = new Map<number, Channel>();
-  // The application makes no other call before `start` has resolved.
+  #stateMachine: AppStateMachine | undefined;
+  // The application calls only `load` and `start` until these are set.
   #backend!: Backend;
   #leases!: LeaseKeeper;
   #jobs!: JobRelay;
@@ -42,10 +45,21 @@ export class MemberWorker implements WorkerMethods {
     this.#link.notify('listening', undefined);
   }
 
+  async load(stateMachineUrl: string | undefined): Promise<void> {
+    if (stateMachineUrl === undefined) return;
+    registerTsx();
+    // The application's thread has printed the module's warnings. Others would only be about a loader that we skipped.
+    const listeners = process.listeners('warning');
+    process.removeAllListeners('warning');
+    this.#stateMachine = await loadStateMachine(stateMachineUrl);
+    for (const listener of listeners) process.on('warning', listener);
+  }
+
   async start(start: Start): ReturnType<WorkerMethods['start']> {
-    const { hasDiscoverFunction, stateMachineUrl, owner, maxBlockedMs, nameServers } = start;
+    const { hasDiscoverFunction, owner, maxBlockedMs, nameServers, dnsOrder } = start;
     alignClock(start.clock);
     if (nameServers !== undefined) dns.setServers(nameServers);
+    if (dnsOrder !== undefined) dns.setDefaultResultOrder(dnsOrder);
     const discover = ({ signal }: { readonly signal: AbortSignal }): Promise<readonly string[]> =>
       this.#link.call('discover', undefined, signal);
     const { members } = start.resolved;
@@ -55,7 +69,7 @@ export class MemberWorker implements WorkerMethods {
       logger,
       members: members && hasDiscoverFunction ? { ...members, discover } : members,
     };
-    const stateMachine = stateMachineUrl === undefined ? undefined : await loadStateMachine(stateMachineUrl);
+    const stateMachine = this.#stateMachine;
     const backend = (this.#backend = await startBackend({ ...start.options, stateMachine }, resolved));
     const { id, connector, token } = backend;
     this.#leases = new LeaseKeeper(this.#link, () => localKv(id, connector, token, logger, owner));
