@@ -1,12 +1,32 @@
-import { readFile, rm, stat } from 'node:fs/promises';
+import { existsSync, rmSync } from 'node:fs';
+import { readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 // Earlier releases find the host of a shared node through `workers/host.json`. Writing that file makes nodemon restart
-// the application, so a host publishes this copy of its record only if such a process may be running.
+// the application, so a host publishes this copy of its record only if such a process may be running. The evidence is
+// kept on disk, because the next host may be a process that has only just started.
 
 export const jsonRecordName = 'host.json';
 /** Marks the record as ours, so that it does not count as a trace of an earlier release. */
 export const copyMark = { isCopy: true };
+/**
+ * An empty file that exists until an earlier release uses the directory. A host of such a release leaves no file behind
+ * when it closes, but it deletes every file with this extension.
+ */
+export const sentinelName = 'sentinel.sock';
+
+/** Creates the sentinel if no process has ever locked the directory. */
+export async function initializeSentinel(directory: string): Promise<void> {
+  if (!existsSync(join(directory, 'LOCK'))) await createSentinel(directory);
+}
+
+export function createSentinel(directory: string): Promise<void> {
+  return writeFile(join(directory, sentinelName), '', { mode: 0o600 });
+}
+
+export function removeSentinel(directory: string): void {
+  rmSync(join(directory, sentinelName), { force: true });
+}
 
 /**
  * A joining process of an earlier release sends nothing until it has read the record, but it always calls `chmod` on the
@@ -19,7 +39,7 @@ export async function hasEarlierReleaseJoined(directory: string): Promise<boolea
 
 /** Decides whether a new host must publish the copy, and otherwise removes what is left of it. Requires the lock. */
 export async function inheritJsonRecord(directory: string, isTakeover: boolean): Promise<boolean> {
-  if (await hasEarlierReleaseJoined(directory)) return true;
+  if (!existsSync(join(directory, sentinelName))) return true;
   for (const path of [jsonRecordName, `${jsonRecordName}.new`].map((name) => join(directory, name))) {
     const text = await readFile(path, 'utf8').catch(undefinedIfMissing);
     if (text === undefined) continue;

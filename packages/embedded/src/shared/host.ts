@@ -218,6 +218,7 @@ export class Host implements Role {
   #onControl(call: Call, request: ControlRequest): void {
     switch (request.type) {
       case 'attend':
+        if (request.needsJsonRecord !== false) this.#options.meetingPoint.noteEarlierGuest();
         return this.#guests.add(call);
       case 'update':
         this.#guests.update(call.caller, request.state);

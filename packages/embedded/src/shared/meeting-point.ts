@@ -11,9 +11,13 @@ import { lockDirectory, syncName } from '@raft/storage-common';
 import { syncDirectory } from '@raft/storage-common/internal';
 import {
   copyMark,
+  createSentinel,
   hasEarlierReleaseJoined,
   inheritJsonRecord,
+  initializeSentinel,
   jsonRecordName,
+  removeSentinel,
+  sentinelName,
   undefinedIfMissing,
 } from '../compat/json-record.js';
 import type { HostRecord } from './protocol.js';
@@ -37,6 +41,7 @@ export class MeetingPoint {
   readonly directory: string;
   readonly path: string;
   #needsJsonRecord = false;
+  #isTakeover = false;
   #stopPolling: (() => Promise<void>) | undefined;
 
   constructor(directory: string) {
@@ -46,6 +51,7 @@ export class MeetingPoint {
 
   async create(): Promise<void> {
     const first = await mkdir(this.path, { recursive: true, mode: 0o700 });
+    await initializeSentinel(this.path);
     if (process.platform === 'win32') return;
     // A restored copy may have lost its permissions. A needless chmod would look like a process of an earlier release.
     if (((await stat(this.path)).mode & 0o777) !== 0o700) await chmod(this.path, 0o700);
@@ -69,15 +75,24 @@ export class MeetingPoint {
 
   /** Cleans up after the last host. Requires the lock. */
   async prepare(isTakeover: boolean): Promise<void> {
-    this.#needsJsonRecord = await inheritJsonRecord(this.path, isTakeover);
+    this.#isTakeover = isTakeover;
+    this.#needsJsonRecord = false;
     await this.clear();
+    this.#needsJsonRecord = await inheritJsonRecord(this.path, isTakeover);
+  }
+
+  /** Tells the following hosts that a guest may depend on the JSON record. */
+  noteEarlierGuest(): void {
+    if (this.#needsJsonRecord) removeSentinel(this.path);
   }
 
   /** Withdraws the record and removes the socket of the last host. Requires the lock. */
   async clear(): Promise<void> {
     await this.#stopPolling?.();
     const names = await readdir(this.path);
-    const sockets = names.filter((name) => name.endsWith('.sock'));
+    // Changing the directory erases the trace of a process that is still waiting for the JSON record.
+    if (!this.#needsJsonRecord && (await hasEarlierReleaseJoined(this.path))) removeSentinel(this.path);
+    const sockets = names.filter((name) => name.endsWith('.sock') && name !== sentinelName);
     await Promise.all(sockets.map((name) => rm(join(this.path, name), { force: true })));
     for (const name of [recordName, jsonRecordName]) {
       if (names.includes(name)) await rename(join(this.path, name), join(this.path, draftOf(name)));
@@ -88,6 +103,12 @@ export class MeetingPoint {
   async publish(record: HostRecord, listen: () => Promise<void>, logger: Logger): Promise<void> {
     // Creating the socket erases the trace of a process that joined while the node was starting.
     this.#needsJsonRecord ||= await hasEarlierReleaseJoined(this.path);
+    if (this.#needsJsonRecord && !this.#isTakeover) {
+      // All processes may have restarted. Unless an earlier guest connects, the next restart drops the JSON record.
+      await createSentinel(this.path).catch((error: unknown) => {
+        logger('debug', `cannot create ${sentinelName}; the next restart will`, { error });
+      });
+    }
     await listen();
     await this.#write(recordName, record);
     const writeCopy = (): Promise<void> => this.#write(jsonRecordName, { ...record, ...copyMark });

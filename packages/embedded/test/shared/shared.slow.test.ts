@@ -85,7 +85,7 @@ it('keeps the node running until the workers that close with the host have relea
   finish();
   await Promise.all(closing);
   expect(hosts).toEqual(['a']);
-  expect(readdirSync(join(directory, 'workers')).toSorted()).toEqual(['LOCK', 'host.new']);
+  expect(readdirSync(join(directory, 'workers')).toSorted()).toEqual(['LOCK', 'host.new', 'sentinel.sock']);
   const alone = await start({ directory });
   expect(await alone.kv.tryWithLock('lock', () => {})).toMatchObject({ acquired: true });
 });
