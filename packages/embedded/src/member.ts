@@ -8,6 +8,7 @@ import type { HandoverOptions, Member } from '@raft/member/internal';
 import { memoryStorage } from '@raft/storage-memory';
 import { tokenLookup } from './client-tokens.js';
 import { localAddress } from './local-connector.js';
+import type { MemberCode } from './member-code.js';
 import { singleNodeClusterId } from './options.js';
 import type { LoadedOptions, ResolvedOptions } from './options.js';
 import { warningOfNewCluster, warnOfIgnoredOptions, warnOfWaitingToJoin } from './startup-warnings.js';
@@ -34,18 +35,20 @@ const names = {
 };
 
 /** Starts this instance's member. If that fails, nothing is left running. */
-export async function startLocalMember(options: LoadedOptions, resolved: ResolvedOptions): Promise<LocalMember> {
+export async function startLocalMember(
+  options: LoadedOptions,
+  resolved: ResolvedOptions,
+  code: MemberCode,
+): Promise<LocalMember> {
   const { id = '1', directory, members, clusterTokens, tls, logger } = resolved;
   const { clientTokens, electionTimeoutMs, stateMachine } = options;
   // Peers and clients share a port, so a cluster token would protect nothing if clients could connect without one.
   const isOpen = clusterTokens === undefined && clientTokens === undefined;
   const localToken = randomUUID();
   const tokens = isOpen ? undefined : tokenLookup(clientTokens ?? {}, localToken);
-  // These are loaded on demand, because many instances do not need them.
-  const app = stateMachine === undefined ? undefined : await import('./app/host.js');
-  const storage =
-    directory === undefined ? memoryStorage() : (await import('@raft/storage-file')).fileStorage({ directory, logger });
-  const clusterId = await clusterIdOf(storage, options, resolved).catch((error: unknown) =>
+  const { app, files, inspector } = code;
+  const storage = directory === undefined ? memoryStorage() : files!.fileStorage({ directory, logger });
+  const clusterId = await clusterIdOf(storage, options, resolved, code).catch((error: unknown) =>
     explainStartError(error, options),
   );
 
@@ -78,20 +81,25 @@ export async function startLocalMember(options: LoadedOptions, resolved: Resolve
   if (node.status().lastIndex === 0) warnOfWaitingToJoin(resolved, member.logger);
   // Unlike a server, an application neither waits for its peers nor exits because of them.
   void member.otherCluster.then((message) => message && logger('error', message, { event: 'other_cluster' }));
-  // The monitor's code is loaded by the first request, which may come from another process or thread.
-  let inspector: Promise<LocalMember['inspect']> | undefined;
+  let respond: LocalMember['inspect'] | undefined;
   const inspect: LocalMember['inspect'] = async (request) => {
-    inspector ??= import('./inspector.js').then(({ createInspector }) => createInspector(node));
-    return (await inspector)(request);
+    // The import is needed only if a monitor was given a copy of the cluster without its `node`.
+    const { createInspector } = inspector ?? (await import('./inspector.js'));
+    return (respond ??= createInspector(node))(request);
   };
   return { ...member, localToken, inspect, stop: (how) => handover.finish(how).then(() => node.stop()) };
 }
 
 /** Without peers, `clusterId` applies only to a directory that was restored under that id. */
-async function clusterIdOf(storage: Storage, { clusterId }: LoadedOptions, resolved: ResolvedOptions): Promise<string> {
-  const { members, directory } = resolved;
-  if (members !== undefined || directory === undefined || clusterId === undefined) return resolved.clusterId;
-  const { requireSingleNode, storedClusterId } = await import('./restored-directory.js');
+async function clusterIdOf(
+  storage: Storage,
+  { clusterId }: LoadedOptions,
+  resolved: ResolvedOptions,
+  { restored }: MemberCode,
+): Promise<string> {
+  const { directory } = resolved;
+  if (restored === undefined || directory === undefined || clusterId === undefined) return resolved.clusterId;
+  const { requireSingleNode, storedClusterId } = restored;
   if (clusterId === singleNodeClusterId || (await storedClusterId(directory)) !== clusterId) return singleNodeClusterId;
   requireSingleNode(storage, directory);
   return clusterId;

@@ -3,6 +3,6 @@ export { generateNodeId, resolveAutopilotSettings } from './autopilot/api.js';
 export type { Autopilot, AutopilotSettings, StartAutopilot } from './autopilot/api.js';
 export { loadAutopilot } from './autopilot/load.js';
 export type { HandoverOptions } from './handover.js';
-export { startMember } from './member.js';
+export { loadDiscovery, startMember } from './member.js';
 export type { Member } from './member.js';
 export type { Hosted, MemberOptions, TransportContext } from './options.js';

@@ -5,7 +5,7 @@ import { KvMemory, kvService, KvStateMachine, learnMemory } from '@raft/kv';
 import type { Autopilot } from './autopilot/api.js';
 import { caughtUp } from './caught-up.js';
 import type { ReadyLimits } from './caught-up.js';
-import type { Discovery } from './discovery.js';
+import type { Discovery, prepareDiscovery } from './discovery.js';
 import { Handover } from './handover.js';
 import type { Identity, MemberNode, MemberOptions, Served } from './options.js';
 import { findOtherCluster } from './other-cluster.js';
@@ -116,10 +116,16 @@ export async function startMember(options: MemberOptions): Promise<Member> {
   };
 }
 
+let loadedDiscovery: typeof prepareDiscovery | undefined;
+
+/** Fixed members need neither DNS lookups nor the autopilot. Call this in advance if the member starts much later. */
+export async function loadDiscovery(): Promise<typeof prepareDiscovery> {
+  return (loadedDiscovery ??= (await import('./discovery.js')).prepareDiscovery);
+}
+
 async function identify(options: MemberOptions): Promise<Partial<Discovery> & { readonly identity: Identity }> {
   const { members } = options;
-  // Loaded on demand, because fixed members need neither DNS lookups nor the autopilot.
-  if ('discover' in members) return (await import('./discovery.js')).prepareDiscovery(options, members);
+  if ('discover' in members) return (await loadDiscovery())(options, members);
   const { id, listen, advertise } = members;
   return { identity: { id, listen, advertise: () => advertise, adaptTls: (tls) => tls } };
 }

@@ -5,6 +5,7 @@ export { createInspector } from './inspector.js';
 export type { DroppedEntries, LocalReport } from './live/report.js';
 export { isViewer, LiveStream } from './live/stream.js';
 export { ClusterWatch } from './live/watch.js';
+export { loadPromClient } from './metrics.js';
 export { sendPage } from './page.js';
 export { Readiness } from './readiness.js';
 export { send, sendFailure } from './responses.js';

@@ -1,6 +1,7 @@
 import type { NodeId, NodeStatus, Observer, RaftNode } from '@raft/core';
 import type { Instruments, MachineMetric, MemberReport } from '@raft/core/internal';
-import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
+import type PromClient from 'prom-client';
+import type { Counter, Gauge, Histogram, Registry } from 'prom-client';
 
 type ObservedNode = Pick<RaftNode<never, unknown, never, unknown>, 'status' | 'on'>;
 
@@ -15,13 +16,22 @@ const buckets = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5
 /** Only every Nth proposal is timed, which keeps the cost off the write path. */
 const sampling = 16;
 
+let prom: typeof PromClient;
 let processRegistry: Registry | undefined;
+
+/**
+ * Call this before creating {@link Metrics}. prom-client is slow to load, and unlike our own modules, it can still be
+ * imported after `npm install` has replaced this package.
+ */
+export async function loadPromClient(): Promise<void> {
+  prom ??= (await import('prom-client')).default;
+}
 
 /** Returns the metrics of the process. prom-client cannot stop their collectors, so all nodes share one set. */
 function processMetrics(): Registry {
   if (processRegistry !== undefined) return processRegistry;
-  processRegistry = new Registry();
-  collectDefaultMetrics({ register: processRegistry });
+  processRegistry = new prom.Registry();
+  prom.collectDefaultMetrics({ register: processRegistry });
   // These gauges are named like counters, which promtool rejects. Each is the sum of another gauge.
   for (const kind of ['handles', 'requests', 'resources']) {
     processRegistry.removeSingleMetric(`nodejs_active_${kind}_total`);
@@ -33,7 +43,7 @@ function processMetrics(): Registry {
  * The Prometheus metrics of one node. Only the node references their listeners, so they are garbage-collected with it.
  */
 export class Metrics {
-  readonly #metrics = new Registry();
+  readonly #metrics = new prom.Registry();
   readonly #instruments: Instruments;
   readonly #node: ObservedNode;
   readonly #gauges: readonly (readonly [Gauge, (status: NodeStatus) => number])[];
@@ -51,7 +61,7 @@ export class Metrics {
     this.#node = instruments.host.node;
     const registers = [this.#metrics];
     const gauge = (name: string, help: string, read: (status: NodeStatus) => number) =>
-      [new Gauge({ name: `raft_${name}`, help, registers }), read] as const;
+      [new prom.Gauge({ name: `raft_${name}`, help, registers }), read] as const;
     this.#gauges = [
       gauge('term', 'Current term', ({ term }) => term),
       gauge('leader', '1 on the leader, otherwise 0', ({ role }) => Number(role === 'leader')),
@@ -89,10 +99,10 @@ export class Metrics {
         ({ autopilot }) => autopilot?.otherClusters ?? 0,
       ),
     ];
-    this.#members = new Gauge({ name: 'raft_members', help: 'Members by kind', labelNames: ['kind'], registers });
+    this.#members = new prom.Gauge({ name: 'raft_members', help: 'Members by kind', labelNames: ['kind'], registers });
     const role = 'Always 1; the role is leader, voter or learner';
-    this.#roles = new Gauge({ name: 'raft_member_role', help: role, labelNames: ['member', 'role'], registers });
-    this.#contacts = new Gauge({
+    this.#roles = new prom.Gauge({ name: 'raft_member_role', help: role, labelNames: ['member', 'role'], registers });
+    this.#contacts = new prom.Gauge({
       name: 'raft_member_last_contact_seconds',
       help: 'Time since the leader last heard from the member',
       labelNames: ['member'],
@@ -100,26 +110,27 @@ export class Metrics {
     });
     const ofPeer = { labelNames: ['peer'] as const, registers };
     const lag = 'Number of entries by which the peer lags behind the leader (leader only)';
-    this.#lag = new Gauge({ name: 'raft_peer_lag_entries', help: lag, ...ofPeer });
+    this.#lag = new prom.Gauge({ name: 'raft_peer_lag_entries', help: lag, ...ofPeer });
     const inflight = 'Bytes sent to the peer and not yet acknowledged (leader only)';
-    this.#inflight = new Gauge({ name: 'raft_peer_inflight_bytes', help: inflight, ...ofPeer });
+    this.#inflight = new prom.Gauge({ name: 'raft_peer_inflight_bytes', help: inflight, ...ofPeer });
     const proposals = `Proposal latency from arrival to result, sampled 1 in ${sampling}`;
-    this.#proposals = new Histogram({ name: 'raft_proposal_seconds', help: proposals, buckets, registers });
-    this.#build = new Gauge({ name: 'raft_build_info', help: 'Always 1', labelNames: ['version'], registers });
+    this.#proposals = new prom.Histogram({ name: 'raft_proposal_seconds', help: proposals, buckets, registers });
+    this.#build = new prom.Gauge({ name: 'raft_build_info', help: 'Always 1', labelNames: ['version'], registers });
     this.#countEvents(registers);
     this.#time(instruments.observer, registers);
     instruments.onProposal((result) => this.#timeProposal(result));
   }
 
   #countEvents(registers: Registry[]): void {
-    const counter = (name: string, help: string): Counter => new Counter({ name: `raft_${name}`, help, registers });
+    const counter = (name: string, help: string): Counter =>
+      new prom.Counter({ name: `raft_${name}`, help, registers });
     const leaders = counter('leader_changes_total', 'Number of leader changes seen by this node');
     let leader = this.#node.status().leaderId;
     this.#node.on('role', ({ leaderId = leader }) => {
       if (leaderId !== leader) leaders.inc();
       leader = leaderId;
     });
-    const losses = new Counter({
+    const losses = new prom.Counter({
       name: 'raft_data_losses_total',
       help: 'Number of times that this node saw its cluster healed or replaced, and so lose data',
       registers,
@@ -137,7 +148,7 @@ export class Metrics {
 
   #time(observer: Observer, registers: Registry[]): void {
     const histogram = (name: string, help: string, labelNames: string[] = []): Histogram =>
-      new Histogram({ name: `raft_${name}_seconds`, help, labelNames, buckets, registers });
+      new prom.Histogram({ name: `raft_${name}_seconds`, help, labelNames, buckets, registers });
     const syncs = histogram('log_sync', 'Time to write and sync a batch of log entries');
     const applies = histogram('apply', 'Time from committing entries to applying them');
     const trip = 'Heartbeat round-trip time to the peer (leader only)';
@@ -185,7 +196,7 @@ export class Metrics {
       this.#lag.set({ peer: id }, status.lastIndex - matchIndex);
       this.#inflight.set({ peer: id }, inflightBytes);
     }
-    const own = await Registry.merge([this.#metrics, processMetrics()]).metrics();
+    const own = await prom.Registry.merge([this.#metrics, processMetrics()]).metrics();
     // Read for each scrape, because the first one may come before the state machine is attached.
     const others = [...this.#instruments.machineMetrics, ...(tlsExpiresAt === undefined ? [] : [expiry(tlsExpiresAt)])];
     return [own, ...others.map(formatMetric)].join('\n');

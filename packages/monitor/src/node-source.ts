@@ -3,7 +3,8 @@ import type { Instruments } from '@raft/core/internal';
 import { memberSource } from './live/member.js';
 import type { LiveReport } from './live/report.js';
 import { Members } from './members.js';
-import type { BuildInfo, Metrics } from './metrics.js';
+import { loadPromClient, Metrics } from './metrics.js';
+import type { BuildInfo } from './metrics.js';
 import { Readiness } from './readiness.js';
 import type { RouteSource } from './routes.js';
 import { describe } from './status.js';
@@ -19,7 +20,7 @@ export class NodeSource implements RouteSource {
   readonly #readiness: Readiness;
   readonly #members: Members;
   readonly #live: ReturnType<typeof memberSource>;
-  #metrics: Promise<Metrics> | undefined;
+  #metrics: Metrics | undefined;
 
   constructor(node: MonitoredNode, instruments: Instruments) {
     this.#node = node;
@@ -55,8 +56,9 @@ export class NodeSource implements RouteSource {
 
   async metrics(info: BuildInfo): Promise<string> {
     // prom-client is loaded, and measurements start, at the first scrape.
-    this.#metrics ??= import('./metrics.js').then(({ Metrics }) => new Metrics(this.#instruments));
-    return (await this.#metrics).render(await this.#members.describe(this.#node.status()), info);
+    await loadPromClient();
+    this.#metrics ??= new Metrics(this.#instruments);
+    return this.#metrics.render(await this.#members.describe(this.#node.status()), info);
   }
 
   report(showNames: boolean): LiveReport {

@@ -7,7 +7,7 @@ import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
-import { Metrics } from '../src/metrics.js';
+import { loadPromClient, Metrics } from '../src/metrics.js';
 
 skipStalls();
 
@@ -17,6 +17,7 @@ test('reports the leases, locks and expirations of a key-value store that has no
   const node = createNode({ id: '1', transport, storage: memoryStorage(), stateMachine, bootstrap: { 1: '1' } });
   onTestFinished(() => node.stop().then(() => transport.close()));
   // The first scrape may come before the node has started.
+  await loadPromClient();
   const metrics = new Metrics(instrumentsOf(node)!);
   const scrape = async (): Promise<Record<string, number>> => {
     const lines = (await metrics.render([], { version: '' })).matchAll(/^raft_kv_(\w+)(?<!_sum) (\d+)$/gm);

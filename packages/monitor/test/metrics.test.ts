@@ -5,7 +5,7 @@ import type { StateMachine } from '@raft/core';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Metrics } from '../src/metrics.js';
+import { loadPromClient, Metrics } from '../src/metrics.js';
 
 const stateMachine: StateMachine<Uint8Array, undefined, undefined, undefined> = {
   apply: (entries) => entries.map(() => undefined),
@@ -32,6 +32,7 @@ beforeAll(async () => {
   await transport.start();
   await node.start();
   await node.read(undefined, { timeoutMs: 5000 });
+  await loadPromClient();
   metrics = new Metrics(instrumentsOf(node)!);
   for (let i = 0; i < 32; i++) await node.propose(new Uint8Array(1));
   await node.snapshot();

@@ -1,6 +1,7 @@
 import { RaftError, StorageError, TimeoutError } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import { instanceOf } from '../app/instance.js';
+import type { MemberCode } from '../member-code.js';
 import { startLocalMember } from '../member.js';
 import type { LocalMember } from '../member.js';
 import type { LoadedOptions, ResolvedOptions } from '../options.js';
@@ -38,6 +39,7 @@ export class Roles {
   readonly #options: LoadedOptions;
   readonly #resolved: ResolvedOptions;
   readonly #directory: string;
+  readonly #code: MemberCode;
   readonly #meetingPoint: MeetingPoint;
   /** Set once a newer version of the application has upgraded the data. This process can still be its guest. */
   #tooOld: RaftError | undefined;
@@ -46,7 +48,8 @@ export class Roles {
   #retryMs = 0;
   #retryAt = -Infinity;
 
-  constructor(options: LoadedOptions, resolved: ResolvedOptions, directory: string) {
+  constructor(options: LoadedOptions, resolved: ResolvedOptions, directory: string, code: MemberCode) {
+    this.#code = code;
     this.#meetingPoint = new MeetingPoint(directory);
     this.#directory = directory;
     this.#options = { ...options };
@@ -174,7 +177,7 @@ export class Roles {
     const deadline = realTime.now() + maxReleaseMs;
     for (;;) {
       try {
-        return await startLocalMember(options, this.#resolved);
+        return await startLocalMember(options, this.#resolved, this.#code);
       } catch (error) {
         const code = error instanceof RaftError ? error.code : undefined;
         if ((code !== 'RAFT_STORAGE_IN_USE' && code !== 'RAFT_ADDRESS_IN_USE') || realTime.now() >= deadline)

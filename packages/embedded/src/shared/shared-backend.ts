@@ -11,6 +11,7 @@ import { checkType, realTime } from '@raft/core/internal';
 import { instanceOf } from '../app/instance.js';
 import type { Backend } from '../backend.js';
 import { forwardingConnector } from '../local-connector.js';
+import type { MemberCode } from '../member-code.js';
 import type { EmbeddedNode } from '../member.js';
 import type { LoadedOptions, ResolvedOptions } from '../options.js';
 import { Host } from './host.js';
@@ -44,8 +45,9 @@ export async function joinShared(
   options: LoadedOptions,
   resolved: ResolvedOptions,
   directory: string,
+  code: MemberCode,
 ): Promise<Backend> {
-  const roles = new Roles(options, resolved, directory);
+  const roles = new Roles(options, resolved, directory, code);
   const appVersion =
     options.stateMachine === undefined
       ? -1
