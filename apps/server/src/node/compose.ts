@@ -123,8 +123,6 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
       const [{ monitor }, { openHttpServer }] = await Promise.all([
         import('@raft/monitor'),
         import('./http-server.js'),
-        // Here, prom-client is a chunk of the bundle, which an upgrade may delete before the first scrape.
-        import('@raft/monitor/internal').then(({ loadPromClient }) => loadPromClient()),
       ]);
       const handler = monitor(node, { tokens, hosts, showNames, version, maxViewers: maxViewers(), tls: certificates });
       http = await openHttpServer(options.http, handler);
