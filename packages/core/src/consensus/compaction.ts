@@ -91,30 +91,6 @@ function release(state: RaftState, id: NodeId, progress: Progress, why: Laggard[
   (state.rareEffects.laggards ??= []).push({ id, why, pauseMs });
 }
 
-/** Replaying fewer entries than this is too quick to be worth the fsyncs of a snapshot. */
-export const MIN_SKIPPED_ENTRIES = 10_000;
-
-/**
- * Called when a probe finds where a follower's log ends. If it needs all of a long log, lets the host take a snapshot
- * first, whose compaction makes the follower need that snapshot. Only the host can tell whether that is cheaper than the
- * entries. Replication pauses meanwhile, because the in-flight window could hold the whole log.
- *
- * A follower that already has entries replays the rest. Its application may be watching for changes, and a snapshot
- * would skip them.
- */
-export function pauseIfFarBehind(state: RaftState, peer: NodeId, progress: Progress): void {
-  const { log, now, options } = state;
-  if (progress.nextIndex > 1 || log.commitIndex <= Math.max(options.retainedEntries, MIN_SKIPPED_ENTRIES)) return;
-  if (progress.nextIndex < log.firstIndex || progress.keepsAfter !== undefined || now < progress.pausedUntil) return;
-  progress.pausedUntil = now + options.electionTimeoutMs.max;
-  (state.rareEffects.farBehind ??= []).push(peer);
-}
-
-export function resumeReplication(state: RaftState, peer: NodeId): void {
-  const progress = state.leader?.progress.get(peer);
-  if (progress !== undefined) progress.pausedUntil = Number.NEGATIVE_INFINITY;
-}
-
 /** Asks the host to send a snapshot to a reachable follower, unless one is already being sent. */
 export function requestSnapshot(state: Leader, peer: NodeId, progress: Progress): void {
   const isReachable = progress.hasAnswered && state.now - progress.contactAt < state.options.electionTimeoutMs.max;

@@ -19,10 +19,7 @@ export interface Effects {
    * Followers that need a snapshot. Each is reported once, until it is installed or the host calls `snapshotFailed`.
    */
   readonly snapshotsToSend: readonly SnapshotRequest[];
-  /**
-   * Empty followers that may catch up faster from a new snapshot than from the log. The host may take one, and then
-   * calls `resumeReplication`. Until then, for at most an election timeout, the leader sends them no entries.
-   */
+  /** @deprecated Always empty. */
   readonly farBehind: readonly NodeId[];
   /** Followers' responses to snapshot chunks, to be passed to the snapshot sender. */
   readonly snapshotAcks: readonly InstallSnapshotResponse[];

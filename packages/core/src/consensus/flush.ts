@@ -59,7 +59,7 @@ export function flush(state: RaftState): Effects {
     roleChange: state.roleChange,
     compactTo: rare.compactTo,
     snapshotsToSend: rare.snapshotsToSend ?? none,
-    farBehind: rare.farBehind ?? none,
+    farBehind: none,
     snapshotAcks: rare.snapshotAcks ?? none,
     chunks: rare.chunks ?? none,
     laggards: rare.laggards ?? none,

@@ -66,7 +66,7 @@ export class Progress {
   streamId = 0;
   snapshotAgainAt = 0;
   snapshotsRefused = 0;
-  /** No entries are sent before this time, because the host may be taking a snapshot that replaces them. */
+  /** @deprecated Has no effect. */
   pausedUntil: number = Number.NEGATIVE_INFINITY;
 
   // Extensions: state reported by the follower.

@@ -2,7 +2,7 @@ import type { ForwardedCommand, InstallSnapshot, Message } from '../messages.js'
 import { EntryType } from '../types.js';
 import type { Entry, LogIndex, NodeId, SnapshotMeta, Term } from '../types.js';
 import { assert } from './assert.js';
-import { resumeReplication, snapshotTaken } from './compaction.js';
+import { snapshotTaken } from './compaction.js';
 import type { ChangeRejection, Effects, LoadRequest, ProposalRejection } from './effects.js';
 import { followLaterTerm, ownVoteDurable, receiveRequestVote, receiveRequestVoteResponse } from './election.js';
 import { recordApplyWait } from './extensions/apply-health.js';
@@ -301,11 +301,6 @@ export class Raft extends RaftStatus {
     snapshotTaken(this.#at(now), meta);
   }
 
-  /** Responds to `Effects.farBehind`. If the host took a snapshot, it calls `snapshotTaken` first. */
-  resumeReplication(peer: NodeId, now: number): void {
-    resumeReplication(this.#at(now), peer);
-  }
-
   /**
    * Reports that the leader's snapshot is stored and the state machine has been restored from it. The next
    * `Effects.write` discards the log if it conflicts. Call this before calling `chunkReceived` with `installed`.
@@ -411,6 +406,9 @@ export class Raft extends RaftStatus {
   noteUp(peer: NodeId): boolean {
     return this.recordPeerUp(peer);
   }
+
+  /** @deprecated Does nothing, because replication never pauses. */
+  resumeReplication(_peer: NodeId, _now: number): void {}
 
   /** @deprecated Use `wakeGroup`. */
   stir(now: number): void {

@@ -1,7 +1,7 @@
 import type { AppendEntries, AppendEntriesResponse, Rejection } from '../messages.js';
 import type { Entry, LogIndex, NodeId, Term } from '../types.js';
 import { assert, broken } from './assert.js';
-import { caughtUp, pauseIfFarBehind, requestSnapshot } from './compaction.js';
+import { caughtUp, requestSnapshot } from './compaction.js';
 import { canCampaign, recognizeLeader } from './election.js';
 import { namesToReport, startReporting } from './extensions/command-names.js';
 import { adoptLeaderVersions, versionsFor } from './extensions/command-version.js';
@@ -146,13 +146,12 @@ export function sendAppends(state: Leader): void {
   }
 }
 
-/** Returns false if nothing more can be sent now: the entries are compacted, paused or only on disk. */
+/** Returns false if nothing more can be sent now: the entries must be read from the disk first, or are compacted. */
 function sendEntries(state: Leader, id: NodeId, progress: Progress): boolean {
   if (progress.nextIndex < state.log.firstIndex) {
     progress.needSnapshot();
     return false;
   }
-  if (state.now < progress.pausedUntil) return false;
   const entries = state.log.cached(progress.nextIndex, state.log.lastIndex, state.options.maxMessageBytes);
   if (entries === undefined) {
     requestLoad(state, id, progress);
@@ -242,7 +241,7 @@ export function receiveAppendEntriesResponse(state: RaftState, message: AppendEn
   progress.ackedRound = Math.max(progress.ackedRound, round);
   if (rejection !== undefined) {
     forgetLostEntries(progress, round, rejection);
-    decrementNextIndex(state, from, progress, rejection);
+    decrementNextIndex(state, progress, rejection);
   }
   updateMatchIndex(state, progress, matchIndex);
   completeReads(state);
@@ -259,7 +258,6 @@ export function updateMatchIndex(state: Leader, progress: Progress, matchIndex: 
 /** If AppendEntries fails because of log inconsistency: decrement nextIndex and retry, a whole term at a time. */
 function decrementNextIndex(
   state: RaftState,
-  peer: NodeId,
   progress: Progress,
   { prevLogIndex, hintIndex, hintTerm }: Rejection,
 ): void {
@@ -268,7 +266,6 @@ function decrementNextIndex(
   if (!isCurrent || progress.state === 'snapshot' || prevLogIndex <= progress.matchIndex) return;
   const agreeAt = state.log.lastIndexWithTermAtMost(hintIndex, hintTerm);
   progress.probe(Math.min(agreeAt + 1, prevLogIndex));
-  pauseIfFarBehind(state, peer, progress);
 }
 
 /** Resets matchIndex if the follower has lost entries that it acknowledged, so that they are replicated again. */

@@ -150,8 +150,7 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    * Number of applied entries that triggers a snapshot; 0 disables this trigger. To stagger snapshots across members,
    * some take the first one early, as well as the one after a requested or received snapshot.
    * @defaultValue 100,000: bounds log replay on restart. Unless you set it, the threshold grows to one entry per 128
-   * bytes of the previous snapshot and does not trigger within 10 seconds of that snapshot. A leader then also takes a
-   * snapshot when that is the cheapest way for a follower to catch up.
+   * bytes of the previous snapshot, and does not trigger within 10 seconds of that snapshot.
    */
   readonly snapshotThresholdEntries?: number;
   /**

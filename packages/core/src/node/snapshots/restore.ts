@@ -22,16 +22,6 @@ export function isCorrupt(error: unknown): error is StorageError {
   return error instanceof StorageError && error.code === 'RAFT_STORAGE_CORRUPT';
 }
 
-/** Resolves with 0 if there is no snapshot, or if it is corrupt, which is reported when it is restored or sent. */
-export async function storedSnapshotBytes(storage: Storage): Promise<number> {
-  const reader = await storage.openSnapshot().catch((error: unknown) => {
-    if (!isCorrupt(error)) throw error;
-    return undefined;
-  });
-  await reader?.close();
-  return reader?.size ?? 0;
-}
-
 /**
  * Restores the sessions and the state machine. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` if the stored
  * snapshot is corrupt. Errors from the state machine propagate.

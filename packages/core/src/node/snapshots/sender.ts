@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../clock.js';
+import type { Clock } from '../../clock.js';
 import type { SnapshotChunk } from '../../consensus/snapshot.js';
 import { StorageError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
@@ -31,8 +31,6 @@ export interface SenderHost {
   openSnapshot(): Promise<SnapshotReader | undefined>;
   /** Takes a snapshot of the applied state. Reuses the current snapshot if it is up to date and `corrupt` is false. */
   takeSnapshot(corrupt: boolean): Promise<unknown>;
-  /** Takes a snapshot if that is cheaper than replaying the entries after the current one. Never rejects. */
-  refreshSnapshot(): Promise<void> | undefined;
   /** Returns false if the Raft core no longer wants the stream. */
   send(peer: NodeId, term: Term, chunk: SnapshotChunk): boolean;
   /** Reports that the follower did not install the snapshot. The Raft core requests another stream later. */
@@ -164,8 +162,6 @@ export class SnapshotSender {
    */
   async #sendIntact(job: Job): Promise<End> {
     const { logger } = this.#host;
-    const refreshing = this.#host.refreshSnapshot();
-    if (refreshing !== undefined) await this.#waitFor(refreshing);
     for (let replaced = 0; ; replaced++) {
       const end = await this.#send(job).catch((error: unknown) => {
         if (isCorrupt(error)) return error;
@@ -188,17 +184,6 @@ export class SnapshotSender {
       this.#host.transferLeadership();
       return 'damaged';
     }
-  }
-
-  /** Gives up after `silenceMs`, so that a hung state machine cannot keep the current snapshot from being sent. */
-  async #waitFor(refreshing: Promise<void>): Promise<void> {
-    const { clock } = this.#host;
-    let timer: Timer | undefined;
-    const deadline = new Promise<void>(
-      (resolve) => (timer = clock.setTimer(clock.now() + this.#options.silenceMs, resolve)),
-    );
-    await Promise.race([refreshing, deadline]);
-    timer?.cancel();
   }
 
   async #replace(): Promise<boolean> {

@@ -16,7 +16,7 @@ import { Digests } from './digests.js';
 import { frameSnapshot } from './framing.js';
 import { Mutex } from './mutex.js';
 import { SnapshotReceiver } from './receiver.js';
-import { isCorrupt, restoreSnapshot, storedSnapshotBytes } from './restore.js';
+import { isCorrupt, restoreSnapshot } from './restore.js';
 import type { Restorable } from './restore.js';
 import { SnapshotSender } from './sender.js';
 import type { SenderOptions } from './sender.js';
@@ -86,7 +86,6 @@ export class Snapshots {
         staggerFraction: (from) => this.#staggerFraction(from),
         begin: () => this.#begin(),
         createSnapshot: (meta) => storage.createSnapshot(meta),
-        storedBytes: () => storedSnapshotBytes(storage),
         taken: (meta) => this.#taken(meta),
         notTaken: (error) => host.emit('snapshotFailed', { error }),
       },
@@ -100,7 +99,6 @@ export class Snapshots {
         broken,
         openSnapshot: () => storage.openSnapshot(),
         takeSnapshot: (corrupt) => this.#take(corrupt),
-        refreshSnapshot: () => this.#taker.takeIfCheaper(this.latestIndex),
         send: (peer, term, chunk) => {
           const message = this.#isStopped ? undefined : raft.snapshotChunk(peer, term, chunk);
           if (message !== undefined) host.send(message);
@@ -142,12 +140,11 @@ export class Snapshots {
   }
 
   /** Executes the snapshot-related effects of the Raft core. Called once per step. */
-  execute({ compactTo, snapshotsToSend, farBehind, snapshotAcks, chunks }: Effects): void {
+  execute({ compactTo, snapshotsToSend, snapshotAcks, chunks }: Effects): void {
     const { raft } = this.#host;
     this.#sender.retain(raft.role === 'leader' ? raft.term : undefined, raft.progress);
     this.#receiver.termIs(raft.term);
     for (const { peer, term } of snapshotsToSend) this.#sender.start(peer, term);
-    for (const peer of farBehind) void this.#catchUp(peer);
     for (const ack of snapshotAcks) this.#sender.handleResponse(ack);
     if (chunks.length > 0) this.#receiver.receive(chunks);
     if (compactTo !== undefined) this.#compact(compactTo);
@@ -225,12 +222,6 @@ export class Snapshots {
   #take(corrupt: boolean): Promise<unknown> {
     if (corrupt) this.#taker.markCorrupt();
     return new Promise((resolve, reject) => this.#taker.request({ resolve, reject }));
-  }
-
-  async #catchUp(peer: NodeId): Promise<void> {
-    const { raft, enqueue } = this.#host;
-    await this.#taker.takeIfCheaper(0);
-    if (!this.#isStopped) enqueue((now) => raft.resumeReplication(peer, now));
   }
 
   /** Compacts the log. A full disk is not fatal, because the next compaction covers the same entries. */

@@ -1,5 +1,4 @@
 import type { Clock, Timer } from '../../clock.js';
-import { MIN_SKIPPED_ENTRIES } from '../../consensus/compaction.js';
 import { InvalidArgumentError, NodeStoppedError, StorageError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
 import type { SnapshotWriter } from '../../storage.js';
@@ -7,7 +6,7 @@ import { describeThrown } from '../../thrown.js';
 import type { LogIndex, SnapshotMeta } from '../../types.js';
 import type { SnapshotInfo } from '../api.js';
 import type { PendingCall } from '../calls/pending-calls.js';
-import { replayCost, thresholdsOf } from './thresholds.js';
+import { thresholdsOf } from './thresholds.js';
 import type { PreviousSnapshot, ThresholdOptions } from './thresholds.js';
 import { TimeSlice } from './time-slice.js';
 
@@ -41,8 +40,6 @@ export interface TakerHost {
   /** Starts a snapshot of the applied state. Must be called between batches, after at least one entry is applied. */
   begin(): BegunSnapshot;
   createSnapshot(meta: SnapshotMeta): Promise<SnapshotWriter>;
-  /** Resolves with the size of the stored snapshot, or with 0 if there is no readable one. */
-  storedBytes(): Promise<number>;
   taken(meta: SnapshotMeta): void;
   notTaken(error: unknown): void;
   broken(error: unknown): void;
@@ -50,20 +47,16 @@ export interface TakerHost {
 
 /** Why a snapshot failed: a fatal storage error, a full disk, or an exception from the state machine. */
 type Failure = { readonly kind: 'storage' | 'diskFull' | 'machine'; readonly error: unknown };
-type Outcome = SnapshotMeta | Failure | 'interrupted' | 'nothing' | 'tooLarge';
+type Outcome = SnapshotMeta | Failure | 'interrupted' | 'nothing';
 
 /**
- * Takes snapshots of the state machine in the background, one at a time: on request, when the log has grown enough
- * (paper, section 7), and when that is the cheapest way for a follower to catch up.
+ * Takes snapshots of the state machine in the background, one at a time: on request, and when the log has grown enough
+ * (paper, section 7).
  */
 export class SnapshotTaker {
   readonly #host: TakerHost;
   readonly #options: ThresholdOptions;
   #callers: PendingCall<SnapshotInfo>[] = [];
-  /** The pending calls of `takeIfCheaper`, and the largest snapshot that is worthwhile for any of them. */
-  #optional: { readonly done: Promise<void>; readonly resolve: () => void; maxBytes: number } | undefined;
-  /** The expected size of the next snapshot. Undefined until the stored snapshot's size has been read. */
-  #expectedBytes: number | undefined;
   #work: Promise<void> | undefined;
   #latest: SnapshotMeta | undefined;
   #previous: PreviousSnapshot | undefined;
@@ -105,27 +98,6 @@ export class SnapshotTaker {
   }
 
   /**
-   * Takes a snapshot if it costs less than replaying the entries after `index`. The size of the state is unknown until
-   * it has been serialized, so the attempt is abandoned when it outgrows that cost. Resolves when the attempt has ended,
-   * whatever its outcome, because the follower can use the log instead. Returns undefined if there is no attempt.
-   */
-  takeIfCheaper(index: LogIndex): Promise<void> | undefined {
-    // An explicit threshold is exact, and 0 is how a state machine without snapshots turns them off.
-    if (!this.#options.adaptsEntries || this.#isStopped || this.#retry !== undefined) return undefined;
-    const entries = this.#host.appliedIndex() - index;
-    const maxBytes = replayCost(entries, this.#bytes * Math.min(1, entries / Math.max(1, this.#entries)));
-    if (entries < MIN_SKIPPED_ENTRIES || maxBytes < (this.#expectedBytes ?? 0)) return undefined;
-    if (this.#optional === undefined) {
-      let resolve = (): void => {};
-      const done = new Promise<void>((settle) => (resolve = settle));
-      this.#optional = { done, resolve, maxBytes };
-    }
-    this.#optional.maxBytes = Math.max(this.#optional.maxBytes, maxBytes);
-    this.#begin();
-    return this.#optional.done;
-  }
-
-  /**
    * Marks the latest snapshot as corrupt, so that the next request takes a new one even if nothing was applied since.
    */
   markCorrupt(): void {
@@ -140,7 +112,6 @@ export class SnapshotTaker {
 
   installed(meta: SnapshotMeta): void {
     this.#latest = meta;
-    this.#expectedBytes = undefined;
     this.#countedFrom = 'leader';
     this.#error = undefined;
     this.#entries = 0;
@@ -153,14 +124,7 @@ export class SnapshotTaker {
     this.#retry?.cancel();
     this.interrupt();
     for (const caller of this.#callers.splice(0)) caller.reject(new NodeStoppedError('the node is stopped'));
-    this.#optional?.resolve();
     await this.#work;
-  }
-
-  /** The size at which the snapshot in progress is abandoned. There is none if a caller or a threshold requires it. */
-  get #maxBytes(): number {
-    if (this.#optional === undefined || this.#callers.length > 0 || this.#isDue) return Number.POSITIVE_INFINITY;
-    return this.#optional.maxBytes;
   }
 
   get #isDue(): boolean {
@@ -186,16 +150,12 @@ export class SnapshotTaker {
   }
 
   #settle(outcome: Outcome): void {
-    const isOptional = this.#maxBytes < Number.POSITIVE_INFINITY;
-    this.#optional?.resolve();
-    this.#optional = undefined;
     if (outcome === 'nothing') {
       const error = new InvalidArgumentError('cannot take a snapshot: no entries have been applied yet');
       for (const caller of this.#callers.splice(0)) caller.reject(error);
-    } else if (typeof outcome !== 'string' && 'kind' in outcome) {
-      if (isOptional && outcome.kind !== 'storage') this.#optionalFailed(outcome);
-      else this.#failed(outcome);
-    } else if (typeof outcome !== 'string') {
+    } else if (outcome !== 'interrupted' && 'kind' in outcome) {
+      this.#failed(outcome);
+    } else if (outcome !== 'interrupted') {
       this.#failures = 0;
       const { index, term } = outcome;
       for (const caller of this.#callers.splice(0)) caller.resolve({ index, term });
@@ -217,13 +177,6 @@ export class SnapshotTaker {
     else if (this.#isDue) this.#retryLater();
   }
 
-  /** The node is still healthy, but makes no further optional attempts until it has a new snapshot. */
-  #optionalFailed({ error }: Failure): void {
-    this.#expectedBytes = Number.POSITIVE_INFINITY;
-    const message = `cannot take a snapshot for a follower: ${describeThrown(error)}; sending log entries instead`;
-    this.#host.logger('warn', message, { event: 'snapshot_failed', error });
-  }
-
   #retryLater(): void {
     const { clock } = this.#host;
     const at = clock.now() + RETRY_MS * 2 ** this.#failures;
@@ -240,15 +193,6 @@ export class SnapshotTaker {
   }
 
   async #take(): Promise<Outcome> {
-    if (this.#optional !== undefined) {
-      // Check before starting, because some state machines serialize their whole state for the first chunk.
-      try {
-        this.#expectedBytes ??= await this.#host.storedBytes();
-      } catch (error) {
-        return { kind: 'storage', error };
-      }
-      if (this.#expectedBytes > this.#maxBytes) return 'tooLarge';
-    }
     const begun = await this.#beginBetweenBatches();
     if (typeof begun === 'string' || !('bytes' in begun)) return begun;
     const [entries, bytes] = [this.#entries, this.#bytes];
@@ -297,17 +241,10 @@ export class SnapshotTaker {
         }
         if (next.done === true) break;
         written += next.value.length;
-        if (written > this.#maxBytes) {
-          // Doubling limits the wasted work if followers keep asking.
-          this.#expectedBytes = 2 * written;
-          await writer.abort();
-          return 'tooLarge';
-        }
         await writer.write(next.value);
         await slice.worked(next.value.length);
       }
       await writer.commit();
-      this.#expectedBytes = written;
       this.#previous = { bytes: written, at: this.#host.clock.now() };
       return meta;
     } catch (error) {

@@ -18,11 +18,6 @@ const BYTES_PER_ENTRY = 128;
 /** Entries that were applied within this many milliseconds are also quick to replay, however many they are. */
 const MIN_INTERVAL_MS = 10_000;
 
-/** Returns the size of a snapshot that costs as much as replaying `entries` entries with `bytes` bytes in total. */
-export function replayCost(entries: number, bytes: number): number {
-  return entries * BYTES_PER_ENTRY + bytes;
-}
-
 /**
  * Returns the thresholds for the next snapshot.
  *

@@ -37,7 +37,6 @@ async function write(
         async commit() {},
         async abort() {},
       }),
-      storedBytes: async () => 0,
       taken: (meta) => void indexes.push(meta.index),
       notTaken: unexpected,
       broken: unexpected,

@@ -78,7 +78,6 @@ export async function snapshotLink(
       logger,
       broken,
       openSnapshot: () => link.open(),
-      refreshSnapshot: () => undefined,
       takeSnapshot: (corrupt) => {
         link.taken.push(corrupt);
         return link.take();
