@@ -48,7 +48,7 @@ export class Progress {
   lease: RoundLease | undefined;
   /** The duration of the lease that its latest response granted. */
   leaseDurationMs = 0;
-  /** The promise in its latest response, which is at most its election timeout. 0 if it has stated none. */
+  /** The promise in its latest response, which is at most its election timeout. 0 if unknown. */
   statedTimeoutMs = 0;
 
   // Snapshots.

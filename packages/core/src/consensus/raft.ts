@@ -4,7 +4,13 @@ import type { Entry, LogIndex, NodeId, SnapshotMeta, Term } from '../types.js';
 import { assert } from './assert.js';
 import { snapshotTaken } from './compaction.js';
 import type { ChangeRejection, Effects, LoadRequest, ProposalRejection } from './effects.js';
-import { followLaterTerm, ownVoteDurable, receiveRequestVote, receiveRequestVoteResponse } from './election.js';
+import {
+  followLaterTerm,
+  ownVoteDurable,
+  receiveRequestVote,
+  receiveRequestVoteResponse,
+  requestVotes,
+} from './election.js';
 import { recordApplyWait } from './extensions/apply-health.js';
 import { commitLog, expectCluster, isFromOtherCluster } from './extensions/cluster-uuid.js';
 import { awaitsCommandNames, isReportDue } from './extensions/command-names.js';
@@ -12,6 +18,7 @@ import { recordInitialVersions, requestCommandVersion } from './extensions/comma
 import { diskIsFull, writeCompleted } from './extensions/disk-health.js';
 import { forward, receivePropose } from './extensions/forwarding.js';
 import { campaignInOrder, pollMember, receiveWhileFounding, startFounding } from './extensions/founding.js';
+import { announcesRestart, forgetStatedTimeout } from './extensions/idle-heartbeats.js';
 import { isHandingOver, jobLeaseMs, recordJobs } from './extensions/leader-jobs.js';
 import { isResponsePassive, isWritePassive } from './extensions/passive-events.js';
 import { memberConnected, memberDisconnected, memberReturned, probeSoon, wakeGroup } from './extensions/quiescence.js';
@@ -68,6 +75,7 @@ export class Raft extends RaftStatus {
     super(new RaftState(options, initial, now));
     if (initial.founding !== undefined) startFounding(this.state, initial.founding, initial.foundsFromClock === true);
     campaignIfSoleVoter(this.state, initial.standalone === true);
+    if (announcesRestart(this.state)) requestVotes(this.state, true);
   }
 
   // Events
@@ -353,6 +361,7 @@ export class Raft extends RaftStatus {
 
   peerUp(peer: NodeId, now: number): void {
     const state = this.#at(now);
+    forgetStatedTimeout(state, peer);
     probeSoon(state, peer);
     pollMember(state, peer);
   }
@@ -364,7 +373,9 @@ export class Raft extends RaftStatus {
 
   /** Records a connection, even outside a step. Returns whether the host must run a step that calls `peerUp`. */
   recordPeerUp(peer: NodeId): boolean {
-    return memberConnected(this.state, peer) || this.state.founding !== undefined;
+    return (
+      memberConnected(this.state, peer) || forgetStatedTimeout(this.state, peer) || this.state.founding !== undefined
+    );
   }
 
   /** Ends or postpones quiescence, because a caller is waiting for a member. */

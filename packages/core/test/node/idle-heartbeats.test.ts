@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
-import type { Message, NodeId } from '../../src/index.js';
+import type { Message, NodeId, Transport } from '../../src/index.js';
 import { testCluster } from './support/cluster.js';
 import type { ClusterOptions, Options, TestCluster } from './support/cluster.js';
 import { watch } from './support/outcome.js';
@@ -78,4 +78,30 @@ test('heartbeats are frequent while a follower lacks entries', async () => {
   cluster.network.isolate('3');
   watch(cluster.member('1').node.propose('a'));
   expect(await heartbeatsPerSecond()).toBe(10);
+});
+
+/** Returns just after a heartbeat round, when the next one is 500 ms away. */
+async function afterHeartbeat(): Promise<void> {
+  const { sends } = cluster.member('1');
+  sends.length = 0;
+  await cluster.clock.until(() => sends.length > 0, 'the leader sends a heartbeat');
+  await cluster.clock.advance(10);
+}
+
+test.each<[string, boolean]>([
+  ['the transport reports the connection', true],
+  ['the transport reports nothing', false],
+])('a restarted member finds the leader before the next idle heartbeat if %s', async (_name, reports) => {
+  const attach: Transport['attach'] = (group, receiver) =>
+    cluster.transport('1').attach(group, { ...receiver, peerUp() {}, peerDown() {} });
+  await start({}, { transport: (id) => (id === '1' && !reports ? { attach } : {}) });
+  if (reports) cluster.network.block(({ type }) => type === 'requestVote');
+  await afterHeartbeat();
+  const { node } = await cluster.recreate('3', timeout(5000));
+  // The first heartbeat on the new connection is lost, because the node has not started yet.
+  await cluster.clock.advance(150);
+  await node.start();
+  await cluster.clock.advance(150);
+  expect(node.status().leaderId).toBe('1');
+  expect(await heartbeatsPerSecond()).toBe(2);
 });

@@ -1,9 +1,13 @@
-import type { Leader } from '../state.js';
+import type { NodeId } from '../../types.js';
+import type { Leader, RaftState } from '../state.js';
 
 // With long election timeouts, an idle leader needs fewer heartbeats. Members may have different settings, so the leader
 // goes by the timeout that each one states in its responses (`lease.ts`). A member that has stated none, because it has
 // not responded yet or runs an earlier release, keeps the group at `heartbeatIntervalMs`. A member that restarts with a
 // shorter timeout honors the one that it stated before, which gives the leader time to learn the new one.
+//
+// A restarted member can serve no call until a heartbeat names the leader. The leader learns of the restart from the new
+// connection, or from the member's pre-vote request if the connection is shared with other groups and has stayed open.
 
 const HEARTBEATS_PER_TIMEOUT = 5;
 
@@ -26,3 +30,22 @@ export function reviseHeartbeat(state: Leader): void {
   if (leader.heartbeatAt > now + options.heartbeatIntervalMs)
     leader.heartbeatAt = Math.min(leader.heartbeatAt, now + heartbeatDelayMs(state));
 }
+
+/** Keeps heartbeats frequent until a member that may have restarted responds. Returns whether they may have been slow. */
+export function forgetStatedTimeout(state: RaftState, peer: NodeId): boolean {
+  const progress = state.leader?.progress.get(peer);
+  if (progress === undefined) return false;
+  progress.statedTimeoutMs = 0;
+  return allowsSlowHeartbeats(state);
+}
+
+/** Whether a starting node should ask for a heartbeat. Groups that quiesce ask later, in turn (`wake-up.ts`). */
+export function announcesRestart(state: RaftState): boolean {
+  const { founding, leaderContactAt, options } = state;
+  const mayHaveLeader = founding === undefined && state.isFollower() && Number.isFinite(leaderContactAt);
+  return mayHaveLeader && !options.quiesce && allowsSlowHeartbeats(state);
+}
+
+const allowsSlowHeartbeats = ({ options }: RaftState): boolean =>
+  options.slowsIdleHeartbeats === true &&
+  options.electionTimeoutMs.min > HEARTBEATS_PER_TIMEOUT * options.heartbeatIntervalMs;

@@ -6,6 +6,7 @@ import { startHeartbeatRound } from '../leader.js';
 import { replyWithTerm, sendAppends } from '../replication.js';
 import type { Leader, RaftState } from '../state.js';
 import { stamp } from './cluster-uuid.js';
+import { forgetStatedTimeout } from './idle-heartbeats.js';
 import { leavesCampaignToOthers } from './priority.js';
 import { isQuiescent, isQuorumReachable, quiesceIfAcknowledged, wakeGroup } from './quiescence.js';
 
@@ -27,6 +28,7 @@ export function wakeForMessage(state: RaftState, message: Message): void {
         !state.log.isCandidateUpToDate(message.lastLogIndex, message.lastLogTerm)
       )
         return;
+      forgetStatedTimeout(state, message.from);
       // Wake the quiescent leader too. It must send a heartbeat before the candidate retries, or it will be deposed.
       if (isQuiescent(state) && state.isFollower() && state.leaderId !== undefined)
         replyWithTerm(state, state.leaderId);
