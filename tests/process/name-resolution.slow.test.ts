@@ -73,6 +73,27 @@ describe('discovery', () => {
       '127.0.0.2:1',
     ],
     [
+      'waits for a slow search domain although a later one has the name',
+      `await serve(async (name, family) => {
+         if (name === 'app.a') await new Promise((resolve) => setTimeout(resolve, 2000));
+         return only(name, name === 'app.a' ? 2 : 3)(name, family);
+       });
+       console.log(await discover('app:1'));`,
+      '127.0.0.2:1',
+    ],
+    [
+      'fails if a search domain is silent although a later one has the name',
+      `await serve((name, family) => (name === 'app.a' && family === 4 ? undefined : only(name)(name, family)));
+       console.log(await discover('app:1'));`,
+      'cannot resolve app: no response for app.a',
+    ],
+    [
+      'finds a full name if the search domains are silent',
+      `await serve((name, family) => (name === 'app.test' ? only(name)(name, family) : undefined));
+       console.log(await discover('app.test:1'));`,
+      '127.0.0.9:1',
+    ],
+    [
       'follows a change of the name server, although the old one still responds',
       `await serve(only('app.a', 2));
        await serve(only('app.a', 3), '127.0.0.2');
