@@ -11,7 +11,9 @@ const folders = '{packages/*/test,apps/*/test,proto/test,tests,examples}';
 const long = `${folders}/**/*.long.test.ts`;
 const ofCommands =
   '{apps/client,apps/server,examples,tests/docs,tests/platforms,tests/process}/**/*.{slow,long}.test.ts';
-const exclude = [...configDefaults.exclude, ofCommands];
+const contract = 'packages/embedded/test/contract/*.test.ts';
+const exclude = [...configDefaults.exclude, ofCommands, contract];
+const fromBuild = { server: { deps: { external: [/\/dist\//] } } };
 
 export default defineConfig({
   resolve: { conditions },
@@ -36,7 +38,9 @@ export default defineConfig({
     },
     projects: [
       // Tests of the built commands import the built packages too. Loading the sources would take over a second per file.
-      { extends: true, test: { name: 'built', include: [ofCommands], server: { deps: { external: [/\/dist\//] } } } },
+      { extends: true, test: { name: 'built', include: [ofCommands], ...fromBuild } },
+      // A worker thread can load only the build. The cases mostly wait for timers, so many of them can run at a time.
+      { extends: true, test: { name: 'contract', include: [contract], ...fromBuild, maxConcurrency: 50 } },
       // Long tests measure their heap or spawn many processes, which takes longer from a worker with a large heap.
       { ...fromSource, test: { name: 'isolated', include: [long], exclude } },
       // Reloading the sources for each file would take longer than running most of the files.

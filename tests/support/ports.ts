@@ -6,12 +6,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const ranges = Math.min(availableParallelism() + 2, 40);
 const rangeSize = Math.floor(20_000 / ranges);
 const rangeStart = 10_000 + (Number(process.env['VITEST_POOL_ID'] ?? 0) % ranges) * rangeSize;
+/** Advances with each call, so that concurrent tests do not get the same ports. */
+let offset = Math.floor(Math.random() * rangeSize);
 
 /** Finds a base port for a cluster, such that `base` to `base + 9` and `base + 100` to `base + 109` are free. */
 export async function freeBasePort(): Promise<number> {
   for (let attempt = 0; attempt < 50; attempt++) {
     // Stay below the ephemeral port range.
-    const base = rangeStart + Math.floor(Math.random() * (rangeSize - 110));
+    const base = rangeStart + (offset = (offset + 110) % (rangeSize - 110));
     const ports = Array.from({ length: 20 }, (_, at) => base + (at < 10 ? at : 90 + at));
     const free = await Promise.all(ports.map(isFree));
     if (free.every(Boolean)) return base;

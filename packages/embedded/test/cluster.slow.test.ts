@@ -9,7 +9,8 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { run } from '../../../tests/process/support/programs.js';
 import { makeAuthority } from '../../../tests/support/certificates.js';
-import { aborted, clusterToken, freePeers, start, startThree } from './support.js';
+import { aborted } from '../../../tests/support/jobs.js';
+import { clusterToken, freePeers, start, startThree } from './support.js';
 
 skipStalls();
 
@@ -18,25 +19,6 @@ function remote(peers: Record<string, string>, token?: string, options?: TcpConn
   onTestFinished(() => client.close());
   return client;
 }
-
-it('serves writes, reads, locks and administration on followers', async () => {
-  const { leader, followers } = await startThree({ clusterToken });
-  const [first, second] = followers;
-  for (let count = 1; count <= 20; count++) expect((await first.kv.increment('count')).value).toBe(count);
-
-  let holders = 0;
-  const tokens: number[] = [];
-  const job = async ({ token }: { token: number }): Promise<void> => {
-    expect(++holders).toBe(1);
-    tokens.push(token);
-    await second.kv.increment('count');
-    holders--;
-  };
-  await Promise.all([leader, first, second, first, second].map(({ kv }) => kv.withLock('lock', job)));
-  expect(tokens).toEqual([...new Set(tokens)].toSorted((a, b) => a - b));
-  expect((await second.kv.increment('count')).value).toBe(26);
-  expect((await first.kv.members()).voters).toHaveLength(3);
-});
 
 it('close stops the job, releases locks and leases, and hands over before an election timeout', async () => {
   const { leader, followers } = await startThree();

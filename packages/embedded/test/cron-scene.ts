@@ -3,7 +3,7 @@ import { type CronContext, type CronOptions, decodeCronRecord, startCron } from 
 import { virtualClock } from '../../kv/test/support/clock.js';
 import { type VirtualCluster, virtualCluster } from '../../kv/test/support/virtual-cluster.js';
 import { parseSchedule } from '../src/schedule.js';
-import { aborted } from './support.js';
+import { aborted } from '../../../tests/support/jobs.js';
 
 export const noon = Date.parse('2030-01-01T12:00:00Z');
 export const everySecond = '* * * * * *';

@@ -1,10 +1,9 @@
-import { describe, expect, it, onTestFinished } from 'vitest';
-import { decodeCronRecord, listOnceRuns } from '../../kv/src/internal.js';
+import { describe, expect, it } from 'vitest';
+import { listOnceRuns } from '../../kv/src/internal.js';
 import { watch } from '../../kv/test/support/outcome.js';
 import { parseSchedule } from '../src/schedule.js';
-import { connectCluster, joinCluster } from '../src/index.js';
 import { everySecond, hang, hourMs, noon, scene } from './cron-scene.js';
-import { aborted, clusterToken, freePeers, start, temporaryDirectory } from './support.js';
+import { aborted } from '../../../tests/support/jobs.js';
 
 describe('cron', () => {
   it('runs each time once on 30 skewed instances, with two writes per run and a bounded record', async () => {
@@ -62,15 +61,6 @@ describe('cron', () => {
       else await cluster.run(connection.client[Symbol.asyncDispose]());
     }
     expect([starts.length, errors, await cluster.leases()]).toEqual([7, [], []]);
-  });
-
-  it('lets a run finish during stop, and starts no other', async () => {
-    const { cluster, instance, advance, starts, record, sleep } = await scene();
-    const { stop } = instance('a', everySecond, { job: () => sleep(900) });
-    await advance(700);
-    await cluster.run(stop());
-    await advance(3000);
-    expect([starts, (await record()).totals.completed]).toEqual([['a@1'], 1]);
   });
 
   it('retries a job that throws with a backoff, reports each error, and moves on', async () => {
@@ -213,45 +203,4 @@ it('once records who ran a job, and a failure without marking the job as done', 
     { name: 'job', record: { owner: 'a', outcome: 'completed', durationMs: 50 } },
     { name: 'job', record: { owner: 'a', outcome: 'failed', error: 'Error: boom' } },
   ]);
-});
-
-it('cluster.cron rejects invalid arguments at the call, and new jobs after close', async () => {
-  const { cron, close } = await joinCluster({ ephemeral: true });
-  const call =
-    (...args: unknown[]) =>
-    () =>
-      void Reflect.apply(cron, undefined, args);
-  try {
-    for (const pattern of ['', '* * *', '61 * * * *', '0 0 30 2 *', '2030-01-01T00:00:00'])
-      expect(call('a', pattern, hang)).toThrow(/^invalid cron pattern/);
-    expect(call('a', everySecond, hang, { timezone: 'Paris' })).toThrow(/^invalid timezone "Paris"/);
-    for (const name of ['timeZone', 'timezone', 'ifInterrupted', 'retries', 'overlap', 'catchUp', 'ttlMs', 'onError'])
-      expect(call('a', everySecond, hang, { [name]: -1 })).toThrow(name);
-    expect(call('', everySecond, hang)).toThrow('name');
-    expect(call('a', 5, hang)).toThrow('pattern');
-    expect(call('a', everySecond)).toThrow('job');
-  } finally {
-    await close();
-  }
-  expect(call('a', everySecond, hang)).toThrow('the cluster was closed');
-});
-
-it('cron runs from connectCluster and from a shared member, under the given owner', async () => {
-  const [peers, directory] = await Promise.all([freePeers(1), temporaryDirectory()]);
-  const token = 'a-client-token-for-tests';
-  await start({ id: '1', peers, clusterToken, clientTokens: { write: token } });
-  const host = await joinCluster({ directory, shared: true });
-  onTestFinished(host.close);
-  const clusters = [
-    await connectCluster({ peers, token, owner: 'me' }),
-    await joinCluster({ directory, shared: true, owner: 'me' }),
-  ];
-  for (const { cron, close } of clusters) {
-    onTestFinished(close);
-    cron('job', everySecond, () => {});
-  }
-  for (const { kv } of clusters) {
-    const firstRun = async () => decodeCronRecord((await kv.get('__cron/job'))?.value ?? new Uint8Array())?.recent[0];
-    await expect.poll(firstRun).toMatchObject({ owner: 'me', outcome: 'completed' });
-  }
 });

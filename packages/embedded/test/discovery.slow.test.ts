@@ -10,7 +10,8 @@ import { certify } from '../../../tests/support/pki.js';
 import * as autopilot from '../../member/src/autopilot/autopilot.js';
 import { connectCluster, joinCluster } from '../src/index.js';
 import type { Cluster, ConnectOptions, JoinOptions } from '../src/index.js';
-import { aborted, clusterToken, freePeers, listeners, start, temporaryDirectory } from './support.js';
+import { aborted } from '../../../tests/support/jobs.js';
+import { clusterToken, freePeers, listeners, start, temporaryDirectory } from './support.js';
 
 skipStalls();
 

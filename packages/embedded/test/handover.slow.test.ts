@@ -1,7 +1,8 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import type { Cluster, SharedCluster } from '../src/index.js';
-import { aborted, freePeers, start, startThree, temporaryDirectory } from './support.js';
+import { aborted } from '../../../tests/support/jobs.js';
+import { freePeers, start, startThree, temporaryDirectory } from './support.js';
 
 skipStalls();
 

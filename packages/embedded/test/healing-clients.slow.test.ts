@@ -4,7 +4,8 @@ import { expect, it, onTestFinished } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { isLong } from '../../../tests/support/tier.js';
 import { connectCluster, joinCluster } from '../src/index.js';
-import { aborted, freePeers } from './support.js';
+import { aborted } from '../../../tests/support/jobs.js';
+import { freePeers } from './support.js';
 
 skipStalls();
 

@@ -2,7 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { joinCluster } from '../src/index.js';
-import { aborted, clusterToken, freePeers, listeners, start, temporaryDirectory } from './support.js';
+import { clusterToken, freePeers, listeners, start, temporaryDirectory } from './support.js';
 
 skipStalls();
 
@@ -61,50 +61,6 @@ it('lets timers run during a loop of local reads', async () => {
     if (hasFired) break;
   }
   expect(hasFired).toBe(true);
-});
-
-it('close waits for a job, which can still use the store, and then rejects new work', async () => {
-  const directory = await temporaryDirectory();
-  const { kv, whileLeader, close } = await start({ directory });
-  await new Promise<void>((started) => {
-    whileLeader(async ({ signal }) => {
-      started();
-      await aborted(signal);
-      await kv.set('checkpoint', 'saved');
-    });
-  });
-  await Promise.all([close(), close()]);
-  expect(() => whileLeader(() => {})).toThrow('the cluster was closed');
-  await expect(kv.get('checkpoint')).rejects.toMatchObject({ code: 'RAFT_ABORTED' });
-  expect(await (await start({ directory })).kv.get('checkpoint')).toBeDefined();
-});
-
-it('close lets a once job finish and records it, while it aborts whileLeader jobs', async () => {
-  const directory = await temporaryDirectory();
-  const { kv, whileLeader, close } = await start({ directory });
-  const leading = await new Promise<AbortSignal>((started) => whileLeader(({ signal }) => started(signal)));
-  const elected = await new Promise<AbortSignal>((started) => kv.whileLeader('e', ({ signal }) => started(signal)));
-  const outcome = await kv.once('job', async () => {
-    void close();
-    await Promise.all([aborted(leading), aborted(elected)]);
-    await kv.set('key', 'value');
-  });
-  expect(outcome.ran).toBe(true);
-  await close();
-  expect(await (await start({ directory })).kv.once('job', () => {})).toEqual({ ran: false });
-});
-
-it('close aborts a job with a warning after closeGraceMs', async () => {
-  const logger = vi.fn();
-  const { kv, close } = await start({ closeGraceMs: 50, logger });
-  const job = kv.withLock('lock', ({ signal }) => (void close(), aborted(signal)));
-  await expect(job).rejects.toMatchObject({ code: 'RAFT_LEASE_LOST' });
-  expect(logger).toHaveBeenCalledWith('warn', expect.stringContaining(' 50 ms'), { event: 'job_still_running' });
-});
-
-it('whileLeader rejects options', async () => {
-  const { whileLeader } = await start();
-  expect(() => Reflect.apply(whileLeader, undefined, [() => {}, { ttlMs: 100 }])).toThrow('takes no options');
 });
 
 const peers = '1=127.0.0.1:1,2=127.0.0.1:2';

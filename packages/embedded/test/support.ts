@@ -46,7 +46,3 @@ export async function startThree(options: Partial<JoinOptions> = {}): Promise<Tr
 /** Counts the listening sockets of this process, which other test files share. */
 export const listeners = (): number =>
   process.getActiveResourcesInfo().filter((name) => name === 'TCPServerWrap').length;
-
-export function aborted(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => (signal.aborted ? resolve() : signal.addEventListener('abort', () => resolve())));
-}

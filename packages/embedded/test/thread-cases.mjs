@@ -62,14 +62,6 @@ const cases = {
     await new Promise((resolve) => follower.whileLeader(resolve));
   },
 
-  async 'aborts the signal of a lease that someone else has revoked'() {
-    const { kv } = await start({ ephemeral: true });
-    const lease = await kv.lease({ ttlMs: 4000 });
-    await kv.revokeLease(lease.id);
-    await until(() => lease.signal.aborted);
-    assert.match(String(lease.signal.reason), /LeaseLostError: .*revoked/);
-  },
-
   async 'forms a cluster with a discover function, TLS and a state machine, and hands it over'() {
     const options = {
       ephemeral: true,

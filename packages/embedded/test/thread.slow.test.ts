@@ -19,7 +19,6 @@ describe('thread: true', () => {
       ? [
           'keeps a lock through a block with shared',
           'moves the jobs of a hung leader to another instance with shared',
-          'aborts the signal of a lease that someone else has revoked',
           'rejects with the error of the member, and its class',
         ]
       : []),

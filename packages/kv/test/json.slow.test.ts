@@ -1,4 +1,3 @@
-import { runInNewContext } from 'node:vm';
 import { describe, expect, expectTypeOf, it, vi } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { InvalidValueError, type JsonChange, type StandardSchema } from '../src/index.js';
@@ -32,21 +31,6 @@ async function lines(items: AsyncIterable<{ key: string; value?: unknown }>, cou
 }
 
 describe('kv.json', () => {
-  it('stores JSON under the prefix, in call order and with the conditions of the client', async () => {
-    const kv = (await startCluster(['1'])).connect();
-    const store = kv.json('é/');
-    const value: unknown = runInNewContext('({ a: [1, null], b: undefined })');
-    const [, { revision }] = await Promise.all([kv.set('é/k', 'first'), store.set('k', value)]);
-    await Promise.all([store.set('gone', null), kv.delete('é/gone')]);
-    expect(Buffer.from((await kv.get('é/k'))!.value).toString()).toBe('{"a":[1,null]}');
-    expect(await lines(store.list())).toEqual(['k={"a":[1,null]}']);
-    const current = { key: 'k', value: { a: [1, null] }, revision };
-    expect(await store.set('k', 1, { ifAbsent: true })).toMatchObject({ succeeded: false, current });
-    expect(await store.get('k')).toMatchObject(current);
-    expect(await store.delete('k', { ifRevision: revision })).toMatchObject({ succeeded: true });
-    expect(await store.get('k')).toBeUndefined();
-  });
-
   const cycle: unknown[] = [];
   cycle.push(cycle);
   it.each<[unknown, string]>([
@@ -131,24 +115,6 @@ describe('kv.json', () => {
 });
 
 describe('update', () => {
-  it('applies each of 100 concurrent updates from three clients once', async () => {
-    const cluster = await startCluster(['1', '2', '3']);
-    const clients = [cluster.connect(), cluster.connect(), cluster.connect()];
-    await clients[0]!.set('n/key', '1000');
-    const results = await Promise.all(
-      Array.from({ length: 100 }, (_, n) => clients[n % 3]!.json<number>('n/').update('k', (old = 0) => old + 1)),
-    );
-    expect(results.map(({ value }) => value).sort((a, b) => a - b)).toEqual(results.map((_, n) => n + 1));
-  });
-
-  it("follows the client's earlier writes and updates of its key", async () => {
-    const store = (await startCluster(['1'])).connect().json<string>('');
-    const append = (letter: string) => store.update('k', (old = '') => old + letter);
-    await store.set('k', 'old');
-    await Promise.all([store.delete('k'), store.set('k', 'a'), append('b'), append('c')]);
-    expect((await store.get('k'))?.value).toBe('abc');
-  });
-
   it('lets its callback await a write of the same key', async () => {
     const store = (await startCluster(['1'])).connect().json<number>('');
     const result = await store.update('k', async (old) => {
@@ -156,17 +122,6 @@ describe('update', () => {
       return (old ?? 0) + 1;
     });
     expect(result.value).toBe(2);
-  });
-
-  it('keeps the lease or TTL of the key unless it is given another', async () => {
-    const kv = (await startCluster(['1'])).connect();
-    const store = kv.json<number>('');
-    const lease = await kv.lease();
-    await store.set('a', 1, { lease });
-    for (const key of ['b', 'c']) await store.set(key, 1, { ttlMs: 60_000 });
-    for (const key of ['a', 'b']) await store.update(key, () => 2);
-    await store.update('c', () => 2, { ttlMs: 90_000 });
-    expect((await kv.listPage('')).items).toMatchObject([{ lease: lease.id }, { ttlMs: 60_000 }, { ttlMs: 90_000 }]);
   });
 
   it('times out on endless conflicts or a stuck callback, and lets the next update run', async () => {
@@ -197,28 +152,5 @@ describe('update', () => {
     const update = follow(client.json('').update('k', change));
     await clock.advance(31_000);
     expect([update.code, change.mock.calls.length]).toEqual(['RAFT_UNKNOWN_OUTCOME', 1]);
-  });
-});
-
-describe('increment with ttlMs', () => {
-  it('sets the TTL only if the key has none', async () => {
-    const kv = (await startCluster(['1'])).connect();
-    await kv.set('old', '5');
-    const results = await Promise.all([
-      kv.increment('new', -2, { ttlMs: 60_000 }),
-      kv.increment('new', 5, { ttlMs: 90_000 }),
-      kv.increment('old', 1, { ttlMs: 60_000 }),
-    ]);
-    expect(results.map(({ value }) => value)).toEqual([-2, 3, 6]);
-    expect((await kv.listPage('')).items.map(({ ttlMs }) => ttlMs)).toEqual([60_000, 60_000]);
-    await expect(kv.increment('old', 1, { ttlMs: 0 })).rejects.toMatchObject(invalid);
-    await expect(kv.increment('k', 1.5, { ttlMs: 1 })).rejects.toMatchObject(invalid);
-  });
-
-  it('lets the key expire although it is incremented continually', async () => {
-    const kv = (await startCluster(['1'])).connect();
-    const count = async (): Promise<number> => (await kv.increment('k', 1, { ttlMs: 200 })).value;
-    await count();
-    await expect.poll(count, { interval: 20 }).toBe(1);
   });
 });

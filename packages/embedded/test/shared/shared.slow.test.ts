@@ -9,7 +9,8 @@ import { skipStalls } from '../../../../tests/support/stall-free-clock.js';
 import { joinCluster } from '../../src/index.js';
 import type { JoinOptions, SharedCluster } from '../../src/index.js';
 import { MeetingPoint } from '../../src/shared/meeting-point.js';
-import { aborted, clusterToken, freePeers, start, temporaryDirectory } from '../support.js';
+import { aborted } from '../../../../tests/support/jobs.js';
+import { clusterToken, freePeers, start, temporaryDirectory } from '../support.js';
 
 skipStalls();
 

@@ -4,7 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { startCron } from '../../src/runs/cron.js';
 import { decodeCronRecord } from '../../src/runs/records.js';
 import { watch } from '../support/outcome.js';
-import { manualJob, type TestClient, virtualCluster, type VirtualCluster } from '../support/virtual-cluster.js';
+import { manualJob } from '../../../../tests/support/jobs.js';
+import { type TestClient, virtualCluster, type VirtualCluster } from '../support/virtual-cluster.js';
 
 const ttlMs = 1000;
 

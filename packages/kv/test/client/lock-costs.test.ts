@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { watch } from '../support/outcome.js';
-import { manualJob, type TestClient, virtualCluster } from '../support/virtual-cluster.js';
+import { manualJob } from '../../../../tests/support/jobs.js';
+import { type TestClient, virtualCluster } from '../support/virtual-cluster.js';
 
 /** Returns the types of the requests since the last call, without those that find the leader or keep a session. */
 const takeRequests = ({ sent }: TestClient): unknown[] =>

@@ -30,17 +30,6 @@ describe('lock', () => {
     expect(connection.warnings).toEqual([]);
   });
 
-  it('leaves nothing behind when the wait times out or is aborted', async () => {
-    const { cluster, client } = await held();
-    const controller = new AbortController();
-    const calls = [{ timeoutMs: 100 }, { signal: controller.signal }].map((one) => watch(client.lock('l', one)));
-    await cluster.advance(200);
-    controller.abort();
-    await cluster.advance(20);
-    expect(calls.map(({ code }) => code)).toEqual(['RAFT_TIMEOUT', 'RAFT_ABORTED']);
-    expect(await cluster.leases()).toHaveLength(1);
-  });
-
   it('stays locked after its signal aborts, until it is released', async () => {
     const controller = new AbortController();
     const { cluster, lock } = await held({ signal: controller.signal });
@@ -99,20 +88,6 @@ describe('lock', () => {
 });
 
 describe('permits', () => {
-  it('admits that many holders, and the next waiter when any of them leaves', async () => {
-    const { cluster, client, lock: first } = await held({ permits: 2 });
-    const second = await cluster.run(client.lock('l', { permits: 2 }));
-    const started: number[] = [];
-    const calls = [0, 1, 2].map((at) => watch(client.withLock('l', () => started.push(at), { permits: 2 })));
-    await cluster.advance(100);
-    expect(started).toEqual([]);
-    expect(await cluster.run(client.tryWithLock('l', () => 1, { permits: 2 }))).toEqual({ acquired: false });
-    await cluster.run(second.release());
-    await cluster.advance(100);
-    expect([started, calls.every(({ settled }) => settled), first.isHeld()]).toEqual([[0, 1, 2], true, true]);
-    expect(await cluster.run(client.tryWithLock('l', () => 1, { permits: 2 }))).toEqual({ acquired: true, result: 1 });
-  });
-
   it('does not delay a request while a permit may be free', async () => {
     const { cluster, connection, client } = await held({ permits: 3 });
     await cluster.run(client.lock('l', { permits: 3 }));

@@ -2,7 +2,8 @@ import { RaftError } from '@raft/core';
 import { describe, expect, it } from 'vitest';
 import type { KvClientOptions, OnceOptions } from '../../src/index.js';
 import { watch } from '../support/outcome.js';
-import { manualJob, virtualCluster } from '../support/virtual-cluster.js';
+import { manualJob } from '../../../../tests/support/jobs.js';
+import { virtualCluster } from '../support/virtual-cluster.js';
 import { world } from '../support/world.js';
 
 /** Starts a `once` job on a client whose timeout is much shorter than the TTL. */

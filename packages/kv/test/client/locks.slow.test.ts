@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { LockOptions } from '../../src/index.js';
 import { watch } from '../support/outcome.js';
-import { manualJob, virtualCluster, type VirtualCluster } from '../support/virtual-cluster.js';
+import { manualJob } from '../../../../tests/support/jobs.js';
+import { virtualCluster, type VirtualCluster } from '../support/virtual-cluster.js';
 
 /** Calls `withLock` from a new client. */
 async function contend(cluster: VirtualCluster, options: LockOptions = {}) {
@@ -30,15 +31,6 @@ describe('withLock', () => {
     }
     const [first, second, third] = all.map(({ runs }) => runs[0]!.token);
     expect([first! < second!, second! < third!]).toEqual([true, true]);
-    expect(await cluster.leases()).toEqual([]);
-  });
-
-  it("releases the lock and passes on the job's error", async () => {
-    const cluster = await virtualCluster();
-    const { manual, call } = await contend(cluster);
-    manual.fail(new Error('broken'));
-    await cluster.advance(10);
-    expect(call.message).toBe('broken');
     expect(await cluster.leases()).toEqual([]);
   });
 
@@ -94,15 +86,6 @@ describe('withLock', () => {
     holder.manual.finish();
     await cluster.advance(10);
     expect(holder.call.code).toBe('RAFT_LEASE_LOST');
-  });
-
-  it('rejects if the lock was revoked since the last renewal', async () => {
-    const cluster = await virtualCluster();
-    const { manual, call } = await contend(cluster, { ttlMs: 60_000 });
-    await cluster.run(cluster.connect().client.revokeLease(manual.runs[0]!.token));
-    manual.finish();
-    await cluster.advance(10);
-    expect(call.code).toBe('RAFT_LEASE_LOST');
   });
 
   it('applies a retried acquire and a retried release once', async () => {
@@ -181,30 +164,7 @@ describe('withLock', () => {
   });
 });
 
-it('tryWithLock runs the job only if the lock is free', async () => {
-  const cluster = await virtualCluster();
-  const { client } = cluster.connect();
-  expect(await cluster.run(client.tryWithLock('l', () => 7))).toEqual({ acquired: true, result: 7 });
-  await contend(cluster);
-  expect(await cluster.run(client.tryWithLock('l', () => 7))).toEqual({ acquired: false });
-  expect(await cluster.leases()).toHaveLength(1);
-});
-
 describe('whileLeader', () => {
-  it('keeps leading after the job returns, and hands over when it is stopped', async () => {
-    const cluster = await virtualCluster();
-    const [first, second] = [manualJob(), manualJob()];
-    const stop = cluster.connect().client.whileLeader('e', first.job, { ttlMs: 500 });
-    await cluster.advance(10);
-    cluster.connect().client.whileLeader('e', second.job);
-    first.finish();
-    await cluster.advance(1500);
-    expect([first.runs.length, first.runs[0]!.isHeld(), second.runs.length]).toEqual([1, true, 0]);
-    await cluster.run(stop());
-    await cluster.advance(20);
-    expect([first.runs.length, first.runs[0]!.isHeld(), second.runs.length]).toEqual([1, false, 1]);
-  });
-
   it('never starts a run before the previous one has ended', async () => {
     const cluster = await virtualCluster();
     const connection = cluster.connect();
@@ -256,17 +216,6 @@ describe('once', () => {
     manual.finish();
     await cluster.advance(20);
     expect([first.value, second.value]).toEqual([{ ran: true, result: 'finished' }, { ran: false }]);
-  });
-
-  it('runs one of many concurrent callers, and again after rememberMs', async () => {
-    const cluster = await virtualCluster();
-    let runs = 0;
-    const call = () => cluster.connect().client.once('job', () => ++runs, { rememberMs: 1000 });
-    const results = await cluster.run(Promise.all([call(), call(), call()]));
-    expect(results.filter(({ ran }) => ran)).toEqual([{ ran: true, result: 1 }]);
-    expect(await cluster.run(call())).toEqual({ ran: false });
-    await cluster.advance(1200);
-    expect(await cluster.run(call())).toEqual({ ran: true, result: 2 });
   });
 
   it.each(['retry', 'skip'] as const)('writes a permanent record with rememberMs: Infinity (%s)', async (mode) => {

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { startCron } from '../../src/runs/cron.js';
 import { watch } from '../support/outcome.js';
-import { manualJob, virtualCluster, type VirtualCluster } from '../support/virtual-cluster.js';
+import { manualJob } from '../../../../tests/support/jobs.js';
+import { virtualCluster, type VirtualCluster } from '../support/virtual-cluster.js';
 
 const ttlMs = 10_000;
 

@@ -6,23 +6,6 @@ import { virtualCluster } from '../support/virtual-cluster.js';
 import { world } from '../support/world.js';
 
 describe('writes that are sent as transactions', () => {
-  it('set and delete a key conditionally', async () => {
-    const { run, connect } = await virtualCluster();
-    const { client } = connect();
-    const created = await run(client.set('k', 'a', { ifAbsent: true }));
-    if (!created.succeeded) throw new Error('the key was not created');
-    const { revision } = created;
-    const conflict = { succeeded: false, current: { revision, createRevision: revision, version: 1 } };
-    expect(await run(client.set('k', 'b', { ifAbsent: true }))).toMatchObject(conflict);
-    expect(await run(client.set('k', 'b', { ifRevision: revision - 1 }))).toMatchObject(conflict);
-    expect(await run(client.delete('k', { ifRevision: revision - 1 }))).toMatchObject({
-      succeeded: false,
-      existed: true,
-    });
-    expect(await run(client.delete('k', { ifRevision: revision }))).toMatchObject({ succeeded: true, existed: true });
-    expect(await run(client.set('k', 'b', { ifRevision: revision }))).toEqual({ succeeded: false, current: undefined });
-  });
-
   it.each<[string, (client: KvClient) => Promise<unknown>]>([
     ['ifRevision in set', (client) => client.set('k', 'v', { ifRevision: undefined } as never)],
     ['ifRevision in delete', (client) => client.delete('k', { ifRevision: undefined } as never)],
@@ -36,46 +19,6 @@ describe('writes that are sent as transactions', () => {
     const call = watch(write(client));
     await clock.settle();
     expect([call.code, servers.asked]).toEqual(['RAFT_INVALID_ARGUMENT', []]);
-  });
-
-  it('expire keys, count, and delete a prefix', async () => {
-    const { run, connect, advance } = await virtualCluster();
-    const { client } = connect();
-    await run(client.set('p/ttl', 'text', { ttlMs: 300 }));
-    await expect(run(client.increment('p/ttl'))).rejects.toMatchObject({ code: 'RAFT_INVALID_ARGUMENT' });
-    expect(await run(client.increment('p/n'))).toMatchObject({ value: 1 });
-    expect(await run(client.increment('p/n', -3))).toMatchObject({ value: -2 });
-    await advance(500);
-    expect((await run(client.getMany(['p/ttl', 'p/n']))).items).toMatchObject([undefined, { version: 2 }]);
-    const { deleted, revision } = await run(client.deletePrefix('p/'));
-    expect(deleted).toBe(1);
-    expect((await run(client.listPage('p/'))).revision).toBeGreaterThanOrEqual(revision);
-  });
-
-  it('send every kind of comparison, including those with zero values', async () => {
-    const { run, connect } = await virtualCluster();
-    const { client } = connect();
-    const { revision } = await run(client.set('k', ''));
-    const holds = async (comparison: object): Promise<boolean> =>
-      (await run(client.transaction({ compare: [{ key: 'k', ...comparison } as never] }))).succeeded;
-    for (const comparison of [
-      { revision },
-      { createRevision: revision },
-      { version: 1 },
-      { value: '' },
-      { absent: false },
-    ]) {
-      expect([comparison, await holds(comparison)]).toEqual([comparison, true]);
-    }
-    for (const comparison of [
-      { revision: 0 },
-      { createRevision: 0 },
-      { version: 0 },
-      { value: 'x' },
-      { absent: true },
-    ]) {
-      expect([comparison, await holds(comparison)]).toEqual([comparison, false]);
-    }
   });
 
   it('accept a revision only from the current history', async () => {

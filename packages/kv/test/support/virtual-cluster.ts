@@ -1,4 +1,4 @@
-import { ChannelError, type Clock, type Connector, type JobContext, seededRandom, startNode } from '@raft/core';
+import { ChannelError, type Clock, type Connector, seededRandom, startNode } from '@raft/core';
 import { kvV1 } from '@raft/proto';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork, type MemoryNetwork } from '@raft/transport-memory';
@@ -148,29 +148,4 @@ export async function virtualCluster(time: VirtualClock = virtualClock()): Promi
     await stop();
   });
   return cluster;
-}
-
-export interface ManualJob {
-  readonly job: (context: JobContext) => Promise<string>;
-  /** The context of each run so far. */
-  readonly runs: JobContext[];
-  /** Ends the latest run. */
-  finish(): void;
-  fail(error: Error): void;
-}
-
-/** A job that runs until the test ends it, even if its signal aborts. */
-export function manualJob(): ManualJob {
-  const manual: ManualJob = {
-    runs: [],
-    finish: () => {},
-    fail: () => {},
-    job: (context) =>
-      new Promise((resolve, reject) => {
-        manual.runs.push(context);
-        manual.finish = () => resolve('finished');
-        manual.fail = reject;
-      }),
-  };
-  return manual;
 }

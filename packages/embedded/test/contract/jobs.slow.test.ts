@@ -1,0 +1,106 @@
+import type { CronContext, JobContext } from '@raft/embedded';
+import { beforeAll, describe, expect, it, vi } from 'vitest';
+import { manualJob } from '../../../../tests/support/jobs.js';
+import { type Instance, modes } from './modes.js';
+import { everySecond, increasing, untilLogged, untilWaiting } from './support.js';
+
+describe.each(modes)('$name', ({ start }) => {
+  let a: Instance, b: Instance, c: Instance;
+  beforeAll(async () => ({ a, b, c } = await start()).close);
+
+  describe.concurrent('once', () => {
+    it('runs one of several concurrent callers, and again after its record is deleted', async () => {
+      let runs = 0;
+      const call = ({ kv }: Instance) => kv.once('many', () => ++runs);
+      const results = await Promise.all([a, b, c, a].map(call));
+      expect(results.filter(({ ran }) => ran)).toEqual([{ ran: true, result: 1 }]);
+      await b.kv.delete('__once/many');
+      expect([await call(a), await call(c)]).toEqual([{ ran: true, result: 2 }, { ran: false }]);
+    });
+
+    it('runs again after rememberMs', async () => {
+      await a.kv.once('forgotten', () => {}, { rememberMs: 100 });
+      await vi.waitFor(async () => expect(await b.kv.once('forgotten', () => {})).toMatchObject({ ran: true }));
+    });
+
+    for (const ifInterrupted of ['retry', 'skip'] as const) {
+      it(`rejects with the job's error, and then follows ifInterrupted: ${ifInterrupted}`, async () => {
+        const call = a.kv.once(ifInterrupted, () => Promise.reject(new Error('broken')), { ifInterrupted });
+        await expect(call).rejects.toThrow('broken');
+        expect(await c.kv.once(ifInterrupted, () => {})).toMatchObject({ ran: ifInterrupted === 'retry' });
+      });
+    }
+  });
+
+  describe.concurrent('kv.whileLeader', () => {
+    it('keeps leading after the job returns, and hands over when it is stopped', async () => {
+      const first = manualJob();
+      const stop = a.kv.whileLeader('poller', first.job);
+      const { signal, isHeld } = await first.started;
+      first.finish();
+      const wasAborted = new Promise((resolve) => c.kv.whileLeader('poller', () => resolve(signal.aborted)));
+      await untilWaiting(b, 'poller', 1);
+      expect(isHeld()).toBe(true);
+      await stop();
+      expect([await wasAborted, first.runs.length]).toEqual([true, 1]);
+    });
+
+    it('reports a job that throws, aborts its signal and restarts it', async () => {
+      const [runs, onError] = [[] as JobContext[], vi.fn()];
+      a.kv.whileLeader('failing', (run) => runs.push(run) === 1 && Promise.reject(new Error('broken')), { onError });
+      await vi.waitFor(() => expect(runs.map(({ signal }) => signal.aborted)).toEqual([true, false]));
+      expect(onError.mock.calls).toEqual([[new Error('broken')]]);
+    });
+  });
+
+  describe.concurrent('cron', () => {
+    it('starts each scheduled time on one instance', async () => {
+      const times: number[] = [];
+      const jobs = [a, b, c].map(({ cron }) =>
+        cron('each', everySecond, ({ scheduledAt }) => times.push(+scheduledAt)),
+      );
+      await vi.waitFor(() => expect(times.length).toBeGreaterThan(1));
+      await Promise.all(jobs.map(({ stop }) => stop()));
+      expect(times).toEqual(increasing(times).filter((time) => time % 1000 === 0));
+    });
+
+    it('reports a run that throws, and retries it with the same scheduled time', async () => {
+      const [runs, onError] = [[] as CronContext[], vi.fn()];
+      a.cron('throws', everySecond, (run) => runs.push(run) === 1 && Promise.reject(new Error('broken')), { onError });
+      await vi.waitFor(() => expect(runs.length).toBeGreaterThan(1));
+      expect(runs[1]).toMatchObject({ attempt: 2, scheduledAt: runs[0]!.scheduledAt });
+      expect(onError.mock.calls).toEqual([[new Error('broken')]]);
+    });
+
+    it('stop waits for the run in progress, which is recorded under its owner', async () => {
+      const manual = manualJob();
+      const { stop } = a.cron('stopped', everySecond, manual.job);
+      const { isHeld } = await manual.started;
+      const stopping = stop();
+      await a.kv.set('stopped', '');
+      expect(isHeld()).toBe(true);
+      manual.finish();
+      await stopping;
+      const record = await b.kv.json('__cron/').get('stopped');
+      expect(record?.value).toMatchObject({ running: [], recent: [{ owner: 'a', outcome: 'completed' }] });
+    });
+
+    it('remove retires the job on all instances', async () => {
+      await new Promise((resolve) => a.cron('retired', everySecond, resolve));
+      await c.cron('retired', everySecond, () => {}).remove();
+      await untilLogged(a, 'job_removed', 'retired');
+    });
+
+    it('throws for invalid arguments', () => {
+      const job = (): void => {};
+      for (const pattern of ['', '* * *', '61 * * * *', '0 0 30 2 *', '2030-01-01T00:00:00'])
+        expect(() => a.cron('a', pattern, job)).toThrow(/^invalid cron pattern/);
+      expect(() => a.cron('a', everySecond, job, { timezone: 'Paris' })).toThrow(/^invalid timezone "Paris"/);
+      for (const name of ['timeZone', 'timezone', 'ifInterrupted', 'retries', 'overlap', 'catchUp', 'ttlMs', 'onError'])
+        expect(() => a.cron('a', everySecond, job, { [name]: -1 })).toThrow(name);
+      expect(() => a.cron('', everySecond, job)).toThrow('name');
+      expect(() => a.cron('a', 5 as never, job)).toThrow('pattern');
+      expect(() => a.cron('a', everySecond, undefined as never)).toThrow('job');
+    });
+  });
+});

@@ -1,0 +1,137 @@
+// The contract suite. Each case states one promise of the manual, uses only the public API of the built package, and runs
+// unchanged in every mode. Cases that share a cluster run concurrently, so each uses its own key and lock names.
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import * as current from '@raft/embedded';
+import type { ClusterConnection, JoinOptions, SharedCluster } from '@raft/embedded';
+import { afterAll, expect, vi } from 'vitest';
+import { knowsCommit } from '../../../../scripts/earlier.mjs';
+import { freeBasePort } from '../../../../tests/support/ports.js';
+import { builtRelease, releases } from '../../../../tests/support/releases.js';
+
+/** One process of an application. Its `owner` is its id. */
+export interface Instance extends ClusterConnection {
+  readonly id: string;
+  /** The result of `joinCluster`. With `connectCluster`, it is the member that runs next to the client. */
+  readonly member: SharedCluster;
+  readonly logs: { readonly event: unknown; readonly message: string }[];
+  /** Closes this process and everything else on its machine. */
+  readonly stopMachine: () => Promise<void>;
+}
+
+export interface TestCluster {
+  /** A follower at first. With `shared`, another worker hosts its node. */
+  readonly a: Instance;
+  /** With `shared`, it hosts its node. It leads at first, unless `c` runs the previous release. */
+  readonly b: Instance;
+  /** Always a plain instance. */
+  readonly c: Instance;
+  /** Starts a stopped machine again, or adds `d` to the cluster. */
+  readonly start: (id: 'a' | 'b' | 'c' | 'd') => Promise<Instance>;
+  readonly lead: (instance: Instance) => Promise<void>;
+  readonly close: () => Promise<void>;
+  [Symbol.asyncDispose](): Promise<void>;
+}
+
+interface Setup {
+  readonly shared?: boolean;
+  readonly thread?: boolean;
+  readonly isClient?: boolean;
+  /** The previous release runs `c`, and with `shared`, the worker that hosts the node of `a`. */
+  readonly isMixed?: boolean;
+}
+
+export interface Mode extends Setup {
+  readonly name: string;
+  /** Starts three instances. The options apply to all of them. */
+  readonly start: (options?: JoinOptions) => Promise<TestCluster>;
+}
+
+const setups: Record<string, Setup> = {
+  plain: {},
+  thread: { thread: true },
+  shared: { shared: true },
+  'shared, thread': { shared: true, thread: true },
+  connectCluster: { isClient: true },
+};
+
+const { commit } = releases.at(-1)!;
+const previous = knowsCommit(commit) ? await importRelease() : undefined;
+if (previous === undefined) console.log(`skipping the clusters with ${commit}: this clone does not have that commit`);
+
+export const modes: readonly Mode[] = (previous ? [false, true] : [false]).flatMap((isMixed) =>
+  Object.entries(setups).map(([name, setup]) => ({
+    ...setup,
+    isMixed,
+    name: isMixed ? `${name}, next to ${commit}` : name,
+    start: (options = {}) => startCluster({ ...setup, isMixed }, options),
+  })),
+);
+
+/** The last leader waits an election timeout for a successor, so clusters close while the next cases run. */
+const closings: Promise<void>[] = [];
+afterAll(() => Promise.all(closings));
+
+async function importRelease(): Promise<typeof current> {
+  return import(pathToFileURL(join(await builtRelease(commit), 'packages/embedded/dist/index.js')).href);
+}
+
+async function startCluster(setup: Setup, options: JoinOptions): Promise<TestCluster> {
+  const { shared = false, thread = false, isClient, isMixed } = setup;
+  const root = await mkdtemp(join(tmpdir(), 'raft-contract-'));
+  const port = await freeBasePort();
+  const addressOf = (id: string): string => `127.0.0.1:${port + 'abcd'.indexOf(id)}`;
+  const peers = { a: addressOf('a'), b: addressOf('b'), c: addressOf('c') };
+  const token = 'a-client-token-for-tests';
+  const other = isMixed ? previous! : current;
+  const started: Instance[] = [];
+
+  async function start(id: string): Promise<Instance> {
+    const logs: Instance['logs'] = [];
+    const logger: JoinOptions['logger'] = (_, message, fields) => void logs.push({ event: fields?.['event'], message });
+    const common = { owner: id, logger, closeGraceMs: options.closeGraceMs };
+    const all = {
+      ...common,
+      id,
+      peers: { ...peers, [id]: addressOf(id) },
+      join: id === 'd',
+      directory: join(root, id),
+      clusterToken: 'a-cluster-token-for-tests',
+      clientTokens: { admin: token },
+      // Long enough that a busy machine causes no election.
+      electionTimeoutMs: { min: 3000, max: 4000 },
+      ...(id !== 'c' && { shared, thread }),
+      ...options,
+    };
+    const host = shared && id === 'a' ? await other.joinCluster({ ...all, logger() {} }) : undefined;
+    const member = await (id === 'c' ? other : current).joinCluster(all);
+    const application = isClient && id !== 'c' ? await current.connectCluster({ ...common, peers, token }) : member;
+    const stopMachine = async (): Promise<void> => {
+      for (const part of [application, member, host]) await part?.close();
+    };
+    const instance = { ...application, id, member, logs, stopMachine };
+    started.push(instance);
+    if (id === 'd') await c.kv.changeMembers({ add: [id], addresses: { d: addressOf(id) } }, { timeoutMs: 60_000 });
+    await member.ready({ timeoutMs: 60_000 });
+    return instance;
+  }
+
+  const lead = ({ id, member: { kv } }: Instance): Promise<void> =>
+    vi.waitFor(async () => {
+      if ((await kv.status(id)).role !== 'leader') await kv.transferLeadership(id);
+      expect((await kv.status(id)).role).toBe('leader');
+    });
+
+  async function close(): Promise<void> {
+    // The clients would wait for a quorum to close their sessions.
+    for (const { kv, member } of started) for (const client of [kv, member.kv]) client.close();
+    const stopped = Promise.all(started.map(({ stopMachine }) => stopMachine()));
+    closings.push(stopped.then(() => rm(root, { recursive: true, force: true })));
+  }
+
+  const [a, b, c] = await Promise.all([start('a'), start('b'), start('c')]);
+  await lead(isMixed ? c : b);
+  return { a, b, c, start, lead, close, [Symbol.asyncDispose]: close };
+}
