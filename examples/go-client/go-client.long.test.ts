@@ -1,12 +1,11 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { makeToken } from '../../apps/server/src/auth/tokens.js';
 import { startEtcdServers } from '../../tests/process/support/etcd.js';
 import { launch } from '../../tests/process/support/programs.js';
+import { temporaryDirectory } from '../../tests/support/cleanup.js';
 
 // Debian's packages form a GOPATH, so nothing is downloaded.
 const sources = [...(process.env['GOPATH']?.split(delimiter) ?? []), '/usr/share/gocode'].find((path) =>
@@ -16,8 +15,7 @@ const sources = [...(process.env['GOPATH']?.split(delimiter) ?? []), '/usr/share
 test('Go clients take turns with a lock, even with one server down', { timeout: 600_000 }, async (context) => {
   if (sources === undefined || spawnSync('go', ['version']).status !== 0)
     return context.skip('needs golang-go and golang-etcd-server-dev');
-  const directory = await mkdtemp(join(tmpdir(), 'raft-go-'));
-  onTestFinished(() => rm(directory, { recursive: true }));
+  const directory = temporaryDirectory();
   const program = join(directory, 'client');
   const build = { cwd: import.meta.dirname, env: { GO111MODULE: 'off', GOPATH: sources } };
   const built = await launch('go', ['build', '-p=1', '-o', program, 'main.go'], build).ended;

@@ -2,11 +2,9 @@
 // was reported and that the library kept working.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { runInNewContext } from 'node:vm';
 import { Observer, proposeTraced, startNode } from '@raft/core';
@@ -21,6 +19,7 @@ import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
 import { memoryNetwork } from '@raft/transport-memory';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { temporaryDirectory } from '../support/cleanup.js';
 import { freeBasePort } from '../support/ports.js';
 
 type Failing = () => never;
@@ -64,12 +63,6 @@ async function start(options: Partial<StartNodeOptions<Uint8Array, undefined, un
   return node;
 }
 
-async function temporaryDirectory(): Promise<string> {
-  const directory = await mkdtemp(join(tmpdir(), 'raft-callbacks-'));
-  onTestFinished(() => rm(directory, { recursive: true, force: true }));
-  return directory;
-}
-
 async function afterSubscribing(subscribe: (node: TestNode) => unknown, options = {}): Promise<void> {
   const node = await start(options);
   subscribe(node);
@@ -100,7 +93,7 @@ async function request(name: keyof typeof networks, options: object, signal?: Ab
 }
 
 async function loseDirectory(make: typeof fileStorage | typeof levelStorage, options: object, onFailure?: Failing) {
-  const directory = await temporaryDirectory();
+  const directory = temporaryDirectory();
   const storage = make({ directory, logger, ...options });
   await storage.open(identity, onFailure);
   onTestFinished(() => storage.close().catch(() => {}));
@@ -156,11 +149,11 @@ const cases: Record<string, (fail: Failing) => Promise<unknown>> = {
     expect((await fetch(url, { headers: { authorization: 'Bearer a-token' } })).status).toBe(500);
   },
   async 'the logger of joinCluster'(fail) {
-    await using cluster = await joinCluster({ id: '1', directory: await temporaryDirectory(), logger: fail });
+    await using cluster = await joinCluster({ id: '1', directory: temporaryDirectory(), logger: fail });
     await cluster.kv.set('key', 'value');
   },
   async onFatal(fail) {
-    const directory = await temporaryDirectory();
+    const directory = temporaryDirectory();
     const cluster = await joinCluster({ directory, logger, onFatal: fail });
     onTestFinished(cluster.close);
     await cluster.kv.set('key', 'value');

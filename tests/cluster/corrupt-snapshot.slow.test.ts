@@ -1,11 +1,11 @@
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LogLevel, NodeId, SnapshotReader, Storage } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
 import { levelStorage } from '@raft/storage-level';
 import { memoryStorage } from '@raft/storage-memory';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { temporaryDirectory } from '../support/cleanup.js';
 import { until } from '../support/until.js';
 import { Caller } from './support/caller.js';
 import { Cluster } from './support/cluster.js';
@@ -32,15 +32,14 @@ let cluster: Cluster | undefined;
 let corruptions: Map<NodeId, Corruption>;
 let log: { readonly level: LogLevel; readonly message: string }[];
 
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'raft-damaged-snapshot-'));
+beforeEach(() => {
+  folder = temporaryDirectory();
   corruptions = new Map(['1', '2', '3'].map((id) => [id, { present: false, next: false }]));
   log = [];
 });
 
 afterEach(async () => {
   await cluster?.close();
-  await rm(folder, { recursive: true, force: true });
 });
 
 const corruptionOf = (id: NodeId): Corruption => corruptions.get(id) as Corruption;

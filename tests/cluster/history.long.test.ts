@@ -1,8 +1,7 @@
 // Sessions, revisions and indexes that a client obtained in one history of a cluster must not be valid in the next. A
 // new history starts after a restore from a backup, or after a restart with empty storage.
 
-import { cp, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createNode } from '@raft/core';
 import type { Configuration, Connector, RaftNode, Storage, StorageInspector } from '@raft/core';
@@ -14,6 +13,7 @@ import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { temporaryDirectory } from '../support/cleanup.js';
 import { skipStalls } from '../support/stall-free-clock.js';
 
 skipStalls();
@@ -27,15 +27,14 @@ let isMuted: boolean;
 const running = new Map<string, () => Promise<void>>();
 const clients: KvClient[] = [];
 
-beforeEach(async () => {
-  root = await mkdtemp(join(tmpdir(), 'raft-history-'));
+beforeEach(() => {
+  root = temporaryDirectory();
   network = memoryNetwork();
   isMuted = false;
 });
 afterEach(async () => {
   for (const client of clients.splice(0)) client.close();
   await stopAll();
-  await rm(root, { recursive: true, force: true });
 });
 
 async function start(storage: Storage, { id = '1', clusterId = 'first', joins = false } = {}): Promise<Node> {

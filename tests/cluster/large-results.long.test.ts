@@ -1,7 +1,5 @@
 // A client sends commands faster than it can receive their results, on each kind of connection.
-import { mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { type CallHandler, type Connector, startNode } from '@raft/core';
 import { KvClient, kvService, KvStateMachine } from '@raft/kv';
@@ -11,6 +9,7 @@ import { memoryNetwork } from '@raft/transport-memory';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { serveSocket, socketConnector } from '@raft/transport-tcp/internal';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { temporaryDirectory } from '../support/cleanup.js';
 import { skipStalls } from '../support/stall-free-clock.js';
 
 skipStalls();
@@ -27,8 +26,7 @@ function network(create: typeof tcpTransport | typeof grpcTransport, connector: 
 }
 
 const localSocket: Listen = async (onCall) => {
-  const directory = mkdtempSync(join(tmpdir(), 'large-results-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory();
   const path = process.platform === 'win32' ? `\\\\.\\pipe\\${basename(directory)}` : join(directory, 'socket');
   const server = await serveSocket({ listen: (listener) => listener.listen(path), onCall, logger() {} });
   onTestFinished(() => server.close());

@@ -1,11 +1,11 @@
-import { cp, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { NodeId, NodeStatus, Storage } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
 import { levelStorage } from '@raft/storage-level';
 import { memoryStorage } from '@raft/storage-memory';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { temporaryDirectory } from '../support/cleanup.js';
 import { until } from '../support/until.js';
 import { Caller } from './support/caller.js';
 import { leaderOrNone } from './support/campaigns.js';
@@ -25,14 +25,11 @@ const value = 'a value that appears verbatim in the files';
 let folder: string;
 let cluster: Cluster | undefined;
 
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'raft-amnesia-'));
-});
+beforeEach(() => void (folder = temporaryDirectory()));
 
 afterEach(async () => {
   // These tests expect nodes to fail on corrupt data, so ignore the errors that `close` reports.
   await cluster?.close().catch(() => undefined);
-  await rm(folder, { recursive: true, force: true });
 });
 
 const directoryOf = (id: NodeId): string => join(folder, id);

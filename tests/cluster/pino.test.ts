@@ -1,6 +1,3 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { type Logger, RaftError, startNode } from '@raft/core';
 import { guardLogger } from '@raft/core/internal';
 import { connectCluster, joinCluster } from '@raft/embedded';
@@ -9,6 +6,7 @@ import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { pino } from 'pino';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { temporaryDirectory } from '../support/cleanup.js';
 import { freeBasePort } from '../support/ports.js';
 
 type Line = Record<string, unknown>;
@@ -38,8 +36,7 @@ describe('pino prints the message, code, stack and cause of an error', () => {
   it('from joinCluster and connectCluster', async () => {
     const [member, remote] = [pinoLogger(), pinoLogger()];
     const address = `127.0.0.1:${await freeBasePort()}`;
-    const directory = await mkdtemp(join(tmpdir(), 'raft-pino-'));
-    onTestFinished(() => rm(directory, { recursive: true }));
+    const directory = temporaryDirectory();
     const cluster = await joinCluster({ id: '1', peers: { 1: address }, directory, logger: member.logger });
     onTestFinished(() => cluster.close());
     const client = await connectCluster({ discover: address, logger: remote.logger });

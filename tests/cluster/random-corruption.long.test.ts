@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom, StorageError, UnknownOutcomeError } from '@raft/core';
@@ -9,6 +8,7 @@ import { encodeSet } from '@raft/kv';
 import { fileStorage, inspectFileStorage } from '@raft/storage-file';
 import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
 import { afterEach, beforeEach, describe, test } from 'vitest';
+import { temporaryDirectory } from '../support/cleanup.js';
 import { seed } from '../support/seed.js';
 import { isLong } from '../support/tier.js';
 import { until } from '../support/until.js';
@@ -55,13 +55,10 @@ let cluster: Cluster | undefined;
 /** The messages that nodes have logged during the current case. */
 let log: { readonly level: LogLevel; readonly message: string }[] = [];
 
-beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'raft-damages-'));
-});
+beforeEach(() => void (folder = temporaryDirectory()));
 
 afterEach(async () => {
   await cluster?.close().catch(() => undefined);
-  rmSync(folder, { recursive: true, force: true });
 });
 
 const directoryOf = (id: NodeId): string => join(folder, 'data', id);

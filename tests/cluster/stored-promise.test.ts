@@ -1,11 +1,9 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { HardState, Storage } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
 import { levelStorage } from '@raft/storage-level';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { LogState, restoredHardState } from '../../packages/storage-file/src/log/log-state.js';
+import { temporaryDirectory } from '../support/cleanup.js';
 
 const identity = { clusterId: 'c', nodeId: '1', groupId: 'g' };
 
@@ -13,8 +11,7 @@ test.each<[string, (options: { directory: string }) => Storage]>([
   ['file', fileStorage],
   ['LevelDB', levelStorage],
 ])('the %s backend restores the promise that the leader lease relies on', async (_name, create) => {
-  const directory = mkdtempSync(join(tmpdir(), 'raft-promise-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = temporaryDirectory();
   // The file backend encodes a hard state differently if the batch also truncates the log.
   for (const [promiseMs, truncateFrom] of [
     [5000, undefined],

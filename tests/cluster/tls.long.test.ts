@@ -1,5 +1,4 @@
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'node:tls';
@@ -13,6 +12,7 @@ import { readFlags } from '../../apps/server/src/flags/flags.js';
 import { startServer } from '../../apps/server/src/node/compose.js';
 import type { RunningServer } from '../../apps/server/src/node/compose.js';
 import { program, readOptions } from '../../apps/server/src/node/options.js';
+import { temporaryDirectory } from '../support/cleanup.js';
 import { freeBasePort } from '../support/ports.js';
 import { skipStalls } from '../support/stall-free-clock.js';
 import { until } from '../support/until.js';
@@ -121,13 +121,12 @@ describe.each(['tcp', 'grpc'] as const)('a cluster over %s', (kind) => {
   let cluster: Cluster;
 
   beforeEach(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'raft-tls-'));
+    directory = temporaryDirectory();
     cluster = new Cluster(kind, directory, await freeBasePort());
     await cluster.makeCertificates();
   });
   afterEach(async () => {
     await cluster.close();
-    await rm(directory, { recursive: true, force: true });
   });
 
   async function client(isSecure: boolean): Promise<KvClient> {

@@ -1,9 +1,9 @@
 // Follows the NestJS recipe of docs/recipes.md.
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { launch } from '../process/support/programs.js';
+import { temporaryDirectory } from '../support/cleanup.js';
 import { freeBasePort } from '../support/ports.js';
 import { isLong } from '../support/tier.js';
 import { blocksOf } from './documents.js';
@@ -32,8 +32,7 @@ test.for([
   { version: 12, type: 'module' },
 ])('the recipe works with NestJS $version as $type', { timeout: 600_000 }, async ({ version, type }, context) => {
   if (!isLong) context.skip('installs NestJS from npm; use pnpm test:long');
-  const cwd = await mkdtemp(join(tmpdir(), 'raft-nestjs-'));
-  onTestFinished(() => rm(cwd, { recursive: true, force: true }));
+  const cwd = temporaryDirectory();
   const shell = async (command: string): Promise<void> =>
     expect(await launch('/bin/sh', ['-c', command], { cwd }).ended).toMatchObject({ code: 0 });
   await writeFile(join(cwd, 'package.json'), JSON.stringify({ type }));

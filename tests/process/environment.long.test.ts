@@ -11,6 +11,7 @@ import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { makeAuthority } from '../support/certificates.js';
+import { stopAfterTest } from '../support/cleanup.js';
 import { freeBasePort } from '../support/ports.js';
 import { launch, start } from './support/programs.js';
 import type { RunningProgram } from './support/programs.js';
@@ -31,14 +32,6 @@ beforeEach(({ skip }) => {
   directory = mkdtempSync(join(tmpdir(), 'raft-environment-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true, maxRetries: 5 }));
 });
-
-function stopAfterTest(program: RunningProgram): RunningProgram {
-  onTestFinished(async () => {
-    program.kill('SIGKILL');
-    await program.ended;
-  });
-  return program;
-}
 
 function runLimited(args: readonly string[]): RunningProgram {
   const shell = ['-c', `ulimit -n ${openFiles}; exec "$@"`, 'sh', process.execPath];

@@ -1,7 +1,5 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
+import { temporaryDirectory } from '../support/cleanup.js';
 import { freeBasePort } from '../support/ports.js';
 import { seed } from '../support/seed.js';
 import { runExactlyOnce } from './support/exactly-once.js';
@@ -13,10 +11,7 @@ const run: Pick<ExactlyOnceOptions, 'increments' | 'sessions' | 'kills'> =
   soak === undefined ? { increments: 3000, sessions: 16, kills: 2 } : (JSON.parse(soak) as ExactlyOnceOptions);
 
 let directory: string;
-beforeEach(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'raft-once-'));
-});
-afterEach(async () => rm(directory, { recursive: true, force: true }));
+beforeEach(() => void (directory = temporaryDirectory()));
 
 test(
   `three processes apply each increment exactly once across many sessions and leader failures (seed ${seed})`,

@@ -1,7 +1,5 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { temporaryDirectory } from '../support/cleanup.js';
 import { freeBasePort } from '../support/ports.js';
 import { runFailover } from './support/failover.js';
 import type { FailoverOptions } from './support/failover.js';
@@ -17,10 +15,7 @@ const runs: readonly Pick<FailoverOptions, 'transport' | 'writes' | 'callers' | 
     : [JSON.parse(soak) as FailoverOptions];
 
 let directory: string;
-beforeEach(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'raft-failover-'));
-});
-afterEach(async () => rm(directory, { recursive: true, force: true }));
+beforeEach(() => void (directory = temporaryDirectory()));
 
 describe('three processes with durable storage', () => {
   it.each(runs)(

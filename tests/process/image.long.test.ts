@@ -1,10 +1,10 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { read, root } from '../repo/files.js';
+import { temporaryDirectory } from '../support/cleanup.js';
 import { isLong } from '../support/tier.js';
 import { buildah, container, isolatedNetwork } from './support/containers.js';
 import { launch } from './support/programs.js';
@@ -48,8 +48,7 @@ test(
 
     const image = await build(base);
     const entrypoint: string[] = JSON.parse(buildah('inspect', '--type=image', image)).OCIv1.config.Entrypoint;
-    const folder = mkdtempSync(join(tmpdir(), 'raft-image-'));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const folder = temporaryDirectory();
     const addHost = isolatedNetwork();
     const nodes = Object.entries(services).map(([name, service]) => ({ name, ...service, host: addHost() }));
     writeFileSync(join(folder, 'hosts'), nodes.map(({ name, host }) => `${host.address} ${name}\n`).join(''));

@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
-import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { closeSync, constants, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { KvClient } from '@raft/kv';
 import { tcpConnector } from '@raft/transport-tcp';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { temporaryDirectory } from '../support/cleanup.js';
 import { freeBasePort } from '../support/ports.js';
 import { isLong } from '../support/tier.js';
 import { launch, start } from './support/programs.js';
@@ -23,7 +23,7 @@ let reader: number;
 let logged = 0;
 
 beforeEach(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'raft-log-'));
+  directory = temporaryDirectory();
   const pipe = join(directory, 'pipe');
   execFileSync('mkfifo', [pipe]);
   reader = openSync(pipe, constants.O_RDONLY | constants.O_NONBLOCK);
@@ -41,7 +41,6 @@ afterEach(async () => {
   client.close();
   server.kill('SIGKILL');
   await server.ended;
-  rmSync(directory, { recursive: true });
 });
 
 /** Changes a setting repeatedly, which logs one line each time, while also sending reads. */

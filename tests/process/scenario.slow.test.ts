@@ -1,13 +1,12 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { read, root } from '../repo/files.js';
+import { temporaryDirectory } from '../support/cleanup.js';
 
 it('pnpm scenario reads a UTF-16 file like the original, and rejects invalid UTF-8', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'raft-scenario-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory();
   const script = read('packages/testkit/scenarios/commit-figure-8.txt');
   writeFileSync(join(directory, 'utf16'), `\ufeff${script.replaceAll('\n', '\r\n')}`, 'utf16le');
   writeFileSync(join(directory, 'latin1'), '# m\u00fcller\n', 'latin1');

@@ -1,13 +1,13 @@
 import { execFile } from 'node:child_process';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { environment } from '../../scripts/publish.mjs';
 import { blocksOf } from '../docs/documents.js';
 import { installFromBuild } from '../docs/install.js';
 import { read } from '../repo/files.js';
+import { temporaryDirectory } from '../support/cleanup.js';
 import { isLong } from '../support/tier.js';
 
 const page = 'docs/testing-applications.md';
@@ -37,8 +37,7 @@ test('the Vitest and Jest recipes pass with the root package, and exit', { timeo
   const { devDependencies } = JSON.parse(read('package.json')) as {
     devDependencies: Record<string, string>;
   };
-  const folder = await mkdtemp(join(tmpdir(), 'raft-test-runners-'));
-  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  const folder = temporaryDirectory();
   const plugins = /npm install --save-dev ([^`]+)/.exec(read(page))![1]!;
   const cwd = join(folder, 'app');
   await mkdir(cwd);

@@ -1,13 +1,12 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { createNode } from '@raft/core';
 import type { Storage } from '@raft/core';
 import { encodeDelete, encodeSet, KvStateMachine } from '@raft/kv';
 import { fileStorage } from '@raft/storage-file';
 import { levelStorage } from '@raft/storage-level';
 import { memoryNetwork } from '@raft/transport-memory';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { temporaryDirectory } from '../support/cleanup.js';
 import { unpack } from './directories.mjs';
 
 /** The fixtures were written by `record.mjs`, using the oldest version whose data must remain readable. */
@@ -19,10 +18,7 @@ const storages: Readonly<Record<string, (directory: string) => Storage>> = {
 const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 
 let directory: string;
-beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'raft-recorded-'));
-});
-afterEach(() => rmSync(directory, { recursive: true }));
+beforeEach(() => void (directory = temporaryDirectory()));
 
 describe.each(Object.entries(storages))('%s data written by commit 1d222dd', (name, makeStorage) => {
   beforeEach(() => unpack(JSON.parse(readFileSync(new URL(`${name}.json`, import.meta.url), 'utf8')), directory));

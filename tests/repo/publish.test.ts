@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { publish, registryFlags } from '../../scripts/publish.mjs';
+import { temporaryDirectory } from '../support/cleanup.js';
 import { read, repositoryFiles, root } from './files.js';
 
 test('a release rehearsal refuses to publish to a non-local registry', () => {
@@ -25,32 +25,28 @@ test('scoped and unscoped packages are both published to the given registry', ()
 });
 
 test('a release publishes only unpublished packages and passes the registry to every npm call', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'raft-release-test-'));
-  try {
-    // These stubs are the only commands on the PATH, so nothing is actually published.
-    const calls = join(folder, 'calls');
-    const npm = `#!/bin/sh\necho "$*" >> '${calls}'\ncase "$2" in @raft/core@*) echo "\${2##*@}";; esac\n`;
-    writeFileSync(join(folder, 'npm'), npm, { mode: 0o755 });
-    writeFileSync(join(folder, 'pnpm'), '#!/bin/sh\n', { mode: 0o755 });
-    const release = (...args: string[]) =>
-      spawnSync(process.execPath, [join(root, 'scripts/release.mjs'), ...args], {
-        encoding: 'utf8',
-        env: { PATH: folder },
-      });
-    expect(release()).toMatchObject({ status: 2, stderr: expect.stringContaining('Name the registry') });
-    const { status, stdout, stderr } = release('http://127.0.0.1:9/');
-    expect([status, stderr]).toEqual([0, '']);
-    expect(stdout).toContain('published @raft/kv@');
-    expect(stdout).not.toContain('published @raft/core@');
-    expect(stdout).toMatch(/@raft\/proto@.*@raft\/kv@.*@raft\/testkit@/s);
-    expect(stdout).toMatch(/raft-server@.*raft-cluster@/s);
-    const lines = readFileSync(calls, 'utf8').trim().split('\n');
-    expect(lines.filter((line) => line.startsWith('publish ')).length).toBe(stdout.trim().split('\n').length);
-    const named = '--registry=http://127.0.0.1:9/ --@raft:registry=http://127.0.0.1:9/';
-    expect(lines.filter((line) => !line.includes(named))).toEqual([]);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  const folder = temporaryDirectory();
+  // These stubs are the only commands on the PATH, so nothing is actually published.
+  const calls = join(folder, 'calls');
+  const npm = `#!/bin/sh\necho "$*" >> '${calls}'\ncase "$2" in @raft/core@*) echo "\${2##*@}";; esac\n`;
+  writeFileSync(join(folder, 'npm'), npm, { mode: 0o755 });
+  writeFileSync(join(folder, 'pnpm'), '#!/bin/sh\n', { mode: 0o755 });
+  const release = (...args: string[]) =>
+    spawnSync(process.execPath, [join(root, 'scripts/release.mjs'), ...args], {
+      encoding: 'utf8',
+      env: { PATH: folder },
+    });
+  expect(release()).toMatchObject({ status: 2, stderr: expect.stringContaining('Name the registry') });
+  const { status, stdout, stderr } = release('http://127.0.0.1:9/');
+  expect([status, stderr]).toEqual([0, '']);
+  expect(stdout).toContain('published @raft/kv@');
+  expect(stdout).not.toContain('published @raft/core@');
+  expect(stdout).toMatch(/@raft\/proto@.*@raft\/kv@.*@raft\/testkit@/s);
+  expect(stdout).toMatch(/raft-server@.*raft-cluster@/s);
+  const lines = readFileSync(calls, 'utf8').trim().split('\n');
+  expect(lines.filter((line) => line.startsWith('publish ')).length).toBe(stdout.trim().split('\n').length);
+  const named = '--registry=http://127.0.0.1:9/ --@raft:registry=http://127.0.0.1:9/';
+  expect(lines.filter((line) => !line.includes(named))).toEqual([]);
 });
 
 interface Manifest {

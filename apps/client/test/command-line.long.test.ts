@@ -1,27 +1,16 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { launch, run, start, version } from '../../../tests/process/support/programs.js';
-import type { RunningProgram } from '../../../tests/process/support/programs.js';
+import { stopAfterTest, temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 
 const clientFile = fileURLToPath(new URL('../dist/main.js', import.meta.url));
 
-function untilTestEnds(program: RunningProgram): RunningProgram {
-  onTestFinished(async () => {
-    program.kill('SIGKILL');
-    await program.ended;
-  });
-  return program;
-}
-
 async function startServer(...flags: string[]) {
   const address = `127.0.0.1:${await freeBasePort()}`;
   const place = ['--id', '1', '--peers', `1=${address}`, '--transport', 'tcp', '--election-timeout', '200-300'];
-  const server = untilTestEnds(start('server', [...place, '--stop-on-stdin-end', ...flags]));
+  const server = stopAfterTest(start('server', [...place, '--stop-on-stdin-end', ...flags]));
   await server.says(/leader in term/);
   return { server, address, env: { RAFT_PEERS: address, RAFT_TRANSPORT: 'tcp' } };
 }
@@ -38,15 +27,14 @@ describe('the built commands', () => {
   });
 
   it('raft-cluster suggests commands that match how it was invoked', async () => {
-    const cwd = mkdtempSync(join(tmpdir(), 'raft-typed-'));
-    onTestFinished(() => rmSync(cwd, { recursive: true }));
+    const cwd = temporaryDirectory();
     const env = {
       npm_package_name: 'raft-for-typescript',
       npm_config_user_agent: 'pnpm/10.34.9 node/v20',
       npm_execpath: '/cache/_npx/1/pnpm.cjs',
     };
     const flags = ['--nodes', '1', '--base-port', String(await freeBasePort()), '--transport', 'tcp'];
-    const cluster = untilTestEnds(start('cluster', flags, { cwd, env }));
+    const cluster = stopAfterTest(start('cluster', flags, { cwd, env }));
     await cluster.says(/npx -y pnpm@10\.34\.9 raft-client /);
     expect(await run('cluster', ['stop'], { cwd })).toMatchObject({ code: 0 });
     expect((await cluster.ended).code).toBe(0);
@@ -71,7 +59,7 @@ describe('the built commands', () => {
   it('raft-client suggests a fix when the server is at its client limit', async () => {
     const { env } = await startServer('--max-clients', '1');
     await run('client', ['set', 'key', 'seen', '--timeout', '60s'], { env });
-    await untilTestEnds(start('client', ['watch', 'key', '--from-revision', '1'], { env })).says(/seen/);
+    await stopAfterTest(start('client', ['watch', 'key', '--from-revision', '1'], { env })).says(/seen/);
     expect(await run('client', ['get', 'key', '--timeout', '3s'], { env })).toMatchObject({
       code: 1,
       stderr: expect.stringContaining('close other clients, or start the servers with a higher --max-clients'),
@@ -82,7 +70,7 @@ describe('the built commands', () => {
     if (spawnSync('script', ['--version']).error !== undefined) context.skip('needs script (Debian package bsdutils)');
     const { server, env } = await startServer();
     const line = `exec '${process.execPath}' '${clientFile}' bench --clients 1 --duration 60 --warm-up 0 --timeout 500`;
-    const terminal = untilTestEnds(launch('script', ['-qec', line, '/dev/null'], { env: { ...env, TERM: 'xterm' } }));
+    const terminal = stopAfterTest(launch('script', ['-qec', line, '/dev/null'], { env: { ...env, TERM: 'xterm' } }));
     const [, errors] = await terminal.says(/\d of 60 s: [1-9]\d* writes\/s, p99 [\d.]+ ms, (\d+) errors/);
     server.kill('SIGSTOP');
     await terminal.says(new RegExp(`ms, ${errors} errors[^]*ms, (?!${errors} )\\d+ errors`));

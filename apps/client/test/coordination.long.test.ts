@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { hostname, tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { startNode } from '@raft/core';
@@ -10,6 +10,7 @@ import { KvClient, kvService, KvStateMachine } from '@raft/kv';
 import { memoryStorage } from '@raft/storage-memory';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { cronRecord } from '../../../tests/support/cron-records.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { exportStore } from '../src/backup/export.js';
@@ -283,8 +284,7 @@ describe('keys with a TTL or a lease', () => {
 
   it('are left alone when the output of list is imported', async () => {
     const { revision } = await kv.set('listed/ttl', 'v', { ttlMs: 60_000 });
-    const directory = await mkdtemp(join(tmpdir(), 'raft-import-'));
-    onTestFinished(() => rm(directory, { recursive: true }));
+    const directory = temporaryDirectory();
     await writeFile(join(directory, 'list'), (await run('list listed/ --output json'))[1]);
     const [code, out, err] = await run(`import ${join(directory, 'list')}`);
     expect([code, out, err]).toEqual([0, 'imported 0 entries\n', expect.stringContaining('left out 1 key with')]);
@@ -296,8 +296,7 @@ describe('keys with a TTL or a lease', () => {
     await kv.set('w', '1', { ttlMs: 60_000 });
     await kv.increment('w');
     const [, out] = await run(`watch w --from-revision ${revision} --limit 3 --output json`);
-    const directory = await mkdtemp(join(tmpdir(), 'raft-import-'));
-    onTestFinished(() => rm(directory, { recursive: true }));
+    const directory = temporaryDirectory();
     await writeFile(join(directory, 'changes'), out);
     expect((await run(`import ${join(directory, 'changes')}`))[0]).toBe(0);
     expect(await kv.get('w')).toBeUndefined();
@@ -359,8 +358,7 @@ describe('a backup', () => {
   it('fails to import if any line is missing, unless it is from an earlier release', async () => {
     for (const key of ['m/1', 'm/2', 'm/3']) await kv.set(key, 'v');
     const lines = (await run('export m/'))[1].trim().split('\n');
-    const directory = await mkdtemp(join(tmpdir(), 'raft-import-'));
-    onTestFinished(() => rm(directory, { recursive: true }));
+    const directory = temporaryDirectory();
     const load = async (input: readonly string[], flags = ''): Promise<Outcome> => {
       await writeFile(join(directory, 'export'), input.join('\n'));
       return run(`import ${join(directory, 'export')}${flags}`);

@@ -1,11 +1,11 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { MembershipChange } from '@raft/core';
 import { UsageError, variables } from '@raft/cli';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { flagsOf, parseCommandLine, startCommand } from '@raft/cli/internal';
 import type { CommandLine, Environment } from '@raft/cli/internal';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { localCandidates } from '../src/connection/local-clusters.js';
 import { readCommon } from '../src/flags/options.js';
 import { program as client, readRequest } from '../src/flags/commands.js';
@@ -222,10 +222,7 @@ describe('a raft-client command', () => {
 
 describe('raft-client options', () => {
   let directory: string;
-  beforeEach(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'raft-client-'));
-  });
-  afterEach(async () => rm(directory, { recursive: true, force: true }));
+  beforeEach(() => void (directory = temporaryDirectory()));
 
   it('have defaults, and leave the servers to be discovered', async () => {
     expect(readCommon(await parse([]))).toEqual({

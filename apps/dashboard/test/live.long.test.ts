@@ -1,9 +1,7 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { run, start } from '../../../tests/process/support/programs.js';
 import type { RunningProgram } from '../../../tests/process/support/programs.js';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { chromiumPath, openBrowser, accessibilityViolations } from './browser.js';
 import type { Browser } from './browser.js';
@@ -15,11 +13,10 @@ describe.skipIf(chromiumPath === undefined)('the live cluster page', () => {
 
   beforeAll(async () => void (browser = await openBrowser()));
   afterAll(async () => browser.close());
-  beforeEach(() => void (cwd = mkdtempSync(join(tmpdir(), 'raft-live-'))));
+  beforeEach(() => void (cwd = temporaryDirectory()));
   afterEach(async () => {
     program.kill('SIGTERM');
     await program.ended;
-    rmSync(cwd, { recursive: true, force: true });
   });
 
   const node = (name: string | RegExp) => browser.page.getByRole('button', { name });

@@ -1,7 +1,7 @@
-import { chmodSync, mkdtempSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, readFileSync, renameSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { describeExposure, describeHttpExposure, readAuthOptions } from '../src/auth/options.js';
 import type { Exposure } from '../src/auth/options.js';
 import { program as tokenProgram, readTokenOptions, runToken } from '../src/auth/token-command.js';
@@ -13,10 +13,7 @@ import { startCommand } from '@raft/cli/internal';
 import { describeRisks, program, readOptions } from '../src/node/options.js';
 
 let directory: string;
-beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'raft-auth-'));
-});
-afterEach(() => rmSync(directory, { recursive: true }));
+beforeEach(() => void (directory = temporaryDirectory()));
 
 async function valuesOf(args: string[], env = {}, of = program): Promise<CommandLine> {
   const values = await readFlags(of, args, env, '');

@@ -1,7 +1,7 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { certify } from '../../../tests/support/pki.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { readFlags } from '../src/flags/flags.js';
@@ -20,14 +20,13 @@ let log: string[];
 let server: RunningServer | undefined;
 
 beforeEach(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'raft-certificate-checks-'));
+  directory = temporaryDirectory();
   port = await freeBasePort();
   log = [];
 });
 afterEach(async () => {
   vi.restoreAllMocks();
   await stop();
-  await rm(directory, { recursive: true, force: true });
 });
 
 async function stop(): Promise<void> {

@@ -1,21 +1,20 @@
 import { spawnSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { openTlsFiles } from '@raft/cli';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { beforeEach, describe, expect, test, vi } from 'vitest';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { makeCertificates } from '../src/certs/make.js';
 
 let folder: string;
 let directory: string;
 
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'raft-certs-'));
+beforeEach(() => {
+  folder = temporaryDirectory();
   directory = join(folder, 'certs');
 });
-afterEach(async () => rm(folder, { recursive: true, force: true }));
 
 const make = async (nodes: Readonly<Record<string, string>>, clients: readonly string[] = []): Promise<string[]> =>
   makeCertificates({ directory, nodes: new Map(Object.entries(nodes)), clients, days: 30 });

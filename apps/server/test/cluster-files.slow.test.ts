@@ -1,11 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { identify, isRunning, signal } from '../src/cluster/process-identity.js';
 import { dataFolder, layOut } from '../src/cluster/layout.js';
 import { program, readClusterOptions } from '../src/cluster/options.js';
@@ -19,10 +19,9 @@ let directory: string;
 let basePort: number;
 
 beforeEach(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'raft-cluster-'));
+  directory = temporaryDirectory();
   basePort = await freeBasePort();
 });
-afterEach(async () => rm(directory, { recursive: true, force: true }));
 
 async function options(...args: string[]): Promise<ClusterOptions> {
   const given = await readFlags(program, ['--data', directory, '--base-port', String(basePort), ...args], {}, '');

@@ -1,8 +1,8 @@
 import { closeSync, existsSync, openSync } from 'node:fs';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { isRunning } from '../src/cluster/process-identity.js';
 import type { ProcessIdentity } from '../src/cluster/process-identity.js';
 import type { ClusterState } from '../src/cluster/state.js';
@@ -15,7 +15,7 @@ let basePort: number;
 let program: RunningProgram | undefined;
 
 beforeEach(async () => {
-  cwd = await mkdtemp(join(tmpdir(), 'raft-cluster-'));
+  cwd = temporaryDirectory();
   basePort = await freeBasePort();
   program = undefined;
 });
@@ -24,7 +24,6 @@ afterEach(async () => {
   await program?.ended;
   // Most tests have already stopped their cluster, so skip the cost of spawning the command.
   if ((await processes().catch(() => [])).some(isRunning)) await cluster('stop');
-  await rm(cwd, { recursive: true, force: true });
 });
 
 /** Short election timeouts and dedicated ports. */

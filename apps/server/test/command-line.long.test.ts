@@ -1,11 +1,11 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { chmod, chown, cp, mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
+import { chmod, chown, cp, mkdir, readdir, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { fileStorage } from '@raft/storage-file';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { startedByPs } from '../src/cluster/process-identity.js';
 import { httpPortOffset } from '../src/cluster/options.js';
 import { hasData } from '../src/node/earlier-data.js';
@@ -19,14 +19,13 @@ let port: number;
 let running: RunningProgram[] = [];
 
 beforeEach(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'raft-typed-'));
+  directory = temporaryDirectory();
   port = await freeBasePort();
 });
 afterEach(async () => {
   for (const program of running) program.kill('SIGKILL');
   await Promise.all(running.map(async ({ ended }) => ended));
   running = [];
-  await rm(directory, { recursive: true, force: true });
 });
 
 /** Runs in the test's own directory, which is also the home directory. */

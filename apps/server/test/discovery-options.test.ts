@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Environment } from '@raft/cli/internal';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { readFlags } from '../src/flags/flags.js';
 import { program, readOptions } from '../src/node/options.js';
 import type { ServerOptions } from '../src/node/options.js';
@@ -15,8 +15,7 @@ async function parse(args: string, env: Environment = {}): Promise<ServerOptions
 }
 
 it('reads the settings from flags, the environment and a config file', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'raft-discover-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryDirectory();
   const file = join(folder, 'raft.yaml');
   writeFileSync(file, 'discover: [a:7001, b:7001]\nremove-after: 2m\n');
   // RAFT_PEERS is meant for raft-client.

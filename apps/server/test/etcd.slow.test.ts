@@ -1,16 +1,15 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { post } from '../../../packages/etcd/test/port-support.js';
 import { run, start } from '../../../tests/process/support/programs.js';
 import { makeAuthority } from '../../../tests/support/certificates.js';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { tokenLine } from '../src/auth/tokens.js';
 
 it("protects the etcd port with the main port's certificates and tokens, and lists every member's URL", async () => {
-  const directory = await mkdtemp(join(tmpdir(), 'raft-etcd-'));
-  onTestFinished(async () => rm(directory, { recursive: true }));
+  const directory = temporaryDirectory();
   const file = async (name: string, text: string): Promise<string> => {
     await writeFile(join(directory, name), text, { mode: 0o600 });
     return join(directory, name);

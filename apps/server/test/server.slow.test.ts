@@ -1,12 +1,12 @@
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, constants, openSync, writeSync } from 'node:fs';
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, test, vi } from 'vitest';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { prepareDirectory } from '../src/node/data-directory.js';
 import { run, start, version } from '../../../tests/process/support/programs.js';
@@ -17,14 +17,13 @@ let port: number;
 let running: RunningProgram[] = [];
 
 beforeEach(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'raft-server-'));
+  directory = temporaryDirectory();
   port = await freeBasePort();
 });
 afterEach(async () => {
   for (const program of running) program.kill('SIGKILL');
   await Promise.all(running.map(async ({ ended }) => ended));
   running = [];
-  await rm(directory, { recursive: true, force: true });
 });
 
 /** Starts a single node with a short election timeout. */

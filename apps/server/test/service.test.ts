@@ -1,26 +1,22 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { readFlags } from '../src/flags/flags.js';
 import { program, readOptions } from '../src/node/options.js';
 
 const unit = readFileSync(join(import.meta.dirname, '../deploy/raft-server.service'), 'utf8');
 
 test('systemd accepts the unit', (context) => {
-  const directory = mkdtempSync(join(tmpdir(), 'raft-unit-'));
-  try {
-    const file = join(directory, 'raft-server.service');
-    // The server may not be installed on this machine.
-    writeFileSync(file, unit.replace('ExecStart=raft-server', 'ExecStart=true'));
-    const verified = spawnSync('systemd-analyze', ['verify', file], { encoding: 'utf8' });
-    if (verified.error !== undefined) return context.skip('needs systemd-analyze (Debian package systemd)');
-    expect([verified.status, verified.stderr]).toEqual([0, '']);
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+  const directory = temporaryDirectory();
+  const file = join(directory, 'raft-server.service');
+  // The server may not be installed on this machine.
+  writeFileSync(file, unit.replace('ExecStart=raft-server', 'ExecStart=true'));
+  const verified = spawnSync('systemd-analyze', ['verify', file], { encoding: 'utf8' });
+  if (verified.error !== undefined) return context.skip('needs systemd-analyze (Debian package systemd)');
+  expect([verified.status, verified.stderr]).toEqual([0, '']);
 });
 
 test('the unit passes valid flags to the server', async () => {

@@ -1,16 +1,15 @@
 import { execFileSync } from 'node:child_process';
-import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { closeSync, constants, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { queryObjects } from 'node:v8';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { until } from '../../../tests/support/until.js';
 import { NonBlockingOutput } from '../src/node/stderr.js';
 
 test('retrying writes to a stalled reader does not leak memory', async (context) => {
   if (process.platform !== 'linux') context.skip('non-blocking stderr is only used on Linux');
-  const directory = mkdtempSync(join(tmpdir(), 'raft-stderr-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory();
   execFileSync('mkfifo', [join(directory, 'pipe')]);
   const pipe = openSync(join(directory, 'pipe'), constants.O_RDWR | constants.O_NONBLOCK);
   // A spy would keep its arguments alive.

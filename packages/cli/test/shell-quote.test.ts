@@ -1,8 +1,8 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { commandFor } from '../src/command.js';
 import { escapeControls } from '../src/escape.js';
 import { shellQuote } from '../src/shell-quote.js';
@@ -36,8 +36,7 @@ it.each([
 
 it('quotes the path of a program, but not its subcommand', (context) => {
   if (process.platform === 'win32') context.skip('needs a POSIX shell');
-  const directory = mkdtempSync(join(tmpdir(), 'raft-quote-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory();
   const dist = join(directory, "Ann's $clone", 'apps/server/dist');
   mkdirSync(dist, { recursive: true });
   writeFileSync(join(dist, 'cluster.js'), '');

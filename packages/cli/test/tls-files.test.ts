@@ -1,22 +1,19 @@
-import { chmodSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, mkdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeOpenFile, openTlsFiles, readTlsFlags } from '@raft/cli';
 import type { TlsFileNames } from '@raft/cli';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { makeAuthority } from '../../../tests/support/certificates.js';
 import type { Certificate } from '../../../tests/support/certificates.js';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 
 const authority = makeAuthority('ours', 365);
 const node = authority.issue('1', ['1', 'host-1']);
 let directory: string;
 
-beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'raft-tls-'));
-});
+beforeEach(() => void (directory = temporaryDirectory()));
 afterEach(() => {
   vi.useRealTimers();
-  rmSync(directory, { recursive: true, force: true });
 });
 
 /** Writes the PEM files and returns their paths, labeled with the server's flag names. */

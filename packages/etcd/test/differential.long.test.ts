@@ -1,11 +1,8 @@
 // Sends the same random requests to etcd and to three servers, and compares the responses.
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { launch, start } from '../../../tests/process/support/programs.js';
-import type { RunningProgram } from '../../../tests/process/support/programs.js';
+import { stopAfterTest, temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { seed } from '../../../tests/support/seed.js';
 import { isLong } from '../../../tests/support/tier.js';
@@ -47,8 +44,7 @@ test(
 );
 
 async function startEtcd(port: number): Promise<string[]> {
-  const directory = mkdtempSync(join(tmpdir(), 'raft-etcd-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = temporaryDirectory();
   const [clientUrl, peerUrl] = [`http://127.0.0.1:${port}`, `http://127.0.0.1:${port + 100}`];
   const flags = [
     `--data-dir=${directory}`,
@@ -79,12 +75,4 @@ async function startServers(base: number): Promise<string[]> {
       return `http://${address}`;
     }),
   );
-}
-
-function stopAfterTest(program: RunningProgram): RunningProgram {
-  onTestFinished(async () => {
-    program.kill('SIGKILL');
-    await program.ended;
-  });
-  return program;
 }

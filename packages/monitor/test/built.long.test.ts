@@ -1,14 +1,11 @@
 // These tests run the built packages in a child process, because a worker thread cannot load the sources.
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 
 async function run(source: string): Promise<string> {
-  const directory = await mkdtemp(join(tmpdir(), 'raft-monitor-'));
-  onTestFinished(() => rm(directory, { recursive: true, force: true }));
+  const directory = temporaryDirectory();
   const args = ['--input-type=module', '-e', `const directory = ${JSON.stringify(directory)};${source}`];
   const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: import.meta.dirname, timeout: 60_000 });
   return stdout;

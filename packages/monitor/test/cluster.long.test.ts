@@ -1,10 +1,9 @@
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { hostname, tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { hostname } from 'node:os';
 import { joinCluster } from '@raft/embedded';
 import type { JoinOptions, SharedCluster } from '@raft/embedded';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { Roles } from '../../embedded/src/shared/roles.js';
@@ -23,8 +22,7 @@ async function start(options: JoinOptions): Promise<SharedCluster> {
 
 /** The locks also exclude each other within one process, so each cluster stands for a worker. */
 async function startWorkers(options: JoinOptions = {}): Promise<{ host: SharedCluster; guest: SharedCluster }> {
-  const directory = await mkdtemp(join(tmpdir(), 'raft-monitor-'));
-  onTestFinished(() => rm(directory, { recursive: true, force: true }));
+  const directory = temporaryDirectory();
   const host = await start({ ...options, directory, shared: true });
   const guest = await start({ ...options, directory, shared: true });
   await guest.ready();

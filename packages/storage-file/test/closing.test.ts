@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'vitest';
 import { seededRandom } from '@raft/core';
 import type { SnapshotMeta, Storage } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
 import type { File, FileSystem } from '@raft/storage-file';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { nodeFileSystem } from '../src/disk/node-file-system.js';
 import { identity } from './support/model.js';
 import { SimulatedDisk } from './support/simulated-disk.js';
@@ -114,18 +113,14 @@ describe('storage-file: closing while a snapshot is being written', () => {
 });
 
 test('storage-file: waits for pending operations before closing a file, because its descriptor may be reused', async () => {
-  const real = mkdtempSync(join(tmpdir(), 'raft-storage-file-'));
-  try {
-    const file = await nodeFileSystem.open(join(real, 'file'), 'create');
-    const ended: string[] = [];
-    const bytes = new Uint8Array(32 * 1024 * 1024);
-    const written = file.write(bytes, 0).then((count) => ended.push(`wrote ${count}`));
-    const close = file.close().then(() => ended.push('closed'));
-    await assert.rejects(file.write(bytes, 0), closed);
-    await assert.rejects(file.sync(), closed);
-    await Promise.all([written, close]);
-    assert.deepEqual(ended, [`wrote ${bytes.length}`, 'closed']);
-  } finally {
-    rmSync(real, { recursive: true });
-  }
+  const real = temporaryDirectory();
+  const file = await nodeFileSystem.open(join(real, 'file'), 'create');
+  const ended: string[] = [];
+  const bytes = new Uint8Array(32 * 1024 * 1024);
+  const written = file.write(bytes, 0).then((count) => ended.push(`wrote ${count}`));
+  const close = file.close().then(() => ended.push('closed'));
+  await assert.rejects(file.write(bytes, 0), closed);
+  await assert.rejects(file.sync(), closed);
+  await Promise.all([written, close]);
+  assert.deepEqual(ended, [`wrote ${bytes.length}`, 'closed']);
 });

@@ -1,20 +1,17 @@
 import assert from 'node:assert/strict';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, test } from 'vitest';
+import { beforeEach, describe, test } from 'vitest';
 import { seededRandom, StorageError } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { contentOf, entry, identity, snapshotOf } from './support/model.js';
 import type { Content } from './support/model.js';
 
 const configuration = { voters: ['n1'], outgoing: [], learners: [], addresses: {}, stores: {}, returning: [] };
 let root: string;
 
-beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'raft-storage-file-'));
-});
-afterEach(() => rmSync(root, { recursive: true }));
+beforeEach(() => void (root = temporaryDirectory()));
 
 /** Writes `count` entries, one per batch, and leaves the directory as if the process had been killed. */
 async function killedLog(

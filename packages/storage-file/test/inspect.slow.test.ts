@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, test } from 'vitest';
+import { beforeEach, describe, test } from 'vitest';
 import { decodeConfiguration, EntryType } from '@raft/core';
 import type { Restored, StorageInspector, StorageRecord, Verification } from '@raft/core';
 import { fileStorage, inspectFileStorage } from '@raft/storage-file';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { contentOf, entry, identity } from './support/model.js';
 import type { Content } from './support/model.js';
 
@@ -15,10 +15,9 @@ let root: string;
 let directory: string;
 
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'raft-inspect-'));
+  root = temporaryDirectory();
   directory = join(root, 'data');
 });
-afterEach(() => rmSync(root, { recursive: true }));
 
 /** Writes 60 entries in four segments, the last ones in term 2. Optionally takes a snapshot and compacts the log. */
 async function makeLog(options: { snapshot?: number; compact?: number } = {}): Promise<void> {

@@ -1,20 +1,19 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'rolldown';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { RaftError } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { createNodeFileSystem } from '../src/disk/node-file-system.js';
 import { failAt, startFaultyThread } from './support/faulty-thread.js';
 import { after, contentOf, doStep, empty, entry, identity, snapshotOf } from './support/model.js';
 import type { Step } from './support/model.js';
 
 let root: string;
-beforeEach(() => void (root = mkdtempSync(join(tmpdir(), 'raft-io-thread-'))));
-afterEach(() => rmSync(root, { recursive: true }));
+beforeEach(() => void (root = temporaryDirectory()));
 
 describe('with a saturated thread pool', () => {
   const url = new URL('support/saturated-pool.mjs', import.meta.url);

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { constants, fstatSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { constants, fstatSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { fileStorage } from '@raft/storage-file';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { IoThread } from '../src/disk/io-thread.js';
 import { createNodeFileSystem } from '../src/disk/node-file-system.js';
 import { failAt, startFaultyThread } from './support/faulty-thread.js';
@@ -13,7 +13,7 @@ let directory: string;
 let thread: IoThread;
 let fd: number;
 beforeEach(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'raft-io-thread-'));
+  directory = temporaryDirectory();
   thread = await startFaultyThread();
   fd = await thread.call('open', join(directory, 'file'), constants.O_RDWR | constants.O_CREAT, 0o600);
 });
@@ -23,7 +23,6 @@ afterEach(async () => {
     await failAt(thread, 1, 'exit');
     await assert.rejects(thread.call('readdir', directory), /the I\/O thread stopped/);
   }
-  rmSync(directory, { recursive: true });
 });
 
 test('errors keep the fields of system errors', async () => {

@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readdirSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { Storage } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import type { IoThread } from '../src/disk/io-thread.js';
 import { createNodeFileSystem } from '../src/disk/node-file-system.js';
 import { failAt, startFaultyThread } from './support/faulty-thread.js';
@@ -19,7 +18,7 @@ let logged: string[];
 let storage: Storage;
 
 beforeEach(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'raft-lanes-'));
+  directory = temporaryDirectory();
   threads = [];
   maxThreads = 3;
   logged = [];
@@ -38,7 +37,6 @@ afterEach(async () => {
     await failAt(thread, 1, 'exit');
     await assert.rejects(thread.call('readdir', directory));
   }
-  rmSync(directory, { recursive: true });
 });
 
 async function writeSnapshot(index: number, bytes = 1000): Promise<void> {

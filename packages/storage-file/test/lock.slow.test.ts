@@ -2,22 +2,19 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'vitest';
 import { fileStorage } from '@raft/storage-file';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { identity } from './support/model.js';
 
 let directory: string;
 const children: ChildProcess[] = [];
 
-beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'raft-storage-file-'));
-});
+beforeEach(() => void (directory = temporaryDirectory()));
 afterEach(() => {
   for (const child of children.splice(0)) child.kill('SIGKILL');
-  rmSync(directory, { recursive: true });
 });
 
 /** Starts a child process that opens the directory and prints the result. It runs the compiled code in dist/. */

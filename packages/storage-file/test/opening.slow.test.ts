@@ -1,21 +1,18 @@
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test, vi } from 'vitest';
 import { fileStorage } from '@raft/storage-file';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { nodeFileSystem } from '../src/disk/node-file-system.js';
 import { entry, identity } from './support/model.js';
 
 let directory: string;
-beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'raft-storage-file-'));
-});
+beforeEach(() => void (directory = temporaryDirectory()));
 afterEach(() => {
   vi.unstubAllEnvs();
-  rmSync(directory, { recursive: true });
 });
 
 const entryPoint = new URL('../dist/index.js', import.meta.url).href;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, test } from 'vitest';
+import { beforeEach, describe, test } from 'vitest';
 import { RaftError } from '@raft/core';
 import { levelStorage } from '@raft/storage-level';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { isLong } from '../../../tests/support/tier.js';
 import { written } from './support/corruption.js';
 import { contentOf, identity } from './support/model.js';
@@ -26,10 +26,7 @@ const calls = 'rename,renameat,renameat2,unlink,unlinkat,rmdir,link,linkat,mkdir
 const script = new URL('support/changer.mjs', import.meta.url).pathname;
 
 let root: string;
-beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'raft-storage-level-'));
-});
-afterEach(() => rmSync(root, { recursive: true, force: true }));
+beforeEach(() => void (root = temporaryDirectory()));
 
 interface Case {
   readonly what: 'recover' | 'repair';

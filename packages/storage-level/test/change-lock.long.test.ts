@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterEach, beforeEach, describe, test } from 'vitest';
+import { beforeEach, describe, test } from 'vitest';
 import { ClassicLevel } from 'classic-level';
 import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { openContent, written } from './support/corruption.js';
 import { identity } from './support/model.js';
 import { skipReason } from './support/strace.js';
@@ -17,10 +17,7 @@ const calls = 'rename,unlink,unlinkat,rmdir,link,linkat,mkdir,fsync,fdatasync';
 const script = new URL('support/changer.mjs', import.meta.url).pathname;
 
 let root: string;
-beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'raft-storage-level-'));
-});
-afterEach(() => rmSync(root, { recursive: true, force: true }));
+beforeEach(() => void (root = temporaryDirectory()));
 
 /** Returns whether LevelDB's own lock is held. Treats a missing database as locked, because opening would create it. */
 async function isLocked(database: string): Promise<boolean> {

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClassicLevel } from 'classic-level';
 import { levelStorage } from '@raft/storage-level';
 import { FailStop } from '@raft/storage-common';
-import { afterEach, beforeEach, describe, test } from 'vitest';
+import { beforeEach, describe, test } from 'vitest';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { Cleanup } from '../src/compact/cleanup.js';
 import { SpaceReclaimer } from '../src/compact/space-reclaimer.js';
 import type { NumberedKeys } from '../src/compact/space-reclaimer.js';
@@ -21,10 +21,7 @@ import { Writer } from '../src/append/writer.js';
 import { entries, identity, snapshotMeta, takeSnapshot } from './support/model.js';
 
 let root: string;
-beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'raft-storage-level-'));
-});
-afterEach(() => rmSync(root, { recursive: true }));
+beforeEach(() => void (root = temporaryDirectory()));
 
 interface Write {
   readonly deletions: number;

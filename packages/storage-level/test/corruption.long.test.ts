@@ -1,18 +1,14 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, test } from 'vitest';
+import { beforeEach, describe, test } from 'vitest';
 import { seededRandom, StorageError } from '@raft/core';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { seed as firstSeed } from '../../../tests/support/seed.js';
 import { damage, filesOf, kinds, openContent, writeFiles, written } from './support/corruption.js';
 
 let root: string;
 
-beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'raft-storage-level-'));
-});
-afterEach(() => rmSync(root, { recursive: true }));
+beforeEach(() => void (root = temporaryDirectory()));
 
 describe.each(['closed', 'killed'] as const)('storage-level: corruption in a directory whose node was %s', (end) => {
   test(

@@ -1,23 +1,14 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import {
-  createWriteStream,
-  existsSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statfsSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createWriteStream, existsSync, readdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Restored, Storage } from '@raft/core';
 import { levelDatabase } from '@raft/storage-level';
 import { afterEach, beforeEach, describe, test } from 'vitest';
 import type { TestContext } from 'vitest';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 
 // These tests fill up a small, real file system.
 
@@ -27,13 +18,10 @@ const full = 'RAFT_STORAGE_FULL';
 let place: string;
 let isMounted = false;
 
-beforeEach(() => {
-  place = mkdtempSync(join(tmpdir(), 'raft-storage-level-'));
-});
+beforeEach(() => void (place = temporaryDirectory()));
 afterEach(() => {
   if (isMounted) spawnSync('umount', ['-l', place]);
   isMounted = false;
-  rmSync(place, { recursive: true, force: true });
 });
 
 function mount(context: TestContext, size: string): void {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, test, vi } from 'vitest';
+import { beforeEach, describe, test, vi } from 'vitest';
 import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { openContent } from './support/corruption.js';
 import { entries, entry, identity } from './support/model.js';
 
@@ -19,10 +19,9 @@ let root: string;
 let directory: string;
 
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'raft-storage-level-'));
+  root = temporaryDirectory();
   directory = join(root, 'data');
 });
-afterEach(() => rmSync(root, { recursive: true }));
 
 /** Leaves the directory as if the process had been killed after acknowledging ten entries and then a vote. */
 async function killed(): Promise<void> {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, test } from 'vitest';
+import { beforeEach, describe, test } from 'vitest';
 import { seededRandom } from '@raft/core';
 import { levelStorage } from '@raft/storage-level';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { seed } from '../../../tests/support/seed.js';
 import { isLong } from '../../../tests/support/tier.js';
 import { entry, identity } from './support/model.js';
@@ -45,10 +45,9 @@ const faults: Record<string, Fault> = {
 let root: string;
 let report: string;
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'raft-storage-level-'));
+  root = temporaryDirectory();
   report = join(root, 'strace');
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 /** Creates a writer process with an empty directory, or with a copy of the state of `from`. */
 function newWriter(from?: WriterProcess): { writer: WriterProcess; directory: string } {

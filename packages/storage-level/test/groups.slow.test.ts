@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { closeSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync, writeSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { closeSync, openSync, readdirSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, test } from 'vitest';
+import { beforeEach, describe, test } from 'vitest';
 import { levelDatabase, levelStorage } from '@raft/storage-level';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { contentOf, entries, entry, snapshotMeta, takeSnapshot } from './support/model.js';
 
 const of = (groupId: string): { clusterId: string; nodeId: string; groupId: string } => ({
@@ -17,10 +17,9 @@ let root: string;
 let directory: string;
 
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'raft-storage-level-'));
+  root = temporaryDirectory();
   directory = join(root, 'data');
 });
-afterEach(() => rmSync(root, { recursive: true }));
 
 describe('storage-level: many groups in one database', () => {
   test('each group has its own log, vote, snapshot and storage id, which survive a restart', async () => {

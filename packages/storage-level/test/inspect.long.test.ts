@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ClassicLevel } from 'classic-level';
-import { afterEach, beforeEach, describe, test } from 'vitest';
+import { beforeEach, describe, test } from 'vitest';
 import { decodeConfiguration, seededRandom, StorageError } from '@raft/core';
 import type { StorageInspector } from '@raft/core';
 import { inspectLevelStorage, levelDatabase, levelStorage } from '@raft/storage-level';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { levelOptions } from '../src/leveldb/options.js';
 import { GroupKeys, Kind, lastSnapshot } from '../src/format/keys.js';
 import { fixedAndNewSeeds } from '../../../tests/support/seed.js';
@@ -19,10 +19,9 @@ let root: string;
 let directory: string;
 
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'raft-storage-level-'));
+  root = temporaryDirectory();
   directory = join(root, 'data');
 });
-afterEach(() => rmSync(root, { recursive: true }));
 
 async function inspecting<T>(work: (inspector: StorageInspector) => Promise<T>, groupId?: string): Promise<T> {
   const inspector = await inspectLevelStorage(groupId === undefined ? { directory } : { directory, groupId });

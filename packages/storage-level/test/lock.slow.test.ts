@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { afterEach, beforeEach, describe, onTestFinished, test, vi } from 'vitest';
+import { beforeEach, describe, onTestFinished, test, vi } from 'vitest';
 import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { SuperblockFile } from '../src/disk/superblock-file.js';
 import { identity } from './support/model.js';
 import { WriterProcess } from './support/writer-process.js';
@@ -14,10 +14,9 @@ let root: string;
 let directory: string;
 
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'raft-storage-level-'));
+  root = temporaryDirectory();
   directory = join(root, 'data');
 });
-afterEach(() => rmSync(root, { recursive: true }));
 
 describe('storage-level: directory lock', () => {
   test('excludes other processes, and is released when its holder is killed', async () => {

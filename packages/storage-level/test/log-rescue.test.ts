@@ -1,21 +1,11 @@
 import assert from 'node:assert/strict';
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  truncateSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { afterEach, beforeEach, describe, test } from 'vitest';
+import { beforeEach, describe, test } from 'vitest';
 import { ClassicLevel } from 'classic-level';
 import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { Kind } from '../src/format/keys.js';
 import { contentOf, entries, identity } from './support/model.js';
 import type { Content } from './support/model.js';
@@ -26,10 +16,9 @@ import type { Content } from './support/model.js';
 let root: string;
 let directory: string;
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'raft-storage-level-'));
+  root = temporaryDirectory();
   directory = join(root, 'data');
 });
-afterEach(() => rmSync(root, { recursive: true }));
 
 const logs = (): string[] => readdirSync(join(directory, 'db')).filter((name) => name.endsWith('.log'));
 const isLog = (path: string): boolean => /([/\\]db|\.log)$/.test(path);

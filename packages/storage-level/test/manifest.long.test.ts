@@ -1,18 +1,15 @@
 import assert from 'node:assert/strict';
-import { appendFileSync, cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { recordsOf } from '../src/leveldb/log-file.js';
 import { filesOf, writeFiles, written } from './support/corruption.js';
 import { entry, identity } from './support/model.js';
 
 let root: string;
-beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'raft-storage-level-'));
-});
-afterEach(() => rmSync(root, { recursive: true }));
+beforeEach(() => void (root = temporaryDirectory()));
 
 // With a truncated manifest, LevelDB would open the database without its newest tables and overwrite them. The only
 // symptom would be missing log entries.

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { inspectLevelStorage, levelDatabase } from '@raft/storage-level';
-import { afterEach, beforeEach, describe, test } from 'vitest';
+import { beforeEach, describe, test } from 'vitest';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { openDatabase } from '../src/start/open-database.js';
 import { GroupStorage } from '../src/group-storage.js';
 import { storeKey } from '../src/format/keys.js';
@@ -14,10 +14,9 @@ import { entries, entry, identity } from './support/model.js';
 let root: string;
 let directory: string;
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'raft-storage-level-'));
+  root = temporaryDirectory();
   directory = join(root, 'data');
 });
-afterEach(() => rmSync(root, { recursive: true }));
 
 const of = (groupId: string): typeof identity => ({ ...identity, groupId });
 /** Entry data with a recognizable prefix, so that it can be found in a table file. */

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { seededRandom } from '@raft/core';
 import { ClassicLevel } from 'classic-level';
-import { afterEach, beforeEach, describe, test } from 'vitest';
+import { beforeEach, describe, test } from 'vitest';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { findCorruptFiles } from '../src/leveldb/corrupt-files.js';
 import { isTable } from '../src/leveldb/file-names.js';
 import { readManifest } from '../src/leveldb/manifest.js';
@@ -17,10 +17,7 @@ import { filesOf, writeFiles } from './support/corruption.js';
 // file.
 
 let root: string;
-beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'raft-storage-level-'));
-});
-afterEach(() => rmSync(root, { recursive: true }));
+beforeEach(() => void (root = temporaryDirectory()));
 
 const encodings = { keyEncoding: 'buffer', valueEncoding: 'buffer' } as const;
 

@@ -6,6 +6,7 @@ import { grpcConnector } from '@raft/transport-grpc';
 import { tcpConnector } from '@raft/transport-tcp';
 import { until } from '../../support/until.js';
 import { ServerCluster } from './cluster.js';
+import { keyOf, valueOf } from './load.js';
 
 export interface FailoverOptions {
   readonly transport: 'tcp' | 'grpc';
@@ -163,13 +164,4 @@ async function verify(client: KvClient, ledger: Ledger, { valueBytes }: Failover
     );
   }
   return unknownDone;
-}
-
-function keyOf(n: number): string {
-  return `k/${String(n).padStart(9, '0')}`;
-}
-
-/** Returns a value that is filled with a pattern unique to the key. */
-function valueOf(n: number, bytes: number): Uint8Array {
-  return Buffer.alloc(bytes, `${n};`);
 }

@@ -111,11 +111,11 @@ export async function verifyLedger(client: KvClient, ledger: Ledger, valueBytes:
     throw new Error(`${lost.length} acknowledged writes were lost, starting with ${keyOf(lost[0] ?? 0)}`);
 }
 
-function keyOf(n: number): string {
+export function keyOf(n: number): string {
   return `k/${String(n).padStart(9, '0')}`;
 }
 
 /** Returns a value that is filled with a pattern unique to the key. */
-function valueOf(n: number, bytes: number): Uint8Array {
+export function valueOf(n: number, bytes: number): Uint8Array {
   return Buffer.alloc(bytes, `${n};`);
 }

@@ -1,7 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { temporaryDirectory } from '../../../../tests/support/cleanup.js';
 import { readHistory, simulate, simulateMany } from '../../src/index.js';
 import type { SimulationOptions } from '../../src/index.js';
 import { Coverage } from '../../src/simulator/node/coverage.js';
@@ -20,13 +20,7 @@ const forgetful = { ...bank, create: (): Bank => new Forgetful() };
 describe('a run that fails', () => {
   let logFolder: string;
 
-  beforeEach(() => {
-    logFolder = mkdtempSync(join(tmpdir(), 'simulation-'));
-  });
-
-  afterEach(() => {
-    rmSync(logFolder, { recursive: true });
-  });
+  beforeEach(() => void (logFolder = temporaryDirectory()));
 
   async function report(options: Omit<SimulationOptions, 'seed'>, command?: string): Promise<string[]> {
     const lines: string[] = [];
