@@ -6,7 +6,7 @@ export { describeMembers } from './observe/members.js';
 export type { LeaderContacts, MemberReport } from './observe/members.js';
 export { newUuid } from './consensus/extensions/uuid.js';
 export { Heap } from './heap.js';
-export { requireCoreVersion } from './package-version.js';
+export { packageVersion, requireCoreVersion } from './package-version.js';
 export { realTime } from './real-time.js';
 export { shellWord } from './shell-word.js';
 export { describeSuggestion } from './suggestion.js';

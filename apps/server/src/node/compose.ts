@@ -120,10 +120,12 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
       const hosts = [...own.map(hostOf), ...options.httpHosts];
       const showNames = options.httpShowNames;
       // Loaded on demand to keep startup short.
-      const [{ monitor }, { openHttpServer }] = await Promise.all([
+      const [{ monitor }, { loadPromClient, openHttpServer }] = await Promise.all([
         import('@raft/monitor'),
         import('./http-server.js'),
       ]);
+      // Here, prom-client is a chunk of the bundle, which an upgrade may delete before the first scrape.
+      await loadPromClient();
       const handler = monitor(node, { tokens, hosts, showNames, version, maxViewers: maxViewers(), tls: certificates });
       http = await openHttpServer(options.http, handler);
     }

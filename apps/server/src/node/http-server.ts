@@ -1,10 +1,12 @@
 import { createServer } from 'node:http';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { loadPromClient, sendFailure } from '@raft/monitor/internal';
+import { sendFailure } from '@raft/monitor/internal';
 import { parseAddress } from '@raft/cli/internal';
 import { limitConnections } from './http-connections.js';
 import { listenError } from './listen-error.js';
+
+export { loadPromClient } from '@raft/monitor/internal';
 
 export interface HttpServer {
   /** `host:port` with the actual port. */
@@ -17,8 +19,6 @@ export async function openHttpServer(
   address: string,
   handler: (request: IncomingMessage, response: ServerResponse) => Promise<void> | void,
 ): Promise<HttpServer> {
-  // Here, prom-client is a chunk of the bundle, which an upgrade may delete before the first scrape.
-  await loadPromClient();
   const { host, port } = parseAddress(address, '--http', true);
   const timeouts = { requestTimeout: 10_000, headersTimeout: 5_000, keepAliveTimeout: 5_000 };
   // By default Node.js looks for overdue requests only twice a minute.

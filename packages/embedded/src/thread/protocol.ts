@@ -11,6 +11,8 @@ import type { ClockReading, SharedTime } from './shared-time.js';
 
 /** The options without their functions. */
 export interface Start {
+  /** The version that the application has loaded. The worker loads the one that is on disk now. */
+  readonly packageVersion: string;
   readonly options: JoinOptions;
   readonly resolved: Omit<ResolvedOptions, 'logger'>;
   readonly hasDiscoverFunction: boolean;

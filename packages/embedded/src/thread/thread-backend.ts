@@ -2,7 +2,7 @@ import dns from 'node:dns';
 import type { Worker } from 'node:worker_threads';
 import { InvalidArgumentError, NodeStoppedError } from '@raft/core';
 import type { JobContext, NodeId, RaftError } from '@raft/core';
-import { realTime } from '@raft/core/internal';
+import { packageVersion, realTime } from '@raft/core/internal';
 import type { LeaseLostError } from '@raft/kv';
 import type { RenewalDelegate } from '@raft/kv/internal';
 import { customServers } from '@raft/net/internal';
@@ -38,6 +38,7 @@ export async function joinInThread(
   for (const [name, value] of Object.entries(rest)) checkPlain(name, value);
   const backend = await loadBackend(options, resolved, stateMachineUrl);
   await backend.start({
+    packageVersion,
     options: rest,
     resolved: { ...common, members: members && hasDiscoverFunction ? { ...members, discover: [] } : members },
     hasDiscoverFunction,

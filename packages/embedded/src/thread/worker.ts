@@ -1,6 +1,8 @@
 import dns from 'node:dns';
 import { parentPort } from 'node:worker_threads';
+import { InvalidArgumentError } from '@raft/core';
 import type { Channel, Logger, Timer } from '@raft/core';
+import { packageVersion } from '@raft/core/internal';
 import type { AppStateMachine } from '../app/types.js';
 import type { Backend } from '../backend.js';
 import { localKv } from '../local-clients.js';
@@ -56,6 +58,11 @@ export class MemberWorker implements WorkerMethods {
   }
 
   async start(start: Start): ReturnType<WorkerMethods['start']> {
+    if (start.packageVersion !== packageVersion) {
+      throw new InvalidArgumentError(
+        `cannot start the member's thread: version ${packageVersion} was installed after this process started; restart the process`,
+      );
+    }
     const { hasDiscoverFunction, owner, maxBlockedMs, nameServers, dnsOrder } = start;
     alignClock(start.clock);
     if (nameServers !== undefined) dns.setServers(nameServers);
