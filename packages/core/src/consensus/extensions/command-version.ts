@@ -78,8 +78,9 @@ export function requestCommandVersion(state: RaftState, version: number): boolea
   if (versions.some((supported) => supported !== undefined && !supportsVersion(supported, version))) return false;
   if (versions.includes(undefined)) {
     const since = state.leader?.since ?? state.follower?.since ?? state.now;
-    return !isAutomatic && state.now < since + state.options.electionTimeoutMs.max;
+    if (isAutomatic || state.now >= since + state.options.electionTimeoutMs.max) return false;
   }
+  // A follower asks even if its list has gaps, because the leader may have heard from everyone since its last heartbeat.
   if (state.isLeader()) {
     recordWantedVersion(state, version);
   } else if (state.isFollower()) {

@@ -37,10 +37,14 @@ export function commandVersionOf<Command>(command: Command, versions: CommandVer
 }
 
 /** The error for a command that some member may not support. It names the members that hold the version back. */
-export function versionNotEnabledError(version: number, raft: VersionStatus): CommandVersionError {
+export function versionNotEnabledError(
+  version: number,
+  raft: VersionStatus,
+  isReportExpected: boolean,
+): CommandVersionError {
   return new CommandVersionError(
     `the command has version ${describeVersion(version)}, but the cluster is still at version ${describeVersion(raft.commandVersion)}: ${causesOf(version, raft).join('; ')}`,
-    { awaitsMember: awaitsMember(version, raft) },
+    { awaitsMember: isReportExpected || awaitsMember(version, raft) },
   );
 }
 

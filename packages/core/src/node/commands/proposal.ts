@@ -91,6 +91,13 @@ export class Proposal implements PendingCall<void> {
     return false;
   }
 
+  /** The positions of a queued proposal's commands that can still be proposed. */
+  unsent(): number[] {
+    const positions: number[] = [];
+    for (let at = this.next; at < this.data.length; at++) if (this.#outcomes[at] === PENDING) positions.push(at);
+    return positions;
+  }
+
   /**
    * Moves `next` past commands that have already failed, and returns the end of the run of commands that can be
    * proposed from there. The run is empty if none are left.

@@ -8,14 +8,13 @@ import {
 } from '../../errors.js';
 import type { NotLeaderError, RaftError } from '../../errors.js';
 import type { ProposeResponse } from '../../messages.js';
-import type { Configuration, Entry, LogIndex, NodeId, Term } from '../../types.js';
-import { coveringVersion, supportsVersion } from '../../version-pairs.js';
+import type { Entry, LogIndex, Term } from '../../types.js';
 import type { ProposeOptions } from '../api.js';
 import { diskFullError } from '../calls/errors.js';
 import type { Expiry, PendingCalls } from '../calls/pending-calls.js';
 import { OutOfOrderError, SessionOrder } from '../sessions/order.js';
-import { blockedCommands, commandBlockedError } from './command-names.js';
-import { isSupportedByAll, versionNotEnabledError } from './command-versions.js';
+import { CommandGate } from './command-gate.js';
+import type { CommandGateOptions } from './command-gate.js';
 import { Forwarding } from './forwarding.js';
 import type { ForwardedPart, ForwardingOptions } from './forwarding.js';
 import { LoadShedder } from './load-shedder.js';
@@ -24,11 +23,7 @@ import { ProposalQueue } from './proposal-queue.js';
 import { Proposal } from './proposal.js';
 import type { Payload, Proposer } from './proposal.js';
 
-export interface ProposalsOptions extends ForwardingOptions {
-  readonly forward: boolean;
-  readonly self: NodeId;
-  /** This node's record for `Configuration.commandNames`. */
-  readonly commandNames: string | undefined;
+export interface ProposalsOptions extends ForwardingOptions, CommandGateOptions {
   readonly maxUncommittedBytes: number;
   isDiskFull(): boolean;
   /** Explains why no leader is known, or returns undefined if one is. */
@@ -45,6 +40,7 @@ export class Proposals {
   readonly #calls: PendingCalls;
   readonly #options: ProposalsOptions;
   readonly #forwarding: Forwarding;
+  readonly #gate: CommandGate;
   readonly #logged = new LoggedProposals();
   readonly #shedder: LoadShedder;
   readonly #queue = new ProposalQueue();
@@ -52,11 +48,6 @@ export class Proposals {
   /** Shared by the rejections of one step, because one lost command can be followed by a thousand others. */
   #outOfOrderError: OutOfOrderError | undefined;
   #serial = 0;
-  /** The highest command version among the queued proposals that have not been checked yet. */
-  #uncheckedVersion = 0;
-  #hasUncheckedNames = false;
-  /** The commands that some member lacks, cached per configuration. */
-  #blocked: { readonly configuration: Configuration; readonly members: ReadonlyMap<string, NodeId[]> } | undefined;
   /** Whether the queue is waiting for the Raft core, in which case a backoff from forwarding does not apply. */
   #isHeld = false;
 
@@ -64,12 +55,14 @@ export class Proposals {
     this.#calls = calls;
     this.#options = options;
     this.#forwarding = new Forwarding(options, this.#order);
+    this.#gate = new CommandGate(options);
     this.#shedder = new LoadShedder(calls.clock);
   }
 
-  /** When to retry commands that the leader rejected, or to give up on a response; Infinity if neither is pending. */
+  /** When to retry commands that were held or rejected, or to give up on a response; Infinity if neither is pending. */
   get retryAt(): number {
-    const retryAt = this.#queue.size === 0 || this.#isHeld ? Number.POSITIVE_INFINITY : this.#forwarding.retryAt;
+    const forwardAt = this.#isHeld ? Number.POSITIVE_INFINITY : this.#forwarding.retryAt;
+    const retryAt = this.#queue.size === 0 ? Number.POSITIVE_INFINITY : Math.min(forwardAt, this.#gate.retryAt);
     return this.#forwarding.inflight === 0 ? retryAt : Math.min(retryAt, this.#forwarding.lostAt);
   }
 
@@ -80,7 +73,7 @@ export class Proposals {
   }
 
   add(payload: Payload, options: ProposeOptions, proposer: Proposer): void {
-    const { data, versions, invalid } = payload;
+    const { data, invalid } = payload;
     if (data.length === 0) return proposer.resolve([]);
     const shed = this.#shedder.check(options);
     if (shed !== undefined) return proposer.reject(shed);
@@ -93,14 +86,13 @@ export class Proposals {
     const proposal = new Proposal(payload, ++this.#serial, options, proposer);
     proposal.call = this.#calls.add(proposal, options, (why) => this.#expired(proposal, why), data.length);
     if (invalid !== undefined) for (const [position, error] of invalid) proposal.fail(position, position + 1, error);
-    if (versions !== undefined) this.#uncheckedVersion = versions.reduce(coveringVersion, this.#uncheckedVersion);
-    if (payload.names !== undefined) this.#hasUncheckedNames = true;
+    this.#gate.added(payload);
     if (!proposal.hasEnded) this.#queue.add(proposal, bytes);
   }
 
   /**
    * Appends or forwards the queued proposals; called once per step. They stay queued while there is no leader to
-   * forward to, during a leadership transfer, or until the cluster's command version is known.
+   * forward to, during a leadership transfer, or while {@link CommandGate} holds them.
    */
   propose(raft: Raft, now: number): void {
     this.#shedder.step();
@@ -111,63 +103,18 @@ export class Proposals {
     }
     this.#isHeld = false;
     if (this.#queue.size === 0) return;
-    const isTooEarly = !this.#checkVersions(raft, now) || !this.#checkNames(raft, now);
-    if (raft.role === 'leader') this.#isHeld = isTooEarly || raft.validateProposal(0) === 'transferring';
-    else this.#isHeld = isTooEarly && this.#options.forward;
+    const held = this.#gate.check(this.#queue, raft, now);
+    const isLeader = raft.role === 'leader';
+    if (!isLeader && !this.#options.forward) {
+      for (const proposal of this.#queue.takeAll()) failRest(proposal, this.#options.notLeader());
+      return;
+    }
+    this.#isHeld = held.length === this.#queue.size || (isLeader && raft.validateProposal(0) === 'transferring');
     if (this.#isHeld) return;
-    if (raft.role === 'leader') this.#append(raft, now);
-    else if (this.#options.forward) this.#forward(raft, now);
-    else for (const proposal of this.#queue.takeAll()) failRest(proposal, this.#options.notLeader());
-  }
-
-  /**
-   * Rejects the commands that some member may not support. Returns false if it is too early to tell, or if their
-   * version is being enabled. In that case the whole queue waits, so that commands keep their order.
-   */
-  #checkVersions(raft: Raft, now: number): boolean {
-    if (this.#uncheckedVersion === 0) return true;
-    const inUse = raft.commandVersion;
-    if (!supportsVersion(inUse, this.#uncheckedVersion)) {
-      const isKnown = raft.isCommandVersionKnown;
-      const mayPropose = raft.role === 'leader' || this.#options.forward;
-      for (const proposal of this.#queue.list()) {
-        const { versions = [] } = proposal;
-        for (let position = proposal.next; position < versions.length; position++) {
-          const version = versions[position] as number;
-          if (supportsVersion(inUse, version)) continue;
-          if (!isKnown) return false;
-          // A follower that does not forward redirects the caller, so the request is left to the leader.
-          if (mayPropose ? raft.requestCommandVersion(version, now) : isSupportedByAll(version, raft)) return false;
-          proposal.fail(position, position + 1, versionNotEnabledError(version, raft));
-        }
-        if (!proposal.hasPending(proposal.next, proposal.data.length)) this.#queue.delete(proposal);
-      }
-    }
-    this.#uncheckedVersion = 0;
-    return true;
-  }
-
-  /** Like `#checkVersions`, for the commands whose name some member does not know. */
-  #checkNames(raft: Raft, now: number): boolean {
-    if (!this.#hasUncheckedNames) return true;
-    if (raft.awaitsCommandNames(false, now)) return false;
-    const { configuration } = raft;
-    const { self, commandNames } = this.#options;
-    if (this.#blocked?.configuration !== configuration)
-      this.#blocked = { configuration, members: blockedCommands(configuration, self, commandNames) };
-    const blocked = this.#blocked.members;
-    for (const proposal of blocked.size === 0 ? [] : this.#queue.list()) {
-      const { names = [] } = proposal;
-      for (let position = proposal.next; position < names.length; position++) {
-        const name = names[position];
-        if (name === undefined || !blocked.has(name)) continue;
-        if (raft.awaitsCommandNames(true, now)) return false;
-        proposal.fail(position, position + 1, commandBlockedError(name, blocked.get(name)!));
-      }
-      if (!proposal.hasPending(proposal.next, proposal.data.length)) this.#queue.delete(proposal);
-    }
-    this.#hasUncheckedNames = false;
-    return true;
+    if (held.length > 0) this.#queue.take(held);
+    if (isLeader) this.#append(raft, now);
+    else this.#forward(raft, now);
+    for (const proposal of held) this.#requeue(proposal);
   }
 
   #append(raft: Raft, now: number): void {

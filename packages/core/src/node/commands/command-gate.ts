@@ -1,0 +1,164 @@
+import type { Raft } from '../../consensus/raft.js';
+import type { CommandVersionError } from '../../errors.js';
+import { EntryType } from '../../types.js';
+import type { Configuration, LogIndex, NodeId, Term } from '../../types.js';
+import { coveringVersion, supportsVersion } from '../../version-pairs.js';
+import { blockedCommands, commandBlockedError } from './command-names.js';
+import { isSupportedByAll, versionNotEnabledError } from './command-versions.js';
+import type { ProposalQueue } from './proposal-queue.js';
+import type { Payload, Proposal } from './proposal.js';
+
+export interface CommandGateOptions {
+  readonly forward: boolean;
+  readonly self: NodeId;
+  /** This node's record for `Configuration.commandNames`. */
+  readonly commandNames: string | undefined;
+}
+
+/** How long commands wait for members to report, per term. A longer wait would outlast a client's attempt. */
+const MAX_REPORT_WAIT_MS = 1000;
+/** The same limit if other commands of the lane have to wait too. A running member reports well within it. */
+const MAX_LANE_DELAY_MS = 200;
+
+/** `pending` means that the command waits for this node to catch up, or for the leader to record something. */
+type Verdict = 'allowed' | 'pending' | Unsupported;
+
+interface Unsupported {
+  /** Whether a member may be about to report that it supports the command. */
+  readonly mayChange: boolean;
+  error(): CommandVersionError;
+}
+
+/** The proposals that must keep their order: those of an ordered session, or those of one kind among the rest. */
+type Lane = LogIndex | 'session' | 'named' | 'unnamed';
+
+function laneOf({ ordered, names, type }: Proposal): Lane {
+  if (ordered !== undefined) return ordered.id;
+  if (type !== EntryType.command) return 'session';
+  return names === undefined ? 'unnamed' : 'named';
+}
+
+const none: readonly Proposal[] = [];
+
+/**
+ * Keeps a command out of the log unless every member supports its version and its name.
+ *
+ * Just after a start or an election, a member that seems to lack a command may only be late to report it, so the command
+ * waits briefly. Other lanes pass it. Its own lane cannot, so the command is rejected sooner if it delays that lane.
+ * The limits apply per term and not per command, or a stream of such commands would delay their lane again and again.
+ */
+export class CommandGate {
+  /** When the next wait for a report ends; Infinity if there is none. */
+  retryAt: number = Number.POSITIVE_INFINITY;
+  readonly #options: CommandGateOptions;
+  /** The highest command version among the queued proposals that have not passed yet. */
+  #uncheckedVersion = 0;
+  #hasUncheckedNames = false;
+  /** The commands that some member lacks, cached per configuration. */
+  #blocked: { readonly configuration: Configuration; readonly members: ReadonlyMap<string, NodeId[]> } | undefined;
+  #reportWait: { readonly term: Term; readonly since: number } | undefined;
+
+  constructor(options: CommandGateOptions) {
+    this.#options = options;
+  }
+
+  added({ versions, names }: Payload): void {
+    if (versions !== undefined) this.#uncheckedVersion = versions.reduce(coveringVersion, this.#uncheckedVersion);
+    if (names !== undefined) this.#hasUncheckedNames = true;
+  }
+
+  /** Rejects the queued commands that some member lacks, and returns the proposals that must stay in the queue. */
+  check(queue: ProposalQueue, raft: Raft, now: number): readonly Proposal[] {
+    this.retryAt = Number.POSITIVE_INFINITY;
+    const held = this.#allowsAll(raft, now) ? none : this.#checkEach(queue, raft, now);
+    if (held.length === 0) {
+      this.#uncheckedVersion = 0;
+      this.#hasUncheckedNames = false;
+    }
+    return held;
+  }
+
+  #allowsAll(raft: Raft, now: number): boolean {
+    if (this.#uncheckedVersion !== 0 && !supportsVersion(raft.commandVersion, this.#uncheckedVersion)) return false;
+    return !this.#hasUncheckedNames || (!raft.awaitsCommandNames(false, now) && this.#blockedNames(raft).size === 0);
+  }
+
+  #checkEach(queue: ProposalQueue, raft: Raft, now: number): readonly Proposal[] {
+    const proposals = queue.list();
+    if (raft.leaderId === undefined) return proposals;
+    const verdictOf = this.#verdicts(raft, now);
+    const busyLanes = new Set<Lane>();
+    for (const proposal of proposals) {
+      if (proposal.unsent().some((at) => typeof verdictOf(proposal, at) === 'string')) busyLanes.add(laneOf(proposal));
+    }
+    const heldLanes = new Set<Lane>();
+    const held: Proposal[] = [];
+    for (const proposal of proposals) {
+      const lane = laneOf(proposal);
+      const limitMs = busyLanes.has(lane) ? MAX_LANE_DELAY_MS : MAX_REPORT_WAIT_MS;
+      for (const position of proposal.unsent()) {
+        const verdict = verdictOf(proposal, position);
+        if (verdict === 'allowed') continue;
+        if (verdict === 'pending' || (verdict.mayChange && this.#waitForReports(limitMs, raft.term, now)))
+          heldLanes.add(lane);
+        else proposal.fail(position, position + 1, verdict.error());
+      }
+      if (!proposal.hasPending(proposal.next, proposal.data.length)) queue.delete(proposal);
+      else if (heldLanes.has(lane)) held.push(proposal);
+    }
+    return held;
+  }
+
+  /** Starts or continues the wait of this term. Returns false once it has lasted `limitMs`. */
+  #waitForReports(limitMs: number, term: Term, now: number): boolean {
+    if (this.#reportWait?.term !== term) this.#reportWait = { term, since: now };
+    const until = this.#reportWait.since + limitMs;
+    if (now >= until) return false;
+    this.retryAt = Math.min(this.retryAt, until);
+    return true;
+  }
+
+  /** Returns a function that is valid for one step, and asks the Raft core once per version and name. */
+  #verdicts(raft: Raft, now: number): (proposal: Proposal, position: number) => Verdict {
+    const known = new Map<number | string, Verdict>();
+    const lookUp = (need: number | string | undefined): Verdict => {
+      if (need === undefined) return 'allowed';
+      if (!known.has(need))
+        known.set(
+          need,
+          typeof need === 'number' ? this.#checkVersion(need, raft, now) : this.#checkName(need, raft, now),
+        );
+      return known.get(need)!;
+    };
+    return ({ versions, names }, position) => {
+      const verdict = lookUp(versions?.[position]);
+      return verdict === 'allowed' ? lookUp(names?.[position]) : verdict;
+    };
+  }
+
+  #checkVersion(version: number, raft: Raft, now: number): Verdict {
+    if (supportsVersion(raft.commandVersion, version)) return 'allowed';
+    const isKnown = raft.isCommandVersionKnown;
+    if (!isKnown) return 'pending';
+    const isSupported = isSupportedByAll(version, raft);
+    // A follower that does not forward redirects the caller, so the request is left to the leader.
+    const mayPropose = raft.role === 'leader' || this.#options.forward;
+    const mayChange = mayPropose ? raft.requestCommandVersion(version, now) : isSupported;
+    if (mayChange && isSupported) return 'pending';
+    return { mayChange, error: () => versionNotEnabledError(version, raft, mayChange) };
+  }
+
+  #checkName(name: string, raft: Raft, now: number): Verdict {
+    if (raft.awaitsCommandNames(false, now)) return 'pending';
+    const members = this.#blockedNames(raft).get(name);
+    if (members === undefined) return 'allowed';
+    return { mayChange: raft.awaitsCommandNames(true, now), error: () => commandBlockedError(name, members) };
+  }
+
+  #blockedNames({ configuration }: Raft): ReadonlyMap<string, NodeId[]> {
+    const { self, commandNames } = this.#options;
+    if (this.#blocked?.configuration !== configuration)
+      this.#blocked = { configuration, members: blockedCommands(configuration, self, commandNames) };
+    return this.#blocked.members;
+  }
+}
