@@ -76,8 +76,11 @@ describe('thread: true with development tools', () => {
     expect(await run(['app.mjs'], env)).toEqual(['preloaded', 'staging']);
   });
 
-  it.each(['./loader.mjs', 'tsx'])('loads a state machine that needs --import %s', async (loader) => {
-    const args = ['--import', loader, '--expose-gc', '--input-type=module', '--eval', app];
+  it.each([
+    ['./loader.mjs', ['app.mjs']],
+    ['tsx', ['--input-type=module', '--eval', app]],
+  ])('loads a state machine that needs --import %s', async (loader, main) => {
+    const args = ['--import', loader, '--expose-gc', ...main];
     expect(await run(args, { MACHINE: 'compiled.cjs' })).toEqual(['compiled']);
   });
 });
