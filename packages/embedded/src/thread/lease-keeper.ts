@@ -55,7 +55,8 @@ export class LeaseKeeper {
   remove(key: number): void {
     const lease = this.#kept.get(key);
     this.#kept.delete(key);
-    lease?.end(new LeaseLostError('the lease has ended'));
+    // After a pause, the application may notice the loss first. The check logs its cause.
+    if (lease?.isHeld() === true) lease.end(new LeaseLostError('the lease has ended'));
   }
 
   /** The leases are left to expire, because their holders may still be at work. */

@@ -6,6 +6,7 @@ import type { LeaseLostError } from '../errors.js';
 export interface DelegatedGrant {
   readonly id: LogIndex;
   readonly ttlMs: number;
+  readonly isLock: boolean;
   readonly isStandby: boolean;
   /** Milliseconds since the grant, or its last acknowledged renewal, was sent. */
   readonly ageMs: number;

@@ -144,7 +144,7 @@ export class Leases {
     }
     if (this.delegate !== undefined && history.isCurrent) {
       const ageMs = options.clock.now() - lease.sentAt;
-      const delegated = { id, ttlMs, ageMs, isStandby: lease.isStandby, historyId: known.id };
+      const delegated = { id, ttlMs, ageMs, isLock: lease.isLock, isStandby: lease.isStandby, historyId: known.id };
       lease.renewal = this.delegate(delegated, (reason) => lease.end(reason));
     }
     this.#renewer.add(lease);
@@ -152,12 +152,15 @@ export class Leases {
   }
 
   /** Renews another client's lease. Returns undefined if this client knows another history than that of the grant. */
-  adopt({ id, ttlMs, ageMs, isStandby, historyId }: DelegatedGrant, observer: LeaseObserver): HeldLease | undefined {
+  adopt(
+    { id, ttlMs, ageMs, isLock, isStandby, historyId }: DelegatedGrant,
+    observer: LeaseObserver,
+  ): HeldLease | undefined {
     const { history: known, options } = this.#dispatcher;
     known.learn(0, historyId);
     if (known.id !== historyId && historyId !== 0) return undefined;
     const sentAt = options.clock.now() - ageMs;
-    const lease = new HeldLease(this.#owner, { id, ttlMs, history: known.current, isLock: false, sentAt });
+    const lease = new HeldLease(this.#owner, { id, ttlMs, history: known.current, isLock, sentAt });
     lease.isStandby = isStandby;
     lease.observer = observer;
     this.#renewer.add(lease);
