@@ -21,8 +21,6 @@ beforeAll(async () => {
   env = {
     RAFT_CLUSTER_BASE_PORT: String(await freeBasePort()),
     RAFT_TIMEOUT: '60s',
-    // The package manager that runs the tests has set this to its own directory.
-    INIT_CWD: cwd,
   };
 });
 afterAll(async () => {

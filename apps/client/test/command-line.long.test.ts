@@ -30,6 +30,8 @@ describe('the built commands', () => {
     const cwd = temporaryDirectory();
     const env = {
       npm_package_name: 'raft-for-typescript',
+      // The package manager was started in another directory, so the launchers of the clone do not apply.
+      INIT_CWD: process.cwd(),
       npm_config_user_agent: 'pnpm/10.34.9 node/v20',
       npm_execpath: '/cache/_npx/1/pnpm.cjs',
     };

@@ -228,7 +228,11 @@ describe('raft-cluster', () => {
       const basePort = httpPort - httpPortOffset;
       if (!(await isFree(httpPort)) || !(await isFree(basePort))) continue;
       const cluster = typed(`raft-cluster --nodes 1 --base-port ${basePort} --transport tcp`, {
-        env: { npm_config_user_agent: 'npm/10.8.2 node/v20' },
+        env: {
+          // The package manager was started in another directory, so the launchers of the clone do not apply.
+          INIT_CWD: process.cwd(),
+          npm_config_user_agent: 'npm/10.8.2 node/v20',
+        },
       });
       await cluster.says(/npx raft-client /);
       await expect(fetch(`http://127.0.0.1:${httpPort}`)).rejects.toMatchObject({ cause: { message: 'bad port' } });

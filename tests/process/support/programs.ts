@@ -74,7 +74,9 @@ function fileOf(name: ProgramName, root: string = here): string {
 
 /** This process's environment without the variables that would configure a command, or make it print a warning. */
 export function plainEnv(): NodeJS.ProcessEnv {
-  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(RAFT_|npm_|VITEST|NODE_)/.test(name)));
+  return Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => !/^(RAFT_|npm_|INIT_CWD$|VITEST|NODE_)/.test(name)),
+  );
 }
 
 /** Starts an arbitrary executable. */
