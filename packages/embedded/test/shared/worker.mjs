@@ -13,6 +13,8 @@ const cluster = await joinCluster({
   ...JSON.parse(OPTIONS),
   shared: true,
   logger(level, message, fields) {
+    // Other tests use the same disk.
+    if (fields?.['event'] === 'disk_slow') return;
     if (fields?.['event'] === 'hosting') report('hosting');
     else if (level === 'warn' || level === 'error') report('warning', message);
   },
