@@ -38,7 +38,7 @@ describe('log calls', () => {
       'packages/embedded/src/thread/blocked-warning.ts',
       'packages/embedded/src/thread/thread-backend.ts',
       'packages/kv/src/client/report-errors.ts',
-      'packages/kv/src/runs/cron-registration.ts',
+      'packages/kv/src/jobs/cron-registration.ts',
       'packages/member/src/autopilot/autopilot.ts',
       'packages/member/src/suggestions.ts',
       'packages/net/src/log/throttled-log.ts',

@@ -3,9 +3,9 @@
 // reads state-machine/history.ts. Retries, sessions, access control and administration come from @raft/service.
 
 // For clients.
-export { KvClient } from './client/client.js';
-export type { KvClientOptions, ListOptions } from './client/client.js';
-export type { ElectionOptions } from './client/election.js';
+export { KvClient } from './kv-client.js';
+export type { KvClientOptions, ListOptions } from './kv-client.js';
+export type { ElectionOptions } from './jobs/election.js';
 export type { StandardSchema } from './client/json-codec.js';
 export type {
   JsonChange,
@@ -22,7 +22,7 @@ export type { Lease } from './client/lease.js';
 export type { LockInfo, RevokeLeaseResult } from './client/lease-admin.js';
 export type { LeaseOptions } from './client/leases.js';
 export type { Job, LockHandle, LockOptions, TryLockResult } from './client/locks.js';
-export type { OnceOptions, OnceResult } from './client/once.js';
+export type { OnceOptions, OnceResult } from './jobs/once.js';
 export type { Comparison, KeyLifetime, Operation, Transaction } from './client/transactions.js';
 export type {
   ConditionalDeleteResult,

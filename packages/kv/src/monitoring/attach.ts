@@ -1,6 +1,6 @@
 import type { AttachContext } from '@raft/core';
 import { instrumentsOf } from '@raft/core/internal';
-import { cronPrefix } from '../runs/records.js';
+import { cronPrefix } from '../jobs/records.js';
 import type { KvMemory } from '../state-machine/memory.js';
 import type { KvStore } from '../state-machine/store.js';
 import { Durations } from './durations.js';

@@ -1,6 +1,6 @@
 import { fromBinary, toBytes } from '../bytes.js';
-import { cronPrefix, decodeCronRecord, decodeOnceRecord, failedSuffix, oncePrefix } from '../runs/records.js';
-import type { CronRecord, OnceRecord } from '../runs/records.js';
+import { cronPrefix, decodeCronRecord, decodeOnceRecord, failedSuffix, oncePrefix } from '../jobs/records.js';
+import type { CronRecord, OnceRecord } from '../jobs/records.js';
 import type { Stored } from '../state-machine/arena/record.js';
 import type { KvStore } from '../state-machine/store.js';
 

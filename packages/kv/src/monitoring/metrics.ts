@@ -1,6 +1,6 @@
 import type { MachineMetric } from '@raft/core/internal';
-import type { CronRecord } from '../runs/records.js';
-import { isFailing, isOverdue } from '../runs/state.js';
+import type { CronRecord } from '../jobs/records.js';
+import { isFailing, isOverdue } from '../jobs/state.js';
 import type { KvStore } from '../state-machine/store.js';
 import type { Durations } from './durations.js';
 import type { JobRecords } from './jobs.js';

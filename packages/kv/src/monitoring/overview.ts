@@ -1,7 +1,7 @@
 import { escapeControls } from '@raft/core/internal';
 import { fromBinary } from '../bytes.js';
-import { type CronRecord, cronPrefix, oncePrefix } from '../runs/records.js';
-import { isFailing, isOverdue } from '../runs/state.js';
+import { type CronRecord, cronPrefix, oncePrefix } from '../jobs/records.js';
+import { isFailing, isOverdue } from '../jobs/state.js';
 import type { KvMemory } from '../state-machine/memory.js';
 import type { KvStore } from '../state-machine/store.js';
 import type { JobRecords } from './jobs.js';

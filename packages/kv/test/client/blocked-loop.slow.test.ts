@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { JobContext } from '@raft/core';
 import { describe, expect, it } from 'vitest';
-import { startCron } from '../../src/runs/cron.js';
-import { decodeCronRecord } from '../../src/runs/records.js';
+import { startCron } from '../../src/jobs/cron.js';
+import { decodeCronRecord } from '../../src/jobs/records.js';
 import { watch } from '../support/outcome.js';
 import { manualJob } from '../../../../tests/support/jobs.js';
 import { type TestClient, virtualCluster, type VirtualCluster } from '../support/virtual-cluster.js';

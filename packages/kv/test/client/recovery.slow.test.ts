@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { startCron } from '../../src/runs/cron.js';
+import { startCron } from '../../src/jobs/cron.js';
 import { watch } from '../support/outcome.js';
 import { manualJob } from '../../../../tests/support/jobs.js';
 import { virtualCluster, type VirtualCluster } from '../support/virtual-cluster.js';

@@ -3,7 +3,7 @@ import { checkInteger, checkOptions, checkType } from '@raft/core/internal';
 import { type Dispatcher, type History, type PreparedRequest, protoRequest } from '@raft/service/internal';
 import { type Bytes, concat, toBinary, toBytes } from '../bytes.js';
 import { LeaseLostError } from '../errors.js';
-import { JobWatch } from '../runs/job-watch.js';
+import { JobWatch } from './job-watch.js';
 import {
   decodeOnceRecord,
   encodeRecord,
@@ -11,14 +11,14 @@ import {
   failedSuffix,
   oncePrefix,
   type OnceRecord,
-} from '../runs/records.js';
+} from './records.js';
 import type { TransactionResult } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';
-import { checkName } from './arguments.js';
-import { attemptMsFor, callWhileHeld, idempotentWrite, isFull, maxOutageMs } from './lease-requests.js';
-import type { HeldLease } from './lease.js';
-import { type Job, type LockOptions, lockOptionNames, type Locks } from './locks.js';
-import { abortedError } from './signals.js';
+import { checkName } from '../client/arguments.js';
+import { attemptMsFor, callWhileHeld, idempotentWrite, isFull, maxOutageMs } from '../client/lease-requests.js';
+import type { HeldLease } from '../client/lease.js';
+import { type Job, type LockOptions, lockOptionNames, type Locks } from '../client/locks.js';
+import { abortedError } from '../client/signals.js';
 
 export interface OnceOptions extends Omit<LockOptions, 'permits'> {
   /**

@@ -1,8 +1,8 @@
 import { InvalidArgumentError, type JobContext } from '@raft/core';
 import { checkInteger, checkOptional, checkOptions, checkType } from '@raft/core/internal';
 import { checkName } from '../client/arguments.js';
-import type { KvClient } from '../client/client.js';
-import { checkIfInterrupted } from '../client/once.js';
+import type { KvClient } from '../kv-client.js';
+import { checkIfInterrupted } from './once.js';
 import { clientParts } from '../client/parts.js';
 import { Registration } from './cron-registration.js';
 import { removeCronJob } from './cron-remove.js';

@@ -20,8 +20,8 @@ import {
   protoRequest,
   readLevelToProto,
 } from '@raft/service/internal';
-import { type Bytes, checkBytes } from '../bytes.js';
-import { type KvLimitOptions, resolveLimits } from '../limits.js';
+import { type Bytes, checkBytes } from './bytes.js';
+import { type KvLimitOptions, resolveLimits } from './limits.js';
 import type {
   CompareAndSetResult,
   DeleteResult,
@@ -33,19 +33,19 @@ import type {
   LeaseInfo,
   SetResult,
   TransactionResult,
-} from '../types.js';
-import { changesDelete, changesRead, changesReadOf, changesSet } from '../unsafe-options.js';
-import { compareAndSetRequest, type Expected } from '../wire/command.js';
-import { Arguments, checkItems, rejectUndefined } from './arguments.js';
-import { type ElectionOptions, whileLeader } from './election.js';
-import type { JsonOptions, JsonStore } from './json-types.js';
-import { PrefixedJson } from './json.js';
-import { DeleteCommand, GetRequest, SetCommand } from './key-request.js';
-import { KvDispatcher } from './kv-dispatcher.js';
-import { listLeases, listLocks, type LockInfo, revokeLease, type RevokeLeaseResult } from './lease-admin.js';
-import { resolveOwner } from './lease-owner.js';
-import type { Lease } from './lease.js';
-import { type LeaseOptions, Leases } from './leases.js';
+} from './types.js';
+import { changesDelete, changesRead, changesReadOf, changesSet } from './unsafe-options.js';
+import { compareAndSetRequest, type Expected } from './wire/command.js';
+import { Arguments, checkItems, rejectUndefined } from './client/arguments.js';
+import { type ElectionOptions, whileLeader } from './jobs/election.js';
+import type { JsonOptions, JsonStore } from './client/json-types.js';
+import { PrefixedJson } from './client/json.js';
+import { DeleteCommand, GetRequest, SetCommand } from './client/key-request.js';
+import { KvDispatcher } from './client/kv-dispatcher.js';
+import { listLeases, listLocks, type LockInfo, revokeLease, type RevokeLeaseResult } from './client/lease-admin.js';
+import { resolveOwner } from './client/lease-owner.js';
+import type { Lease } from './client/lease.js';
+import { type LeaseOptions, Leases } from './client/leases.js';
 import {
   type Job,
   type LockHandle,
@@ -53,16 +53,16 @@ import {
   Locks,
   semaphoreOptionNames,
   type TryLockResult,
-} from './locks.js';
-import { type KvMirror, Mirror, type MirrorOptions, type Prepare } from './mirror.js';
-import { once, type OnceOptions, type OnceResult } from './once.js';
-import { clientParts } from './parts.js';
-import { Shutdown } from './shutdown.js';
-import { stoppable, type UnlessStopped } from './stoppable.js';
-import { detachedValue, type Transaction, Transactions } from './transactions.js';
-import { Updates } from './updates.js';
-import { WatchCursor } from './watch-cursor.js';
-import { type KvWatch, Watch, type WatchOptions, type WatchSelection } from './watch.js';
+} from './client/locks.js';
+import { type KvMirror, Mirror, type MirrorOptions, type Prepare } from './client/mirror.js';
+import { once, type OnceOptions, type OnceResult } from './jobs/once.js';
+import { clientParts } from './client/parts.js';
+import { Shutdown } from './client/shutdown.js';
+import { stoppable, type UnlessStopped } from './client/stoppable.js';
+import { detachedValue, type Transaction, Transactions } from './client/transactions.js';
+import { Updates } from './client/updates.js';
+import { WatchCursor } from './client/watch-cursor.js';
+import { type KvWatch, Watch, type WatchOptions, type WatchSelection } from './client/watch.js';
 import {
   type AnySetOptions,
   type ConditionalDeleteResult,
@@ -79,7 +79,7 @@ import {
   type SetCondition,
   setInTransaction,
   type SetOptions,
-} from './writes.js';
+} from './client/writes.js';
 
 export interface KvClientOptions extends ClientOptions, KvLimitOptions {
   /** Labels this client's leases and locks for operators, in at most 128 bytes. Default: `host:pid`, none in a browser. */

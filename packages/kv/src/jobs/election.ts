@@ -4,10 +4,10 @@ import type { Dispatcher } from '@raft/service/internal';
 import type { Bytes } from '../bytes.js';
 import { LeaseLostError } from '../errors.js';
 import type { KeyValueResponse } from '../wire/response.js';
-import type { LockRequest } from './lock-queue.js';
-import type { Job, Locks } from './locks.js';
-import { errorReporter } from './report-errors.js';
-import { LinkedController, whenAborted } from './signals.js';
+import type { LockRequest } from '../client/lock-queue.js';
+import type { Job, Locks } from '../client/locks.js';
+import { errorReporter } from '../client/report-errors.js';
+import { LinkedController, whenAborted } from '../client/signals.js';
 
 export interface ElectionOptions {
   /** Milliseconds after which a leader that has died is replaced. At least 100. Default 10,000. */

@@ -1,6 +1,6 @@
 import { OverloadedError } from '@raft/core';
 import type { Bytes } from '../bytes.js';
-import type { KvClient } from '../client/client.js';
+import type { KvClient } from '../kv-client.js';
 import { decodeCronRecord, encodeRecord, removedTtlMs } from './records.js';
 
 /** A job writes its record twice per run, so only a job that runs without pause can cause this many conflicts. */
