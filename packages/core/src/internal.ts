@@ -28,6 +28,8 @@ export { callOptionNames, checkCallOptions, checkOptions, isArrayCallback, noOpt
 export type { IsUnsafe } from './check-options.js';
 export { checkChange, checkMembershipOptions } from './node/membership/validate-change.js';
 export { leaderRuns } from './node/jobs/leader-jobs.js';
+export { bindContext, captureContext } from './async-context.js';
+export type { InContext } from './async-context.js';
 export { membershipControlOf } from './node/membership/control.js';
 export type { MembershipControl, MembershipManager } from './node/membership/control.js';
 export { checkLevelFields } from './node/options/read-level.js';
