@@ -48,8 +48,8 @@ importers:
         specifier: 4.1.12
         version: 4.1.12(vitest@4.1.12)
       croner:
-        specifier: 11.0.0
-        version: 11.0.0
+        specifier: 11.2.0
+        version: 11.2.0
       etcd3:
         specifier: 1.1.2
         version: 1.1.2
@@ -281,8 +281,8 @@ importers:
         version: link:../transport-tcp
     devDependencies:
       croner:
-        specifier: 11.0.0
-        version: 11.0.0
+        specifier: 11.2.0
+        version: 11.2.0
 
   packages/etcd:
     dependencies:
@@ -1739,8 +1739,8 @@ packages:
   convert-source-map@2.0.0:
     resolution: {integrity: sha512-Kvp459HrV2FEJ1CAsi1Ku+MY3kasH19TFykTz2xWmMeq6bk2NU3XXvfJ+Q61m0xktWwt+1HSYf3JZsTms3aRJg==}
 
-  croner@11.0.0:
-    resolution: {integrity: sha512-T17ADjdttrVToyzLpLq9Xb9xzcMwpQ/M3Qs9szhh0MVNTbv6NWQ9OFYa2qlzPYXFMn+uoDlnW1IpIv6cAvFtyA==}
+  croner@11.2.0:
+    resolution: {integrity: sha512-+Aq6/3KuXdJLKVS7sjykUMyqgfIOogCJwcaqhB/6QU/toTrOnEWNhr5EPblhms5Wx+rlOr63N9m7al6lQR0NrQ==}
     engines: {node: '>=18.0'}
 
   cross-spawn@7.0.6:
@@ -3815,7 +3815,7 @@ snapshots:
 
   convert-source-map@2.0.0: {}
 
-  croner@11.0.0: {}
+  croner@11.2.0: {}
 
   cross-spawn@7.0.6:
     dependencies:
