@@ -1,3 +1,4 @@
+import { bindContext } from './async-context.js';
 import { withErrorJson } from './error-json.js';
 import type { Logger } from './logger.js';
 
@@ -23,8 +24,18 @@ export function requireSync<Result>(result: Result, name: string): Result {
   throw new TypeError(`${name} returned a promise, but must be synchronous`);
 }
 
-/** Wraps an application's callback so that whatever it throws or rejects with goes to `onError`, which must not throw. */
+/**
+ * Wraps an application's callback so that whatever it throws or rejects with goes to `onError`, which must not throw.
+ * The callback runs in the async context of this call, so guard it when it is registered.
+ */
 export function guard<Args extends unknown[]>(
+  callback: (...args: Args) => unknown,
+  onError: (error: unknown) => void,
+): (...args: Args) => void {
+  return bindContext(catching(callback, onError));
+}
+
+function catching<Args extends unknown[]>(
   callback: (...args: Args) => unknown,
   onError: (error: unknown) => void,
 ): (...args: Args) => void {
@@ -52,20 +63,21 @@ const guardedLoggers = new WeakSet<Logger>([noLogger]);
 /**
  * Returns a logger that never throws or rejects. If `logger` fails, the console gets its first failure and every error
  * message that it loses. Without `logger`, only failed callbacks are printed. Guarding a logger twice has no effect.
- * While `logger` runs, `fields.error` converts to JSON with its message, stack and cause.
+ * While `logger` runs, `fields.error` converts to JSON with its message, stack and cause. It runs in the async
+ * context in which it was first guarded.
  */
 export function guardLogger(logger: Logger | undefined): Logger {
   if (!logger) return noLogger;
   if (guardedLoggers.has(logger)) return logger;
   let hasFailed = false;
-  const guarded: Logger = (...args) => {
+  const guarded: Logger = bindContext((...args) => {
     const [level, message, fields] = args;
-    const log = guard(logger, (error) => {
+    const log = catching(logger, (error) => {
       if (!hasFailed || level === 'error') printError(`the logger threw an error while logging "${message}"`, error);
       hasFailed = true;
     });
     withErrorJson(fields?.['error'], () => log(...args));
-  };
+  });
   guardedLoggers.add(guarded);
   return guarded;
 }

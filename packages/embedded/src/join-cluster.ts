@@ -1,6 +1,7 @@
 import { InvalidArgumentError, NodeStoppedError } from '@raft/core';
 import type { CallOptions, CommandVersions, JobContext, Logger, RaftError, Timer } from '@raft/core';
 import {
+  bindContext,
   callOptionNames,
   checkCallOptions,
   checkOptional,
@@ -125,10 +126,11 @@ export async function joinCluster(given: JoinOptions): Promise<SharedCluster> {
   clientParts.get(kv)!.leases.delegate = thread?.renewLease;
   const own = appClient?.(id, connector, token, logger);
   let hasStopped = false;
+  const reportFatal = bindContext((error: RaftError) => callOnFatal(error, onFatal, logger));
   backend.onFatal((error) => {
     hasStopped = true;
     // Call the handler after this listener, but before the application sees the client's calls fail.
-    realTime.queueMicrotask(() => reportFatal(error, onFatal, logger));
+    realTime.queueMicrotask(() => reportFatal(error));
     kv.close();
     own?.client.close();
   });
@@ -209,7 +211,7 @@ function rethrow(error: unknown): never {
 }
 
 /** A handler that rethrows the fatal error means to end the process, as the default does. Its other errors are logged. */
-function reportFatal(error: RaftError, onFatal: (error: RaftError) => unknown, logger: Logger): void {
+function callOnFatal(error: RaftError, onFatal: (error: RaftError) => unknown, logger: Logger): void {
   guard(onFatal, (thrown) => {
     if (thrown === error || (thrown instanceof Error && thrown.cause === error))
       realTime.nextTick(() => rethrow(thrown));

@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { InvalidArgumentError } from '@raft/core';
 import type { Logger } from '@raft/core';
 import {
+  bindContext,
   checkInteger,
   checkOptional,
   checkOptions,
@@ -77,14 +78,14 @@ function sourceOf(target: object): { readonly source: RouteSource; readonly logg
 
 /** A failed lookup fails its request with status 500, which only the client would see. */
 function logFailures(tokens: Tokens, logger: Logger): Tokens {
-  return (token) => {
+  return bindContext((token) => {
     try {
       return requireSync(tokens(token), 'tokens');
     } catch (error) {
       logFailure(logger, 'tokens')(error);
       throw error;
     }
-  };
+  });
 }
 
 const optionNames: readonly (keyof MonitorOptions)[] = ['tokens', 'hosts', 'showNames', 'version', 'maxViewers', 'tls'];

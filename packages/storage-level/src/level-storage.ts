@@ -14,7 +14,7 @@ import type {
   Storage,
   StorageIdentity,
 } from '@raft/core';
-import { guard, guardLogger, logFailure } from '@raft/core/internal';
+import { bindContext, guard, guardLogger, logFailure } from '@raft/core/internal';
 import { checkIdentity } from '@raft/storage-common/internal';
 import type { Database, DatabaseOptions } from './database.js';
 import { defaultReserveBytes } from './disk/space.js';
@@ -76,7 +76,12 @@ class SharedDatabase {
     }
     // The application may change its working directory before the database is opened, or opened again.
     this.directory = resolve(directory);
-    this.#options = { directory: this.directory, reserveBytes, logger: guardLogger(logger), freeBytes };
+    this.#options = {
+      directory: this.directory,
+      reserveBytes,
+      logger: guardLogger(logger),
+      freeBytes: freeBytes && bindContext(freeBytes),
+    };
   }
 
   open(identity: StorageIdentity, only: boolean, onFailure: OnFailure): Promise<Database> {

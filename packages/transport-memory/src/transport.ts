@@ -18,7 +18,7 @@ const onCallFailed = logFailure(guardLogger(undefined), 'onCall');
 
 export function createTransport(hub: Hub, options: MemoryTransportOptions): Transport {
   const { nodeId, address } = options;
-  let { onCall } = options;
+  let onCall = options.onCall && guard(options.onCall, onCallFailed);
   const receivers = new Map<GroupId, Receiver>();
   const links = new Map<NodeId, Map<GroupId, Link>>();
   const calls = new Set<() => void>();
@@ -37,7 +37,7 @@ export function createTransport(hub: Hub, options: MemoryTransportOptions): Tran
     call(call, lost) {
       if (onCall === undefined) return call.fail(`node ${nodeId} does not serve clients`);
       calls.add(lost);
-      guard(onCall, onCallFailed)(call);
+      onCall(call);
     },
     release: (lost) => void calls.delete(lost),
   };
@@ -80,7 +80,7 @@ export function createTransport(hub: Hub, options: MemoryTransportOptions): Tran
     },
     connector: () => createConnector(hub, { id: nodeId }, nodeId),
     serve(handler) {
-      onCall = handler;
+      onCall = guard(handler, onCallFailed);
     },
     attach(group, receiver) {
       if (receivers.has(group)) throw new InvalidArgumentError(`group ${group} is already attached: detach it first`);

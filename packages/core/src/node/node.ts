@@ -1,3 +1,4 @@
+import { bindContext } from '../async-context.js';
 import { guard, isThenable, onRejection } from '../callbacks.js';
 import { checkList, checkOptional, checkType } from '../check-arguments.js';
 import { checkCallOptions, isArrayCallback, noOptions } from '../check-options.js';
@@ -129,8 +130,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#lease = new MachineLease(options.stateMachine, this.id, this.#options.groupId);
     this.#lease.onFailure = (what, error) => this.#fail(what, error);
     this.#machine = this.#lease as StateMachine<Command, Result, Query, Answer>;
-    this.#recovered = (index) => options.stateMachine.recovered?.(index);
-    this.#attach = () => options.stateMachine.attach?.({ node: this, clock, logger });
+    this.#recovered = (index) => this.#lease.recovered?.(index);
+    this.#attach = bindContext(() => options.stateMachine.attach?.({ node: this, clock, logger }));
     this.#events = new EventEmitter(logger);
     this.#incidents = new Incidents(this.id, logger, this.#events, () => this.#driver?.control.manager !== undefined);
     this.#calls = new PendingCalls(clock);
@@ -229,7 +230,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
 
   #attachMachine(): void {
     const keep = (detach: unknown): void => {
-      if (typeof detach === 'function') this.#detach = detach as () => unknown;
+      if (typeof detach === 'function') this.#detach = () => this.#lease.inContext(detach as () => unknown);
       if (this.#state === 'stopped') this.#detachMachine();
     };
     const result = this.#attach();
@@ -410,7 +411,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     const subscription = new Subscription<Answer>({
       clock,
       logger,
-      listener,
+      listener: bindContext(listener),
       barrier: (signal) => this.barrier({ signal }),
       query: () => this.#driver!.query(query),
     });

@@ -2,7 +2,7 @@ import dns from 'node:dns';
 import type { Worker } from 'node:worker_threads';
 import { InvalidArgumentError, NodeStoppedError } from '@raft/core';
 import type { JobContext, NodeId, RaftError } from '@raft/core';
-import { packageVersion, realTime } from '@raft/core/internal';
+import { bindContext, packageVersion, realTime } from '@raft/core/internal';
 import type { LeaseLostError } from '@raft/kv';
 import type { RenewalDelegate } from '@raft/kv/internal';
 import { customServers } from '@raft/net/internal';
@@ -216,7 +216,7 @@ class ThreadBackend implements Backend {
         logger(level, message, fields && Object.fromEntries(entries));
       },
       fatal: (error) => this.#fail(fromPortable(error) as RaftError),
-      discover: async (_, signal) => (typeof discover === 'function' ? discover({ signal: signal! }) : []),
+      discover: bindContext(async (_, signal) => (typeof discover === 'function' ? discover({ signal: signal! }) : [])),
       lateResponse: ({ id, response }) => this.connector.lateResponse(id, response),
       leaseLost: ({ key, reason }) => this.#onLeaseLost.get(key)?.(fromPortable(reason) as LeaseLostError),
       runJob: (run) => this.#jobs.run(run),

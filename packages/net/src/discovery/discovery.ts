@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { onAbort, TransportError } from '@raft/core';
 import type { Address } from '@raft/core';
-import { realTime } from '@raft/core/internal';
+import { bindContext, realTime } from '@raft/core/internal';
 import { formatAddress, parseAddress } from '../link/address.js';
 import type { HostPort } from '../link/address.js';
 import { findRecords } from './records.js';
@@ -35,11 +35,11 @@ export function createDiscovery(source: Discover, options: DiscoveryOptions = {}
     return used.map(({ address }) => formatAddress({ host: address, port }));
   };
 
-  const list = async (signal: AbortSignal): Promise<readonly HostPort[]> => {
+  const list = bindContext(async (signal: AbortSignal): Promise<readonly HostPort[]> => {
     if (typeof source !== 'function') return fixed;
     const result = await untilAborted(Promise.resolve(source({ signal })), signal, 'the discover function failed');
     return parseEntries('result of discover', result);
-  };
+  });
 
   return async () => {
     const entries = await limited(options, list);

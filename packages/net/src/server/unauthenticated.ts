@@ -1,5 +1,5 @@
 import type { Logger } from '@raft/core';
-import { logFailure, requireSync } from '@raft/core/internal';
+import { bindContext, logFailure, requireSync } from '@raft/core/internal';
 
 export interface TokenOptions {
   /**
@@ -22,12 +22,12 @@ export function isStranger({ isValidToken }: TokenOptions, token: string | undef
 
 /** A check that fails leaves the client unauthenticated. */
 export function guardTokenCheck(isValidToken: (token: string) => boolean, logger: Logger): (token: string) => boolean {
-  return (token) => {
+  return bindContext((token) => {
     try {
       return requireSync(isValidToken(token), 'isValidToken');
     } catch (error) {
       logFailure(logger, 'isValidToken')(error);
       return false;
     }
-  };
+  });
 }

@@ -1,5 +1,5 @@
 import { type Caller, RaftError } from '@raft/core';
-import { requireSync } from '@raft/core/internal';
+import { bindContext, requireSync } from '@raft/core/internal';
 
 /** A client's access level. Each role includes the permissions of the roles listed before it. */
 export type ClientRole = 'read' | 'write' | 'admin';
@@ -35,7 +35,7 @@ export class Access {
 
   /** If `tokens` is undefined, all requests are allowed. */
   constructor(tokens: Tokens | undefined) {
-    this.#tokens = tokens;
+    this.#tokens = tokens && bindContext(tokens);
   }
 
   /** Throws {@link RaftError} `RAFT_UNAUTHENTICATED` or `RAFT_PERMISSION_DENIED`. */

@@ -9,7 +9,7 @@ import {
   systemClock,
   UnknownOutcomeError,
 } from '@raft/core';
-import { checkTimeout, checkType, guardLogger, instrumentsOf, requireSync } from '@raft/core/internal';
+import { captureContext, checkTimeout, checkType, guardLogger, instrumentsOf, requireSync } from '@raft/core/internal';
 import type { ServerStatus } from '../status.js';
 import { Access } from './access.js';
 import { HistoryGuard } from './history-guard.js';
@@ -39,6 +39,7 @@ export interface Application {
 
 /** The state and the rules that all routes of one service share. */
 export class ServiceContext {
+  readonly #inContext = captureContext();
   readonly node: ClusterNode;
   readonly options: ServiceOptions;
   readonly logger: Logger;
@@ -203,12 +204,16 @@ export class ServiceContext {
       memoryLimitBytes: this.#application.memoryLimitBytes?.(),
       hasApp: this.#application.hasApp,
       writeMs: rest.writeMs ?? 0,
-      writeP99Ms: requireSync(this.options.writeP99Ms?.(), 'writeP99Ms') ?? instruments?.writeP99Ms() ?? 0,
+      writeP99Ms: this.#callOption('writeP99Ms', () => this.options.writeP99Ms?.()) ?? instruments?.writeP99Ms() ?? 0,
       votedFor: rest.votedFor,
       terms: rest.terms,
       autopilot: rest.autopilot,
-      etcdUrl: requireSync(this.options.etcdUrl?.(), 'etcdUrl'),
-      sent: requireSync(this.options.sent?.(), 'sent') ?? instruments?.sent(),
+      etcdUrl: this.#callOption('etcdUrl', () => this.options.etcdUrl?.()),
+      sent: this.#callOption('sent', () => this.options.sent?.()) ?? instruments?.sent(),
     };
+  }
+
+  #callOption<Result>(name: string, call: () => Result): Result {
+    return requireSync(this.#inContext(call), name);
   }
 }

@@ -1,6 +1,7 @@
 import { status as Status } from '@grpc/grpc-js';
 import type { Server, ServerUnaryCall, ServerWritableStream, sendUnaryData } from '@grpc/grpc-js';
 import type { Clock, Timer } from '@raft/core';
+import { bindContext } from '@raft/core/internal';
 import type { ThrottledLog } from '@raft/net/internal';
 import { asBuffer } from '../bytes.js';
 import { message, smallField, stringOf } from './fields.js';
@@ -45,7 +46,7 @@ export class Health {
   #isClosed = false;
 
   constructor(options: HealthOptions) {
-    this.#options = options;
+    this.#options = { ...options, isReady: options.isReady && bindContext(options.isReady) };
     if (options.isReady !== undefined) this.set(readinessName, false);
   }
 

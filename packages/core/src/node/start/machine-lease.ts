@@ -1,3 +1,5 @@
+import { captureContext } from '../../async-context.js';
+import type { InContext } from '../../async-context.js';
 import { isThenable, onRejection } from '../../callbacks.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { Applied, Codec, StateMachine } from '../../state-machine.js';
@@ -37,6 +39,8 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
   readonly #usage: Usage;
   /** The command version that the current state was told about. */
   #version = 0;
+  /** The state machine runs in the async context in which its node was created, whoever causes the call. */
+  readonly inContext: InContext = captureContext();
   /** Receives failures that no caller waits for. */
   onFailure: (what: string, error: unknown) => void = () => {};
 
@@ -76,20 +80,20 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
   }
 
   get appliedIndex(): (() => LogIndex | Promise<LogIndex>) | undefined {
-    return this.#machine.appliedIndex?.bind(this.#machine);
+    return this.#bind(this.#machine.appliedIndex?.bind(this.#machine));
   }
 
   get recovered(): StateMachine['recovered'] {
-    return this.#machine.recovered?.bind(this.#machine);
+    return this.#bind(this.#machine.recovered?.bind(this.#machine));
   }
 
   get digest(): StateMachine['digest'] {
-    return this.#machine.digest?.bind(this.#machine);
+    return this.#bind(this.#machine.digest?.bind(this.#machine));
   }
 
   apply(entries: readonly Applied<Command>[]): readonly Result[] | Promise<readonly Result[]> {
     this.#usage.isChanged = true;
-    return this.#track(this.#machine.apply(entries));
+    return this.#track(this.inContext(() => this.#machine.apply(entries)));
   }
 
   /** Takes the version of any applied configuration, and passes it on only if it is higher than the last one. */
@@ -99,8 +103,9 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
       if (version <= this.#version) return;
       this.#version = version;
       this.#usage.isChanged = true;
-      onRejection(this.#machine.upgraded?.(version), (error) =>
-        this.onFailure('upgrading the state machine failed', error),
+      onRejection(
+        this.inContext(() => this.#machine.upgraded?.(version)),
+        (error) => this.onFailure('upgrading the state machine failed', error),
       );
     };
   }
@@ -108,17 +113,26 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
   restore(chunks: AsyncIterable<Uint8Array>, index?: LogIndex): Promise<void> {
     this.#version = 0;
     this.#usage.isChanged = true;
-    return this.#track(this.#machine.restore(chunks, index));
+    return this.#track(this.inContext(() => this.#machine.restore(chunks, index)));
   }
 
   query(query: Query): Answer | Promise<Answer> {
-    return query === NO_QUERY ? (undefined as Answer) : withNativePromise(this.#machine.query(query));
+    return query === NO_QUERY
+      ? (undefined as Answer)
+      : withNativePromise(this.inContext(() => this.#machine.query(query)));
   }
 
   snapshot(): AsyncIterable<Uint8Array> {
     if (typeof this.#machine.restore !== 'function')
       throw new InvalidArgumentError('cannot take a snapshot: the state machine has no restore method');
-    return this.#machine.snapshot();
+    return iterateIn(
+      this.inContext,
+      this.inContext(() => this.#machine.snapshot()),
+    );
+  }
+
+  #bind<Args extends unknown[], T>(method: ((...args: Args) => T) | undefined): ((...args: Args) => T) | undefined {
+    return method && ((...args) => this.inContext(() => method(...args)));
   }
 
   #track<T>(returned: T): T {
@@ -135,6 +149,21 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
       `cannot start node ${this.#holder.id}: its stateMachine ${reason}; create a new state machine for each node and each start`,
     );
   }
+}
+
+/** After each `yield`, a generator resumes in the async context of whoever calls `next`. */
+function iterateIn<T>(inContext: InContext, iterable: AsyncIterable<T>): AsyncIterable<T> {
+  // The caller reports a value of the wrong type.
+  if (typeof iterable?.[Symbol.asyncIterator] !== 'function') return iterable;
+  return {
+    [Symbol.asyncIterator]() {
+      const iterator = inContext(() => iterable[Symbol.asyncIterator]());
+      return {
+        next: () => inContext(() => iterator.next()),
+        return: () => inContext(() => iterator.return?.()) ?? Promise.resolve({ done: true, value: undefined }),
+      };
+    },
+  };
 }
 
 /** Converts a promise from a library or another realm, as under Jest, because callers test for `instanceof Promise`. */

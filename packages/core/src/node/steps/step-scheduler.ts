@@ -1,3 +1,4 @@
+import { bindContext } from '../../async-context.js';
 import type { Clock, Timer } from '../../clock.js';
 import type { Message } from '../../messages.js';
 
@@ -23,7 +24,8 @@ export class StepScheduler {
 
   constructor(clock: Clock, run: () => void) {
     this.#clock = clock;
-    this.#run = run;
+    // A step serves many callers, so the storage, transport and codecs must not see the context of the first one.
+    this.#run = bindContext(run);
   }
 
   get isScheduled(): boolean {
