@@ -25,11 +25,12 @@ const files = {
   'package.json': JSON.stringify({ imports: { '#stage': { 'my stage': './staging.mjs', default: './live.mjs' } } }),
   'staging.mjs': `export default 'staging';`,
   'live.mjs': `export default 'live';`,
-  'stage.mjs': machine('return stage;', `import stage from '#stage';`),
+  'stage.mjs': machine('return upper(stage);', `import stage from '#stage';`),
   'posting.mjs': machine(
     `for (const message of [null, { 'watch:import': [] }, { type: 'call' }]) parentPort.postMessage(message);`,
     `import { parentPort } from 'node:worker_threads';`,
   ),
+  'polyfill.cjs': 'globalThis.upper = (text) => text.toUpperCase();',
   'agent.cjs': `require('node:fs').writeSync(1, 'preloaded\\n');`,
   // Without the loader, Node.js takes this file for CommonJS, and prints a warning before the import fails.
   'compiled.cjs': machine(`return 'compiled';`),
@@ -71,9 +72,13 @@ describe('thread: true with development tools', () => {
     expect(await run([...flags, 'app.mjs'])).toEqual(['preloaded', 'closed']);
   });
 
-  it('skips the preloads of NODE_OPTIONS, but resolves modules with its conditions', async () => {
-    const env = { MACHINE: 'stage.mjs', NODE_OPTIONS: '--require=./agent.cjs -C "my stage"' };
-    expect(await run(['app.mjs'], env)).toEqual(['preloaded', 'staging']);
+  it('runs a preloaded module of NODE_OPTIONS once', async () => {
+    expect(await run(['app.mjs'], { NODE_OPTIONS: '--require="./agent.cjs"' })).toEqual(['preloaded', 'closed']);
+  });
+
+  it('gives a state machine the polyfills and conditions of the application', async () => {
+    const env = { MACHINE: 'stage.mjs', NODE_OPTIONS: '--require=./polyfill.cjs -C "my stage"' };
+    expect(await run(['app.mjs'], env)).toEqual(['STAGING']);
   });
 
   it.each([

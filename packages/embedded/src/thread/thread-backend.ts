@@ -51,22 +51,25 @@ export async function joinInThread(
 }
 
 /**
- * Preloaded modules open ports and start agents, so they should run only once. But one of them may be the loader that the
- * state machine or this library needs, and only trying can tell.
+ * A state machine may depend on any preloaded module, such as a loader or a polyfill, and would diverge from the other
+ * replicas without it. Otherwise they are skipped, because they open ports and start agents.
  */
 async function loadBackend(
   options: JoinOptions,
   resolved: ResolvedOptions,
   stateMachineUrl: string | undefined,
 ): Promise<ThreadBackend> {
+  const preloading = (): ThreadBackend => new ThreadBackend(startWorkerWithPreloads(), options, resolved);
   const skipping = withoutPreloads();
+  if (skipping !== undefined && stateMachineUrl !== undefined) return preloading().load(stateMachineUrl);
   const backend = new ThreadBackend(startWorker(skipping), options, resolved);
   try {
     return await backend.load(stateMachineUrl);
   } catch (error) {
     if (skipping === undefined) throw error;
+    // This library may need a loader too, as it does with Yarn's Plug'n'Play.
     resolved.logger('debug', "restarting the member's thread with the preloaded modules", { error });
-    return new ThreadBackend(startWorkerWithPreloads(), options, resolved).load(stateMachineUrl);
+    return preloading().load(stateMachineUrl);
   }
 }
 

@@ -50,7 +50,7 @@ export class MemberWorker implements WorkerMethods {
   async load(stateMachineUrl: string | undefined): Promise<void> {
     if (stateMachineUrl === undefined) return;
     registerTsx();
-    // The application's thread has printed the module's warnings. Others would only be about a loader that we skipped.
+    // The application's thread has already printed the module's warnings.
     const listeners = process.listeners('warning');
     process.removeAllListeners('warning');
     this.#stateMachine = await loadStateMachine(stateMachineUrl);
