@@ -1,6 +1,6 @@
 // Runs the cron engine with real patterns on real nodes, in virtual time.
 import { type CronContext, type CronOptions, decodeCronRecord, startCron } from '../../kv/src/internal.js';
-import { virtualClock } from '../../kv/test/support/clock.js';
+import { virtualClock } from '../../../tests/support/virtual-clock.js';
 import { type VirtualCluster, virtualCluster } from '../../kv/test/support/virtual-cluster.js';
 import { parseSchedule } from '../src/schedule.js';
 import { aborted } from '../../../tests/support/jobs.js';

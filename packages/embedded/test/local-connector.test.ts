@@ -3,7 +3,7 @@ import { LocalChannel } from '@raft/service/internal';
 import { channelSuite } from '@raft/testkit';
 import { testSuite } from '@raft/testkit/vitest';
 import { expect, it, vi } from 'vitest';
-import { virtualClock } from '../../kv/test/support/clock.js';
+import { virtualClock } from '../../../tests/support/virtual-clock.js';
 import { watch } from '../../kv/test/support/outcome.js';
 import { localAddress, localConnector } from '../src/local-connector.js';
 

@@ -3,7 +3,7 @@ import { KvClient, kvService, KvStateMachine } from '@raft/kv';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { virtualClock } from '../../kv/test/support/clock.js';
+import { virtualClock } from '../../../tests/support/virtual-clock.js';
 import { watch } from '../../kv/test/support/outcome.js';
 import { localAddress, localConnector } from '../src/local-connector.js';
 

@@ -6,7 +6,7 @@ import { increasing, take, untilLogged } from './support.js';
 
 const block = (ms: number) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 
-describe.each(modes)('$name', ({ start, isClient = false }) => {
+describe.each(modes)('$name', ({ start, shared = false, isClient = false }) => {
   let a: Instance, b: Instance, c: Instance, lead: TestCluster['lead'];
   beforeAll(async () => ({ a, b, c, lead } = await start()).close);
 
@@ -36,6 +36,7 @@ describe.each(modes)('$name', ({ start, isClient = false }) => {
       };
       for (const { member } of [a, b]) onTestFinished(member.whileLeader(job));
       // With `shared`, the job moves the node of `a` to its worker.
+      if (shared) await untilLogged(a, 'hosting');
       await lead(a);
       await vi.waitFor(() => expect(runs.at(-1)?.isHeld()).toBe(true));
       for (const leader of [a, b]) {

@@ -1,1 +1,0 @@
-export { virtualClock } from '../../../../tests/support/virtual-clock.js';
