@@ -27,6 +27,8 @@ export {
 export { callOptionNames, checkCallOptions, checkOptions, isArrayCallback, noOptions } from './check-options.js';
 export type { IsUnsafe } from './check-options.js';
 export { checkChange, checkMembershipOptions } from './node/membership/validate-change.js';
+export { Attempt } from './node/jobs/attempt.js';
+export { Restarts, retryDelayMs } from './node/jobs/retry.js';
 export { leaderRuns } from './node/jobs/leader-jobs.js';
 export { bindContext, captureContext } from './async-context.js';
 export type { InContext } from './async-context.js';

@@ -61,11 +61,11 @@ describe('removing a cron job', () => {
     expect([times(), await listed()]).toEqual([[1, 2, 6, 7], 1]);
   });
 
-  it('can be awaited by the job itself', async () => {
-    const { cluster, instance, advance, times, record } = await scene();
-    const job = (): Promise<void> => handle.remove();
-    const handle = instance('a', everySecond, { job });
-    await advance(1000);
+  it('can be awaited by the job itself, which can then outlast the grace period', async () => {
+    const { cluster, instance, advance, times, record, sleep } = await scene();
+    const job = (): Promise<void> => handle.remove().then(() => sleep(2000));
+    const handle = instance('a', everySecond, { job: ({ signal }) => job().then(() => signal.throwIfAborted()) });
+    await advance(3000);
     expect(await record()).toMatchObject({ removed: true, running: [], totals: { completed: 1 } });
     await advance(2000);
     expect([times(), await cluster.leases()]).toEqual([[1], []]);
@@ -102,7 +102,7 @@ describe('a skipped cron run', () => {
     const { instance, advance, times, sleep } = await scene();
     const { connection } = instance('a', everySecond, { job: () => sleep(2200) });
     await advance(3000);
-    expect([times(), connection.warnings]).toEqual([[1, 3], [expect.stringMatching(/from \S+:02.000Z until/)]]);
+    expect([times(), connection.warnings[1]]).toEqual([[1, 3], expect.stringMatching(/from \S+:02.000Z until/)]);
   });
 
   it('is logged if a run of another pattern overtook it', async () => {

@@ -11,7 +11,7 @@ export type { CronRecord, OnceRecord } from './jobs/records.js';
 export { resolveOwner } from './client/lease-owner.js';
 export { clientParts } from './client/parts.js';
 export type { DelegatedGrant, RenewalDelegate } from './client/delegation.js';
-export { removeCronJob } from './jobs/cron-remove.js';
+export { removeCronJob, requestCronRun } from './jobs/cron-admin.js';
 export { startCron } from './jobs/cron.js';
 export type { CronContext, CronJob, CronOptions } from './jobs/cron.js';
 export type { Schedule } from './jobs/plan.js';

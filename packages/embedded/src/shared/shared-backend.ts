@@ -7,7 +7,7 @@ import {
   TimeoutError,
 } from '@raft/core';
 import type { Channel, Connector, JobContext, Logger, NodeId } from '@raft/core';
-import { checkType, realTime } from '@raft/core/internal';
+import { captureContext, checkType, type InContext, realTime } from '@raft/core/internal';
 import { instanceOf } from '../app/instance.js';
 import type { Backend } from '../backend.js';
 import { forwardingConnector } from '../local-connector.js';
@@ -35,6 +35,7 @@ const noChannel: Channel = {
 
 interface Job {
   readonly task: (context: JobContext) => unknown;
+  readonly inContext: InContext;
   isStopped: boolean;
   /** Set while the job is registered with a node in this process. */
   stop: (() => Promise<void>) | undefined;
@@ -112,7 +113,7 @@ class SharedBackend implements Backend {
     if (extra.some((argument) => argument !== undefined))
       throw new InvalidArgumentError('cannot run whileLeader: it takes no options; call the returned function to stop');
     if (this.#failure !== undefined) throw this.#stoppedError();
-    const job: Job = { task, isStopped: false, stop: undefined };
+    const job: Job = { task, inContext: captureContext(), isStopped: false, stop: undefined };
     this.#jobs.add(job);
     this.#register(job);
     void this.#update({ hasJobs: true });
@@ -203,7 +204,8 @@ class SharedBackend implements Backend {
   }
 
   #register(job: Job): void {
-    if (this.#role instanceof Host && !job.isStopped) job.stop = this.#role.whileLeader(job.task);
+    const role = this.#role;
+    if (role instanceof Host && !job.isStopped) job.stop = job.inContext(() => role.whileLeader(job.task));
   }
 
   #connect(): Channel {

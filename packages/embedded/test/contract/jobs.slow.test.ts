@@ -1,4 +1,4 @@
-import type { CronContext, JobContext } from '@raft/embedded';
+import type { CronContext } from '@raft/embedded';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { manualJob } from '../../../../tests/support/jobs.js';
 import { type Instance, modes } from './modes.js';
@@ -44,13 +44,6 @@ describe.each(modes)('$name', ({ start }) => {
       await stop();
       expect([await wasAborted, first.runs.length]).toEqual([true, 1]);
     });
-
-    it('reports a job that throws, aborts its signal and restarts it', async () => {
-      const [runs, onError] = [[] as JobContext[], vi.fn()];
-      a.kv.whileLeader('failing', (run) => runs.push(run) === 1 && Promise.reject(new Error('broken')), { onError });
-      await vi.waitFor(() => expect(runs.map(({ signal }) => signal.aborted)).toEqual([true, false]));
-      expect(onError.mock.calls).toEqual([[new Error('broken')]]);
-    });
   });
 
   describe.concurrent('cron', () => {
@@ -85,6 +78,16 @@ describe.each(modes)('$name', ({ start }) => {
       expect(record?.value).toMatchObject({ running: [], recent: [{ owner: 'a', outcome: 'completed' }] });
     });
 
+    it('runNow adds one run, on any instance that has the job', async () => {
+      const [leapDay, job] = ['0 0 29 2 *', vi.fn()];
+      const { runNow, stop } = a.cron('manual', leapDay, job);
+      await runNow();
+      await vi.waitFor(() => expect(job).toHaveBeenCalledOnce());
+      await stop();
+      const [run] = await Promise.all([new Promise((resolve) => c.cron('manual', leapDay, resolve)), runNow()]);
+      expect([run, job.mock.calls.length]).toMatchObject([{ attempt: 1 }, 1]);
+    });
+
     it('remove retires the job on all instances', async () => {
       await new Promise((resolve) => a.cron('retired', everySecond, resolve));
       await c.cron('retired', everySecond, () => {}).remove();
@@ -96,7 +99,17 @@ describe.each(modes)('$name', ({ start }) => {
       for (const pattern of ['', '* * *', '61 * * * *', '0 0 30 2 *', '2030-01-01T00:00:00'])
         expect(() => a.cron('a', pattern, job)).toThrow(/^invalid cron pattern/);
       expect(() => a.cron('a', everySecond, job, { timezone: 'Paris' })).toThrow(/^invalid timezone "Paris"/);
-      for (const name of ['timeZone', 'timezone', 'ifInterrupted', 'retries', 'overlap', 'catchUp', 'ttlMs', 'onError'])
+      for (const name of [
+        'timeZone',
+        'timezone',
+        'ifInterrupted',
+        'retries',
+        'runTimeoutMs',
+        'overlap',
+        'catchUp',
+        'ttlMs',
+        'onError',
+      ])
         expect(() => a.cron('a', everySecond, job, { [name]: -1 })).toThrow(name);
       expect(() => a.cron('', everySecond, job)).toThrow('name');
       expect(() => a.cron('a', 5 as never, job)).toThrow('pattern');

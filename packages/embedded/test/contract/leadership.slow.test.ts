@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import type { JobContext } from '@raft/embedded';
 import { beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { aborted, manualJob } from '../../../../tests/support/jobs.js';
@@ -57,6 +58,20 @@ describe.each(modes)('$name', ({ start, shared = false, isClient = false }) => {
       onTestFinished(b.member.whileLeader((run) => runs.push(run) === 1 && Promise.reject(new Error('broken'))));
       await vi.waitFor(() => expect(runs.map(({ signal }) => signal.aborted)).toEqual([true, false]));
       await untilLogged(b, 'job_failed', 'broken');
+    });
+
+    it('runs a job in the context of its registration, and logs no failure if it passes on its abort', async () => {
+      const [tenant, seen] = [new AsyncLocalStorage<string>(), [] as unknown[]];
+      const stop = tenant.run('acme', a.member.whileLeader, async ({ signal }) => {
+        seen.push(tenant.getStore());
+        signal.addEventListener('abort', () => seen.push(tenant.getStore()));
+        await aborted(signal);
+        signal.throwIfAborted();
+      });
+      await lead(a);
+      await vi.waitFor(() => expect(seen).toHaveLength(1));
+      await stop();
+      expect([seen, a.logs.filter(({ event }) => event === 'job_failed')]).toEqual([['acme', 'acme'], []]);
     });
 
     it('returns a function that aborts the job and waits for it', async () => {

@@ -36,6 +36,14 @@ export function idempotentWrite<Type extends 'renewLeases' | 'revokeLease' | 'tr
   return { type, encode, kind: 'read', history, attemptMs: attemptMsFor(ttlMs), needsLeader: true };
 }
 
+export function readRequest(
+  key: Uint8Array,
+  { history, ttlMs }: { history?: History; ttlMs: number },
+): PreparedRequest<'get'> {
+  const encode = protoRequest({ get: { key } });
+  return { type: 'get', encode, kind: 'read', scope: key, history, attemptMs: attemptMsFor(ttlMs) };
+}
+
 /** A revocation in the client's session. It follows the client's earlier writes, and reports `existed` exactly. */
 export function revokeRequest(id: LogIndex, history: History | undefined): PreparedRequest<'revokeLease'> {
   const encode = protoRequest({ revokeLease: { id } });
@@ -62,5 +70,23 @@ export async function callWhileHeld<Type extends 'get' | 'transaction'>(
     } catch (error) {
       if (!(error instanceof TimeoutError && lease.isHeld())) throw error;
     }
+  }
+}
+
+/** Giving up would run a finished job again, so a write that a full cluster refuses is retried while the lease is held. */
+export async function retryWhileFull<Value>(
+  dispatcher: Dispatcher<KeyValueResponse>,
+  lease: HeldLease,
+  write: () => Promise<Value>,
+  onFull: (error: RaftError, isFirst: boolean) => void,
+): Promise<Value> {
+  for (let isFirst = true; ; isFirst = false) {
+    try {
+      return await write();
+    } catch (error) {
+      if (!isFull(error) || !lease.isHeld()) throw lease.endReason ?? error;
+      onFull(error, isFirst);
+    }
+    await dispatcher.pause(attemptMsFor(lease.ttlMs), lease.signal);
   }
 }

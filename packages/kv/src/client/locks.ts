@@ -1,5 +1,5 @@
 import { type JobContext, onAbort } from '@raft/core';
-import { checkInteger, checkTimeout, checkType } from '@raft/core/internal';
+import { Attempt, checkInteger, checkTimeout, checkType } from '@raft/core/internal';
 import type { Dispatcher } from '@raft/service/internal';
 import type { Bytes } from '../bytes.js';
 import { LeaseLostError } from '../errors.js';
@@ -11,7 +11,7 @@ import { type Leases, leaseTtl } from './leases.js';
 import { type Conditions, LockQueue, type LockRequest } from './lock-queue.js';
 import type { Revoker } from './revoker.js';
 import type { Shutdown } from './shutdown.js';
-import { abortedError, LinkedController } from './signals.js';
+import { abortedError } from './signals.js';
 
 export type Job<Result> = (context: JobContext) => Result | PromiseLike<Result>;
 
@@ -41,12 +41,15 @@ export const semaphoreOptionNames: readonly string[] = [...lockOptionNames, 'per
 
 export type TryLockResult<Result> = { readonly acquired: true; readonly result: Result } | { readonly acquired: false };
 
-/** An internal job, which also gets the lease that holds the lock, and can start the release just before it ends. */
-type LeaseJob<Result> = (
-  context: JobContext,
-  lease: HeldLease,
-  startRelease: () => void,
-) => Result | PromiseLike<Result>;
+/** The work that is done under a lock. It can start the release just before it ends. */
+type LeaseJob<Result> = (attempt: Attempt, lease: HeldLease, startRelease: () => void) => Promise<Result>;
+
+/** Nothing is recorded, so the caller gets whatever the job returned or threw, unless the lock was lost. */
+async function passOn<Result>(attempt: Attempt, job: Job<Result>): Promise<Result> {
+  const { settled } = await attempt.run(job);
+  if ('error' in settled) throw settled.error;
+  return settled.result;
+}
 
 /** Runs jobs under locks, and reports a lock that was lost before its job ended. */
 export class Locks {
@@ -91,9 +94,9 @@ export class Locks {
     const request = this.#request(name, options);
     return new Promise((resolve, reject) => {
       let token: number | undefined;
-      const job = (context: JobContext, lease: HeldLease, startRelease: () => void): Promise<void> =>
+      const job = (attempt: Attempt, lease: HeldLease, startRelease: () => void): Promise<void> =>
         new Promise((endJob) => {
-          token = context.token;
+          token = lease.id;
           let isReleased = false;
           const release = (): Promise<void> => {
             // The release aborts the handle's signal, whose listeners may call this again.
@@ -107,8 +110,8 @@ export class Locks {
           // A lost lock may never be released, and must not delay a shutdown. But when the client itself ends the
           // lease, the holder may still be at work, so the lock does not pass on before its release or its TTL.
           onAbort(lease.signal, () => void (this.closing.aborted || endJob()));
-          const isHeld = (): boolean => !isReleased && context.isHeld();
-          resolve({ token, signal: context.signal, isHeld, release, [Symbol.asyncDispose]: release });
+          const isHeld = (): boolean => !isReleased && attempt.isHeld();
+          resolve({ token, signal: attempt.signal, isHeld, release, [Symbol.asyncDispose]: release });
         });
       const released: Promise<void> = this.runIf(request, {}, job).then(
         () => {},
@@ -124,12 +127,12 @@ export class Locks {
 
   async run<Result>(request: LockRequest, job: Job<Result>): Promise<Result> {
     const lease = await this.#shutdown.track(this.#queue.acquire(request));
-    return this.#shutdown.track(this.#hold(request, lease!, (context) => job(context)));
+    return this.#shutdown.track(this.#hold(request, lease!, (attempt) => passOn(attempt, job)));
   }
 
   tryRun<Result>(request: LockRequest, job: Job<Result>): Promise<TryLockResult<Result>> {
     const timeoutMs = request.timeoutMs ?? this.#dispatcher.options.timeoutMs;
-    return this.runIf({ ...request, timeoutMs }, { ifFree: true }, (context) => job(context));
+    return this.runIf({ ...request, timeoutMs }, { ifFree: true }, (attempt) => passOn(attempt, job));
   }
 
   async runIf<Result>(
@@ -143,16 +146,15 @@ export class Locks {
   }
 
   async #hold<Result>({ lock, signal }: LockRequest, lease: HeldLease, job: LeaseJob<Result>): Promise<Result> {
-    const running = new LinkedController(lease.signal, signal);
-    const isHeld = (): boolean => lease.isHeld() && !running.signal.aborted;
+    const attempt = new Attempt({ token: lease.id, hasLock: () => lease.isHeld(), signals: [lease.signal, signal] });
     let outcome: { readonly result: Result } | { readonly error: unknown };
     const endJob = this.#shutdown.startJob();
     let started: Promise<LeaseLostError | undefined> | undefined;
     const release = (): Promise<LeaseLostError | undefined> => (started ??= this.#release(lock, lease));
     try {
       this.closing.throwIfAborted();
-      if (!isHeld()) throw lease.endReason ?? abortedError(running.signal);
-      outcome = { result: await job({ signal: running.signal, token: lease.id, isHeld }, lease, () => void release()) };
+      if (!attempt.isHeld()) throw lease.endReason ?? abortedError(attempt.signal);
+      outcome = { result: await job(attempt, lease, () => void release()) };
     } catch (error) {
       outcome = { error };
     }
@@ -160,7 +162,6 @@ export class Locks {
     const releasing = release();
     endJob();
     const lost = await releasing;
-    running.unlink();
     if (lost === undefined) {
       if ('error' in outcome) throw outcome.error;
       return outcome.result;

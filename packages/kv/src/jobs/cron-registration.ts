@@ -1,11 +1,12 @@
 import type { JobContext, LogIndex } from '@raft/core';
+import { captureContext, type InContext } from '@raft/core/internal';
 import type { Dispatcher } from '@raft/service/internal';
 import type { LockRequest } from '../client/lock-queue.js';
 import { errorReporter } from '../client/report-errors.js';
 import type { Due } from '../due-queue.js';
 import type { KeyValueResponse } from '../wire/response.js';
 import { hasSchedule, lateMs, plan, restore, type Schedule, type Viewpoint } from './plan.js';
-import type { CronRecord, CronRun } from './records.js';
+import { type CronAttempt, type CronRecord, type CronRun, wallNow } from './records.js';
 
 export type ClientSettings = Dispatcher<KeyValueResponse>['options'];
 
@@ -17,21 +18,19 @@ export interface CronSettings {
   readonly request: LockRequest;
   readonly ifInterrupted: 'retry' | 'skip';
   readonly retries: number;
+  readonly runTimeoutMs: number | undefined;
   readonly overlap: boolean;
   readonly catchUp: boolean;
   readonly onError: ((error: unknown) => void) | undefined;
 }
 
-/** An attempt that returned or threw without being interrupted. */
-export interface Ending {
+/** An attempt that has completed or failed. */
+export interface Finished {
   readonly run: CronRun;
-  readonly durationMs: number;
-  readonly thrown: { readonly error: unknown } | undefined;
-  isReported?: boolean;
-}
-
-export function wallNow({ clock }: ClientSettings): number {
-  return Math.floor(clock.wallNow?.() ?? clock.now());
+  readonly end: Pick<CronAttempt, 'outcome' | 'durationMs' | 'error'>;
+  readonly isRetried: boolean;
+  /** Whether it may be recorded under a later lock. */
+  readonly survivesLoss: boolean;
 }
 
 export function timeText(time: number): string {
@@ -43,12 +42,15 @@ const none: readonly never[] = [];
 /** What one instance knows about one cron job. An idle job consists of nothing else, so this must stay small. */
 export class Registration implements Due {
   readonly settings: CronSettings;
+  readonly inContext: InContext = captureContext();
   /** Outlives a lost lock, so that this instance never takes over an attempt that it has finished. */
-  readonly unrecorded: Set<Ending> = new Set();
+  unrecorded: readonly Finished[] = none;
   /** The revision at which this instance last read or wrote the record. Earlier changes are ignored. */
   revision: LogIndex = 0;
   /** The revision of this instance's latest write, as long as nobody else has written since. Otherwise 0. */
   savedRevision: LogIndex = 0;
+  /** The latest change to the record that the watch has delivered since a holder loaded it. */
+  changedAt: LogIndex = 0;
   /** Whether the job's marker says that an instance is working on it. */
   isLocked = false;
   /** Whether this instance has seen the job active. Until then, a removal predates the registration and is undone. */
@@ -138,7 +140,9 @@ export class Registration implements Due {
 
   report(what: string, error: unknown): void {
     const { name, onError } = this.settings;
-    errorReporter(onError, this.#client.logger, `cron job "${name}" ${what}`, 'job_failed')(error);
+    this.inContext(() =>
+      errorReporter(onError, this.#client.logger, `cron job "${name}" ${what}`, 'job_failed')(error),
+    );
   }
 
   warn(event: string, what: string): void {

@@ -6,7 +6,7 @@
 // gone, and then take over whatever is unfinished. Queuing for the lock instead would cost each of them two log entries
 // per run. They still queue behind a holder without a marker, so the watch only saves work: exclusion rests on the lock.
 import { AbortedError, type CallOptions, type LogIndex, onAbort, type Timer } from '@raft/core';
-import { MAX_TIMER_MS } from '@raft/core/internal';
+import { MAX_TIMER_MS, retryDelayMs } from '@raft/core/internal';
 import type { Dispatcher } from '@raft/service/internal';
 import { toBinary, toBytes } from '../bytes.js';
 import type { Locks } from '../client/locks.js';
@@ -17,17 +17,16 @@ import { HistoryGoneError, LeaseLostError } from '../errors.js';
 import type { KvChange } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';
 import { CronHolder } from './cron-holder.js';
-import { type Registration, wallNow } from './cron-registration.js';
+import type { Registration } from './cron-registration.js';
 import { CronStore } from './cron-store.js';
 import { newRecord } from './plan.js';
-import { cronPrefix, decodeCronRecord, errorText, markerPrefix } from './records.js';
+import { cronPrefix, decodeCronRecord, errorText, markerPrefix, wallNow } from './records.js';
 import { WriteBatcher } from './write-batcher.js';
 
 /** Timers follow the monotonic clock, so the wall clock is checked this often. */
 const maxSleepMs = 15_000;
 /** A smaller step back of the wall clock only delays the next runs by as much. */
 const minJumpMs = 1000;
-const errorPauseMs = 1000;
 /** The number of jobs that are between their first read and their first write. It is the backpressure of a burst. */
 const maxStarting = 64;
 /** A job that waits this long for its lock no longer counts as starting. */
@@ -74,6 +73,10 @@ export class CronScheduler {
     return this.#size;
   }
 
+  has(job: Registration): boolean {
+    return this.#jobs.get(toBinary(job.settings.request.lock))?.includes(job) === true;
+  }
+
   add(job: Registration): void {
     const { lock, ttlMs } = job.settings.request;
     const key = toBinary(lock);
@@ -94,13 +97,14 @@ export class CronScheduler {
     this.#wake(job);
   }
 
-  /** Resolves when the job's run has ended. Its signal aborts after `graceMs`. */
-  async stop(job: Registration, graceMs: number): Promise<void> {
+  /** Resolves when the job's run has ended. Its signal aborts after `graceMs`, if that is given. */
+  async stop(job: Registration, graceMs?: number): Promise<void> {
     this.#forget(job);
     const visit = this.#visits.get(job);
     if (visit === undefined) return;
     const reason = new AbortedError('the job was stopped');
     visit.stopping.abort(reason);
+    if (graceMs === undefined) return visit.ended;
     await this.#dispatcher.pause(graceMs, undefined, visit.ended);
     visit.aborting.abort(reason);
     await visit.ended;
@@ -158,6 +162,7 @@ export class CronScheduler {
         job.isLocked = change.type === 'put' && change.ephemeral === true;
       } else if (job.isConfirmed) {
         job.savedRevision = 0;
+        job.changedAt = change.revision;
         job.see(change.type === 'put' ? decodeCronRecord(change.value) : undefined);
       }
       if (visit === undefined) this.#plan(job);
@@ -236,10 +241,11 @@ export class CronScheduler {
     } catch (error) {
       // A lost lock is routine: the run learns of it through its signal, and the next holder logs the repeat.
       if (error instanceof LeaseLostError || (stopping.signal.aborted && error instanceof AbortedError)) {
-        pauseMs = options.backoffMs.max;
+        // An instance with a result to record tries to be that holder.
+        pauseMs = job.unrecorded.length > 0 ? 0 : options.backoffMs.max;
       } else {
         if (job.failures === 0) job.report('cannot be scheduled', error);
-        pauseMs = Math.min(errorPauseMs * 2 ** job.failures++, maxSleepMs);
+        pauseMs = Math.min(retryDelayMs('cron', job.failures++), maxSleepMs);
       }
     }
     stopping.unlink();

@@ -1,8 +1,8 @@
 import { type CallOptions, InvalidArgumentError, type LogIndex } from '@raft/core';
 import type { kvV1 } from '@raft/proto';
-import { type Dispatcher, type PreparedRequest, protoRequest } from '@raft/service/internal';
+import { type Dispatcher, protoRequest } from '@raft/service/internal';
 import { toBinary, toBytes } from '../bytes.js';
-import { attemptMsFor, callWhileHeld, idempotentWrite } from '../client/lease-requests.js';
+import { attemptMsFor, callWhileHeld, idempotentWrite, readRequest } from '../client/lease-requests.js';
 import type { HeldLease } from '../client/lease.js';
 import { LeaseLostError } from '../errors.js';
 import type { KvValue } from '../types.js';
@@ -68,17 +68,19 @@ export class CronStore {
     job.see(record);
   }
 
+  /** Whether someone else has changed the record since the holder loaded or saved it. */
+  get isStale(): boolean {
+    return this.#job.changedAt > this.#revision;
+  }
+
   async load(lease: HeldLease): Promise<Loaded> {
-    const request = { ...this.#read(), history: lease.history };
-    const { found } = await callWhileHeld(this.#dispatcher, lease, request, lease.signal);
+    this.#job.changedAt = 0;
+    const { found } = await callWhileHeld(this.#dispatcher, lease, readRequest(this.#key, lease), lease.signal);
     this.#revision = found?.revision ?? 0;
     return this.#see(found);
   }
 
-  /**
-   * Resolves with the current state instead of saving, if the job was removed or its record deleted. Throws
-   * {@link LeaseLostError} if the lock was lost, or if someone changed the record in another way without it.
-   */
+  /** Resolves with the current state instead of saving, if someone else has changed it. Throws {@link LeaseLostError}. */
   async save(lease: HeldLease, record: CronRecord): Promise<Loaded | undefined> {
     const key = this.#key;
     const set = this.#set(record);
@@ -107,42 +109,9 @@ export class CronStore {
 
   #conflict(found: KvValue | undefined): Loaded {
     const revision = found?.revision ?? 0;
-    const isDeletedOrRemoved = found === undefined || decodeCronRecord(found.value)?.removed === true;
-    if (revision === this.#revision || !isDeletedOrRemoved) {
-      throw new LeaseLostError(`the lock of cron job "${this.#job.settings.name}" was lost, or its record was changed`);
-    }
+    if (revision === this.#revision) throw new LeaseLostError(`cron job "${this.#job.settings.name}" lost its lock`);
     this.#revision = revision;
     return this.#see(found);
-  }
-
-  /**
-   * Changes the record without the lock, unless `change` returns the record that it got. Resolves with false if someone
-   * else wrote first. A holder saves before it starts an attempt, so either that save fails or this write does.
-   */
-  async amend(change: (record: CronRecord) => CronRecord): Promise<boolean> {
-    // The revision means nothing in another history.
-    const history = this.#dispatcher.history.current;
-    const { found } = await this.#dispatcher.call({ ...this.#read(), history }, {}, 'own');
-    const { record } = this.#see(found);
-    const changed = record && change(record);
-    if (changed === record) return true;
-    const compare = [{ key: this.#key, revision: found?.revision ?? 0 }];
-    const body = { compare, success: [{ set: this.#set(changed!) }] };
-    const request = idempotentWrite('transaction', body, { history, ttlMs: this.#job.settings.request.ttlMs });
-    const { succeeded } = await this.#dispatcher.call(request, {}, 'own');
-    if (succeeded) this.#job.see(changed);
-    return succeeded;
-  }
-
-  #read(): PreparedRequest<'get'> {
-    const key = this.#key;
-    return {
-      type: 'get',
-      encode: protoRequest({ get: { key } }),
-      kind: 'read',
-      scope: key,
-      attemptMs: this.#attemptMs,
-    };
   }
 
   #set(record: CronRecord): { key: Uint8Array; value: Uint8Array; ttlMs: number | null } {

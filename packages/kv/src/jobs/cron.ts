@@ -1,13 +1,13 @@
 import { InvalidArgumentError, type JobContext } from '@raft/core';
-import { checkInteger, checkOptional, checkOptions, checkType } from '@raft/core/internal';
+import { checkInteger, checkOptional, checkOptions, checkType, MAX_TIMER_MS } from '@raft/core/internal';
 import { checkName } from '../client/arguments.js';
 import type { KvClient } from '../kv-client.js';
 import { checkIfInterrupted } from './once.js';
 import { clientParts } from '../client/parts.js';
+import { removeCronJob, requestCronRun } from './cron-admin.js';
 import { Registration } from './cron-registration.js';
-import { removeCronJob } from './cron-remove.js';
 import { CronScheduler } from './cron-scheduler.js';
-import type { Schedule } from './plan.js';
+import { newRecord, type Schedule } from './plan.js';
 import { cronPrefix } from './records.js';
 
 export interface CronContext extends JobContext {
@@ -24,6 +24,8 @@ export interface CronOptions {
   readonly ifInterrupted?: 'retry' | 'skip' | undefined;
   /** How often a run that throws is retried. The delay doubles from one second to one minute. Default 3. */
   readonly retries?: number | undefined;
+  /** Milliseconds after which an attempt's signal aborts and the attempt has failed. Default: no limit. */
+  readonly runTimeoutMs?: number | undefined;
   /** Starts a run even if earlier ones are unfinished, up to 100 at a time. Default false. */
   readonly overlap?: boolean | undefined;
   /** Makes up the latest run that was missed during downtime or an earlier run. Default true. */
@@ -41,10 +43,15 @@ export interface CronJob {
    */
   readonly stop: () => Promise<void>;
   /**
-   * Retires the job: stops it here like `stop`, and then on all other instances, until one of them registers it again.
-   * Does not wait for a run in progress, so the job may await it. Rejects like a write if the cluster is unavailable.
+   * Retires the job on all instances, until one of them registers it again. Neither aborts nor waits for a run in
+   * progress, so the job may await it. Rejects like a write if the cluster is unavailable.
    */
   readonly remove: () => Promise<void>;
+  /**
+   * Adds one run, which starts on some instance under the job's usual rules. Resolves once the request is stored.
+   * Rejects like a write, and with `RAFT_INVALID_ARGUMENT` if the job was removed.
+   */
+  readonly runNow: () => Promise<void>;
 }
 
 export interface CronDefinition {
@@ -57,7 +64,7 @@ export interface CronDefinition {
   readonly graceMs: number;
 }
 
-const optionNames = ['timezone', 'ifInterrupted', 'retries', 'overlap', 'catchUp', 'ttlMs', 'onError'];
+const optionNames = ['timezone', 'ifInterrupted', 'retries', 'runTimeoutMs', 'overlap', 'catchUp', 'ttlMs', 'onError'];
 
 /** More jobs that are due together would not all start within a minute on a small machine. */
 const maxJobs = 20_000;
@@ -74,6 +81,8 @@ export function startCron(kv: KvClient, { name, job, options, graceMs, ...defini
   checkType('timezone', timezone, 'string');
   checkIfInterrupted(ifInterrupted);
   checkInteger('retries', retries, 0);
+  const { runTimeoutMs } = options;
+  if (runTimeoutMs !== undefined) checkInteger('runTimeoutMs', runTimeoutMs, 1, MAX_TIMER_MS);
   checkType('overlap', overlap, 'boolean');
   checkType('catchUp', catchUp, 'boolean');
   checkOptional('onError', onError, 'function');
@@ -87,16 +96,22 @@ export function startCron(kv: KvClient, { name, job, options, graceMs, ...defini
       `cannot register cron job "${name}": the limit is ${maxJobs} jobs per instance; let one job serve many customers`,
     );
   }
-  const settings = { name, schedule, job, request, ifInterrupted, retries, overlap, catchUp, onError };
+  const settings = { name, schedule, job, request, ifInterrupted, retries, runTimeoutMs, overlap, catchUp, onError };
   const registration = new Registration(settings, dispatcher.options);
   scheduler.add(registration);
   return {
     stop: () => scheduler.stop(registration, graceMs),
     async remove() {
-      const stopped = scheduler.stop(registration, graceMs);
+      const stopped = scheduler.stop(registration);
       // A registration that is still being written would undo the removal. No run can have started before that write.
       if (!registration.isConfirmed) await stopped;
       await removeCronJob(kv, request.lock);
+    },
+    async runNow() {
+      const initial =
+        scheduler.has(registration) && !registration.isConfirmed ? newRecord(registration.view()) : undefined;
+      if ((await requestCronRun(kv, request.lock, locks.owner, initial)) !== undefined) return;
+      throw new InvalidArgumentError(`cannot run cron job "${name}": it was removed, or has no record`);
     },
   };
 }

@@ -1,5 +1,5 @@
 import { AbortedError, type JobContext } from '@raft/core';
-import { checkOptional, checkOptions } from '@raft/core/internal';
+import { Attempt, checkOptional, checkOptions, Restarts } from '@raft/core/internal';
 import type { Dispatcher } from '@raft/service/internal';
 import type { Bytes } from '../bytes.js';
 import { LeaseLostError } from '../errors.js';
@@ -18,9 +18,6 @@ export interface ElectionOptions {
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 
-/** The delay after a failure doubles from `min` to `max`, and starts over after `max` without a failure. */
-const backoffMs = { min: 100, max: 30_000 };
-
 /** Implements `KvClient.whileLeader`. The leader is the holder of the lock `name`. */
 export function whileLeader(
   dispatcher: Dispatcher<KeyValueResponse>,
@@ -36,31 +33,17 @@ export function whileLeader(
   const prepared = locks.prepare(name, job, options);
   const stopping = new LinkedController(options.signal, locks.closing);
   const request: LockRequest = { ...prepared, signal: stopping.signal, standby: true };
-  let delayMs = 0;
-  let retriedAt = Number.NEGATIVE_INFINITY;
+  const restarts = new Restarts();
 
-  async function reportAndBackOff(error: unknown, signal: AbortSignal): Promise<void> {
+  function reportAndBackOff(error: unknown, signal: AbortSignal): Promise<void> {
     report(error);
-    delayMs = clock.now() - retriedAt > backoffMs.max ? backoffMs.min : Math.min(2 * delayMs, backoffMs.max);
-    await dispatcher.pause(delayMs, signal);
-    retriedAt = clock.now();
+    return dispatcher.pause(restarts.failed(clock.now()), signal);
   }
 
-  async function lead(leadership: JobContext): Promise<void> {
-    while (leadership.isHeld()) {
-      // Each run has its own signal, so that whatever a failed run has started is stopped before the next run.
-      const run = new LinkedController(leadership.signal);
-      const { signal } = run;
-      try {
-        await job({ signal, token: leadership.token, isHeld: () => leadership.isHeld() && !signal.aborted });
-        await whenAborted(signal);
-      } catch (error) {
-        if (signal.aborted && isCausedBy(error, signal.reason)) return;
-        run.abort(new AbortedError('the job failed', { cause: error }));
-        await reportAndBackOff(error, leadership.signal);
-      } finally {
-        run.unlink();
-      }
+  async function lead({ signal, token, isHeld }: JobContext): Promise<void> {
+    while (isHeld()) {
+      const { failure } = await new Attempt({ token, hasLock: isHeld, signals: [signal] }).run(job);
+      await (failure === undefined ? whenAborted(signal) : reportAndBackOff(failure.error, signal));
     }
   }
 
@@ -82,11 +65,4 @@ export function whileLeader(
     stopping.abort(new AbortedError('the job was stopped'));
     return ended;
   };
-}
-
-/** Whether a job only passed on the abort of its signal, directly or through the APIs that it gave the signal to. */
-function isCausedBy(error: unknown, reason: unknown): boolean {
-  if (error instanceof AbortedError || (error instanceof Error && error.name === 'AbortError')) return true;
-  for (let depth = 0; depth < 8 && error !== reason && error instanceof Error; depth++) error = error.cause;
-  return error === reason;
 }

@@ -1,5 +1,6 @@
 // The records of cron jobs and of `once`, stored as JSON in ordinary keys. Times are milliseconds since the epoch, on
 // the clock of the instance that wrote them.
+import type { Clock } from '@raft/core';
 
 /** Precedes a cron job's name in its lock and in its key. */
 export const cronPrefix = '__cron/';
@@ -15,6 +16,13 @@ export const oncePrefix = '__once/';
 
 /** Follows the name in the key of a `once` run that failed and may be repeated. Its own key would mark it as done. */
 export const failedSuffix = '\0failed';
+
+/** The most unfinished runs that a cron job can have. */
+export const maxRuns = 100;
+
+export function wallNow({ clock }: { readonly clock: Clock }): number {
+  return Math.floor(clock.wallNow?.() ?? clock.now());
+}
 
 export type RunOutcome = 'completed' | 'failed' | 'interrupted';
 
@@ -33,7 +41,7 @@ export interface CronAttempt {
   readonly skippedFrom?: number | undefined;
 }
 
-/** A run that is not finished, with its latest attempt. */
+/** A run that is not finished, with its latest attempt. After `runNow`, `attempt` is 0 until the run starts. */
 export interface CronRun extends Omit<CronAttempt, 'durationMs' | 'outcome' | 'error'> {
   /** `stopping`: it is running on an instance that is shutting down. `waiting`: the next attempt has not started. */
   readonly state: 'running' | 'stopping' | 'waiting';

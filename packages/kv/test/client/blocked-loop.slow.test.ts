@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { JobContext } from '@raft/core';
 import { describe, expect, it } from 'vitest';
 import { startCron } from '../../src/jobs/cron.js';
@@ -8,14 +7,6 @@ import { manualJob } from '../../../../tests/support/jobs.js';
 import { type TestClient, virtualCluster, type VirtualCluster } from '../support/virtual-cluster.js';
 
 const ttlMs = 1000;
-
-/** True on Node.js 24.16, but not on 20 or 26.10. */
-function hidesDerivedSignals(): boolean {
-  const { signal } = new AbortController();
-  const keyCount = Reflect.ownKeys(signal).length;
-  AbortSignal.any([signal]);
-  return Reflect.ownKeys(signal).length === keyCount;
-}
 
 /** Starts a cron job that is due once, 100 ms from now. */
 function cronOnce(cluster: VirtualCluster, { client }: TestClient, job: (context: JobContext) => unknown) {
@@ -62,12 +53,8 @@ describe.each(['cron', 'once'] as const)('a %s job that returns after its lease 
     return { cluster, connection, manual, isDone };
   }
 
-  // A known fault: where `JobWatch` cannot see derived signals, it assumes that every job noticed the loss.
-  const fails = hidesDerivedSignals();
-  it('is recorded as done although the cluster has expired the lease, and its signal aborts', { fails }, async () => {
-    // An API that was given the signal, and has finished with it, cannot have stopped the job.
-    const { cluster, connection, manual, isDone } = await running(({ signal }) => sleep(0, 0, { signal }));
-    await sleep(5);
+  it('is recorded as done although the cluster has expired the lease, and its signal aborts', async () => {
+    const { cluster, connection, manual, isDone } = await running(({ isHeld }) => isHeld());
     await loseLock(cluster, connection);
     manual.finish();
     await cluster.advance(3 * ttlMs);
@@ -87,12 +74,9 @@ describe.each(['cron', 'once'] as const)('a %s job that returns after its lease 
   const nothing = (): void => {};
   it.each<[string, (context: JobContext) => unknown, (context: JobContext) => unknown]>([
     ['isHeld', nothing, ({ isHeld }) => isHeld()],
-    ['aborted', nothing, ({ signal }) => signal.aborted],
-    ['throwIfAborted', nothing, ({ signal }) => expect(() => signal.throwIfAborted()).toThrow('was lost')],
-    ['a listener', ({ signal }) => signal.addEventListener('abort', nothing), nothing],
-    ['onabort', ({ signal }) => Object.assign(signal, { onabort: nothing }), nothing],
-    ['a derived signal', ({ signal }) => AbortSignal.any([signal]), nothing],
-  ])('is interrupted if it noticed the loss through %s', async (_, before, after) => {
+    ['its signal', ({ signal }) => signal, nothing],
+    ['its token', ({ token }) => token, nothing],
+  ])('is interrupted if it could have been stopped through %s', async (_, before, after) => {
     const { cluster, connection, manual, isDone } = await running(before);
     await loseLock(cluster, connection);
     after(manual.runs[0]!);

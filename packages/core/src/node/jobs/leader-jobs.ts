@@ -1,3 +1,4 @@
+import { captureContext, type InContext } from '../../async-context.js';
 import type { Clock } from '../../clock.js';
 import type { JobActivity } from '../../consensus/extensions/state.js';
 import type { Raft } from '../../consensus/raft.js';
@@ -7,10 +8,8 @@ import type { Logger } from '../../logger.js';
 import { describeThrown } from '../../thrown.js';
 import { EntryType } from '../../types.js';
 import type { LogIndex, Term } from '../../types.js';
-
-/** The delay before a job that threw is restarted. It doubles with each consecutive failure, up to the maximum. */
-const MIN_BACKOFF_MS = 100;
-const MAX_BACKOFF_MS = 30_000;
+import { Attempt } from './attempt.js';
+import { Restarts } from './retry.js';
 
 export interface LeaderJobsHost {
   readonly clock: Clock;
@@ -34,14 +33,14 @@ interface Job {
   readonly task: (context: JobContext) => unknown;
   /** Set until the task has returned and its signal has aborted, so that runs never overlap. */
   run: Run | undefined;
-  failures: number;
-  retryAt: number;
+  readonly inContext: InContext;
+  readonly restarts: Restarts;
   /** Set once the job is stopped for good. Resolves the promise that `stop` returned. */
   onEnd: (() => void) | undefined;
 }
 
 interface Run {
-  readonly controller: AbortController;
+  readonly attempt: Attempt;
   readonly term: Term;
   hasReturned: boolean;
   /** When the node stops waiting for the aborted task. */
@@ -68,7 +67,7 @@ export class LeaderJobs {
   }
 
   add(task: Job['task']): () => Promise<void> {
-    const job: Job = { task, run: undefined, failures: 0, retryAt: Number.NEGATIVE_INFINITY, onEnd: undefined };
+    const job: Job = { task, run: undefined, inContext: captureContext(), restarts: new Restarts(), onEnd: undefined };
     this.#jobs.add(job);
     this.#host.scheduleStep();
     let ended: Promise<void> | undefined;
@@ -113,10 +112,10 @@ export class LeaderJobs {
   /** When the next step is due: a lease lapses, a grace period ends, or a failed job is restarted. */
   deadline(raft: Raft): number {
     let at = Number.POSITIVE_INFINITY;
-    for (const { run, retryAt } of this.#jobs) {
+    for (const { run, restarts } of this.#jobs) {
       const now = this.#host.clock.now();
-      if (run === undefined) at = retryAt > now ? Math.min(at, retryAt) : at;
-      else if (!run.controller.signal.aborted) at = Math.min(at, now + Math.max(1, this.#leaseMs(raft)));
+      if (run === undefined) at = restarts.retryAt > now ? Math.min(at, restarts.retryAt) : at;
+      else if (!run.attempt.signal.aborted) at = Math.min(at, now + Math.max(1, this.#leaseMs(raft)));
       else if (!run.isOverdue) at = Math.min(at, run.graceEndsAt);
     }
     return at;
@@ -163,13 +162,13 @@ export class LeaderJobs {
   #startable(raft: Raft): Job[] {
     if (this.#isClosed || this.#isEmpty || raft.role !== 'leader') return [];
     const now = this.#host.clock.now();
-    const due = [...this.#jobs].filter(({ run, retryAt }) => run === undefined && now >= retryAt);
+    const due = [...this.#jobs].filter(({ run, restarts }) => run === undefined && now >= restarts.retryAt);
     return due.length > 0 && this.#leaseMs(raft) > 0 ? due : [];
   }
 
   /** Aborts the run if its lease is gone. A lease that comes back later starts a new run. */
   #checkLease(job: Job, run: Run, raft: Raft): boolean {
-    if (run.controller.signal.aborted) return false;
+    if (run.attempt.signal.aborted) return false;
     if (raft.term === run.term && this.#leaseMs(raft) > 0) return true;
     const why = raft.isHandingOver
       ? 'leadership is being transferred'
@@ -182,34 +181,21 @@ export class LeaderJobs {
 
   async #run(job: Job, raft: Raft, token: LogIndex): Promise<void> {
     const { clock, logger } = this.#host;
-    const controller = new AbortController();
-    const { signal } = controller;
-    const graceEndsAt = Number.POSITIVE_INFINITY;
-    const run: Run = { controller, term: raft.term, hasReturned: false, graceEndsAt, isOverdue: false };
-    const startedAt = clock.now();
+    const attempt = new Attempt({ token, hasLock: () => this.#checkLease(job, run, raft), inContext: job.inContext });
+    const run: Run = { attempt, term: raft.term, hasReturned: false, graceEndsAt: Infinity, isOverdue: false };
     job.run = run;
     // The next step tells the Raft core about this run before it flushes, and sets the timer for the lease.
     this.#host.scheduleStep();
-    try {
-      const context = { signal, token, isHeld: () => this.#checkLease(job, run, raft) };
+    const { failure } = await attempt.run((context) => {
       leaderRuns.set(context, {
-        leaseMs: () => (context.isHeld() ? this.#leaseMs(raft) : 0),
+        leaseMs: () => (attempt.isHeld() ? this.#leaseMs(raft) : 0),
         abort: (reason) => void (job.run === run && this.#abort(job, reason)),
       });
-      await job.task(context);
-      job.failures = 0;
-    } catch (error) {
-      if (!isCausedBy(error, signal)) {
-        if (clock.now() - startedAt > MAX_BACKOFF_MS) job.failures = 0;
-        const backoffMs = Math.min(MIN_BACKOFF_MS * 2 ** job.failures++, MAX_BACKOFF_MS);
-        job.retryAt = clock.now() + backoffMs;
-        logger('error', `a whileLeader job failed: ${describeThrown(error)}`, {
-          event: 'job_failed',
-          error,
-          backoffMs,
-        });
-        this.#abort(job, new AbortedError('the job threw an error', { cause: error }));
-      }
+      return job.task(context);
+    });
+    if (failure !== undefined) {
+      const [{ error }, backoffMs] = [failure, job.restarts.failed(clock.now())];
+      logger('error', `a whileLeader job failed: ${describeThrown(error)}`, { event: 'job_failed', error, backoffMs });
     }
     run.hasReturned = true;
     this.#release(job);
@@ -217,26 +203,19 @@ export class LeaderJobs {
 
   #abort(job: Job, reason: RaftError): void {
     const { run } = job;
-    if (run === undefined || run.controller.signal.aborted) return;
+    if (run === undefined || run.attempt.signal.aborted) return;
     run.graceEndsAt = this.#host.clock.now() + this.#host.graceMs();
-    run.controller.abort(reason);
+    run.attempt.abort(reason);
     this.#release(job);
   }
 
   /** Forgets a run that is over, and a stopped job that has no run. */
   #release(job: Job): void {
-    if (job.run?.hasReturned === true && job.run.controller.signal.aborted) job.run = undefined;
+    if (job.run?.hasReturned === true && job.run.attempt.signal.aborted) job.run = undefined;
     if (job.run === undefined && job.onEnd !== undefined) {
       this.#jobs.delete(job);
       job.onEnd();
     }
     this.#host.scheduleStep();
   }
-}
-
-/** Whether the job ended by passing on its abort, as `throwIfAborted`, `fetch` and the node's own calls do. */
-function isCausedBy(error: unknown, signal: AbortSignal): boolean {
-  if (!signal.aborted) return false;
-  if (error === signal.reason || error instanceof AbortedError) return true;
-  return error instanceof Error && (error.cause === signal.reason || error.name === 'AbortError');
 }

@@ -1,0 +1,81 @@
+// Changes to a job's record that need no lock. The holder sees them through its watch, or when its next save conflicts.
+import { OverloadedError } from '@raft/core';
+import type { Bytes } from '../bytes.js';
+import { clientParts } from '../client/parts.js';
+import type { KvClient } from '../kv-client.js';
+import {
+  type CronRecord,
+  type CronRun,
+  decodeCronRecord,
+  encodeRecord,
+  maxRuns,
+  removedTtlMs,
+  wallNow,
+} from './records.js';
+
+/** A job writes its record twice per run, so only a job that runs without pause can cause this many conflicts. */
+const maxAttempts = 20;
+
+/**
+ * Marks the record under `key` as removed, and resolves with whether the job existed. The record stays for a while,
+ * because an instance that registers the job again, as after a rollback, must know which times have run.
+ */
+export function removeCronJob(kv: KvClient, key: Bytes): Promise<boolean> {
+  return update(kv, key, (record) => {
+    if (record === undefined) return 'delete';
+    return record.removed === true ? undefined : { ...record, nextAt: undefined, removed: true };
+  });
+}
+
+/**
+ * Adds a run that waits for its first attempt. Resolves with its `scheduledAt`, or with undefined if there is no such job.
+ * An instance that has only just registered the job passes `initial`, because it may not have written the record yet.
+ */
+export async function requestCronRun(
+  kv: KvClient,
+  key: Bytes,
+  owner: string,
+  initial?: CronRecord,
+): Promise<number | undefined> {
+  const now = wallNow(clientParts.get(kv)!.dispatcher.options);
+  let scheduledAt = now;
+  const isAdded = await update(kv, key, (record = initial) => {
+    if (record === undefined || (record.removed === true && initial === undefined)) return undefined;
+    if (record.running.length >= maxRuns)
+      throw new OverloadedError(`cannot run the cron job: it already has ${maxRuns} unfinished runs`);
+    scheduledAt = unusedTime(record, now);
+    const run: CronRun = { scheduledAt, attempt: 0, owner, startedAt: now, state: 'waiting', failures: 0, crashes: 0 };
+    return { ...record, running: [...record.running, run] };
+  });
+  return isAdded ? scheduledAt : undefined;
+}
+
+/** The time identifies the run. Patterns use whole seconds, and a time inside a claimed span would count as finished. */
+function unusedTime({ claimed, running, recent }: CronRecord, now: number): number {
+  const used = new Set([...running, ...recent].map(({ scheduledAt }) => scheduledAt));
+  for (let time = now; ; time++) {
+    const span = claimed.find(([from, to]) => from <= time && time <= to);
+    if (span !== undefined) time = span[1];
+    else if (time % 1000 !== 0 && !used.has(time)) return time;
+  }
+}
+
+/** Resolves with whether the key changed. `change` gets undefined if the key is absent or is not a cron record. */
+async function update(
+  kv: KvClient,
+  key: Bytes,
+  change: (record: CronRecord | undefined) => CronRecord | 'delete' | undefined,
+): Promise<boolean> {
+  for (let attempt = 0; attempt < maxAttempts; attempt++) {
+    const found = await kv.get(key);
+    const next = change(found && decodeCronRecord(found.value));
+    if (next === undefined || (next === 'delete' && found === undefined)) return false;
+    const compare = [found === undefined ? { key, absent: true } : { key, revision: found.revision }];
+    const write =
+      next === 'delete'
+        ? { delete: key }
+        : { set: key, value: encodeRecord(next), ttlMs: next.removed && removedTtlMs };
+    if ((await kv.transaction({ compare, success: [write] })).succeeded) return true;
+  }
+  throw new OverloadedError('cannot update the cron job: its record keeps changing; try again');
+}
