@@ -15,7 +15,7 @@ import {
   encodeCompareAndSet,
   encodeDelete,
   encodeSet,
-  type KvMemory,
+  KvMemory,
   kvService,
   KvStateMachine,
 } from '../src/index.js';
@@ -44,6 +44,8 @@ class BatchNode extends FakeNode {
 }
 
 const set = encodeSet('k', 'v');
+/** The memory that `set` reserves, with the overhead of its key. */
+const setBytes = set.length + 64;
 const invalid = encodeSet('', 'v');
 const sets = (count: number): Uint8Array[] => Array.from({ length: count }, () => set);
 const encode = (request: kvV1.Request.$Properties): Uint8Array => kvV1.Request.encode(request).finish();
@@ -87,7 +89,7 @@ describe('a batch', () => {
     const memory = limitedMemory(1000);
     const call = await served(kvService(node, { memory }), batchOf(sets(3)));
     expect(node.calls).toMatchObject([{ commands: sets(3), options: { session, timeoutMs: 60_000 } }]);
-    expect([memory.asked, memory.pendingBytes]).toEqual([[3 * set.length], 0]);
+    expect([memory.asked, memory.pendingBytes]).toEqual([[3 * setBytes], 0]);
     expect(call.response?.batch).toMatchObject({ firstRevision: 1, responses: [] });
   });
 
@@ -110,9 +112,17 @@ describe('a batch', () => {
     expect([node.reads, node.asked]).toEqual([[], []]);
   });
 
+  it('admits a lock that shares a batch with smaller writes that do not fit', async () => {
+    const memory = new KvMemory({ limitBytes: 1_000_000, heapBytes: () => 900_000 });
+    const lock = kvV1.Command.encode({ grantLease: { ttlMs: 1000, lock: Buffer.from('a') } }).finish();
+    const call = await served(kvService(new BatchNode(), { memory }), batchOf([set, lock, set]));
+    expect(outcomesOf(call)).toEqual(['RAFT_MEMORY_FULL', 1, 'RAFT_MEMORY_FULL']);
+    expect(memory.usedBytes).toBe(900_000);
+  });
+
   it('admits the commands that fit when memory is nearly full, and releases their memory', async () => {
     const node = new BatchNode();
-    const memory = limitedMemory(2 * set.length);
+    const memory = limitedMemory(2 * setBytes);
     const commands = [set, encodeSet('k', 'a longer value'), set, set, encodeDelete('k')];
     const call = await served(kvService(node, { memory }), batchOf(commands));
     expect(outcomesOf(call)).toEqual([1, 'RAFT_MEMORY_FULL', 2, 'RAFT_MEMORY_FULL', 3]);
@@ -174,7 +184,7 @@ it('applies each command once when a partly applied batch is retried', async () 
   const create = encodeCompareAndSet('new', { absent: true }, 'v');
   const tooLarge = encodeSet('k', new Uint8Array(2000));
 
-  const full = kvService(node, { memory: limitedMemory(set.length) });
+  const full = kvService(node, { memory: limitedMemory(setBytes) });
   const partly = outcomesOf(await served(full, encodeBatch(header, [create, set, create, tooLarge])));
   expect(partly).toEqual(['RAFT_MEMORY_FULL', expect.any(Number), 'RAFT_MEMORY_FULL', 'RAFT_MEMORY_FULL']);
 

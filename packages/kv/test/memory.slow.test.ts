@@ -94,6 +94,7 @@ describe('the memory limit', () => {
     const store = new Store({ memory });
     for (let n = 0; n < 2000; n++) store.run({ set: { key: `k${n}`, value: '', ttlMs: 1 } });
     expect(() => memory.admit(1)).toThrow('too many leases and keys with a TTL');
+    for (const priority of [1, 2]) memory.admit(1, priority)();
   });
 
   it("keeps leases within V8's heap and within half of the lowest limit", () => {
@@ -104,6 +105,9 @@ describe('the memory limit', () => {
     memory.admit(1)();
     holdObjects(0.4 * heapBytes);
     expect(() => memory.admit(1)).toThrow(/^too many leases .*--max-old-space-size/);
+    memory.admit(1, 2)();
+    holdObjects(0.5 * heapBytes);
+    expect(() => memory.admit(1, 2)).toThrow('too many leases');
     expect(() => holdObjects(0.7 * heapBytes)).toThrow("do not fit in this node's heap");
     holdObjects(51 * MiB);
     memory.others(new Map([['2', 100 * MiB]]));

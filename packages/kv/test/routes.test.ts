@@ -93,8 +93,37 @@ describe('validation before the log', () => {
   });
 });
 
+it.each([
+  { percent: 80, accepted: ['data', 'accumulating', 'coordination'] },
+  { percent: 86, accepted: ['accumulating', 'coordination'] },
+  { percent: 93, accepted: ['coordination'] },
+  { percent: 98, accepted: [] },
+])('accepts $accepted at $percent percent of the memory limit', ({ percent, accepted }) => {
+  const memory = new KvMemory({ limitBytes: 1_000_000, heapBytes: () => percent * 10_000 });
+  const records = ['__cron/a', '__cron:a', '__once/a'].map((name) => ({ set: { key: Buffer.from(name) } }));
+  const requests: Record<string, Request[]> = {
+    data: [
+      running({ set: { key, ttlMs: 1000 } }),
+      running({ set: { key, lease: 1 } }),
+      { transaction: { success: [...records, { increment: { key, by: 1 } }] } },
+      { transaction: { success: records, failure: [{ set: { key } }] } },
+    ],
+    accumulating: [{ grantLease: { ttlMs: 1000 } }, { grantLease: { ttlMs: 1000, lock: Buffer.from('__once/a') } }],
+    coordination: [
+      { grantLease: { ttlMs: 1000, lock: key } },
+      { grantPermit: { ttlMs: 1000, lock: key, permits: 2 } },
+      { transaction: { success: records, failure: [{ get: key }] } },
+    ],
+  };
+  for (const [kind, all] of Object.entries(requests)) {
+    const codes = all.map((one) => ask(kvService(new FakeNode(), { memory }), encode(one)).response?.error?.code);
+    const isAccepted = (accepted as string[]).includes(kind);
+    expect({ kind, codes }).toEqual({ kind, codes: times(all.length, isAccepted ? undefined : 'RAFT_MEMORY_FULL') });
+  }
+});
+
 it('accepts only the commands that add nothing when memory is full', () => {
-  const memory = new KvMemory({ limitBytes: 1_000_000, heapBytes: () => 900_000 });
+  const memory = new KvMemory({ limitBytes: 1_000_000, heapBytes: () => 980_000 });
   const code = (request: Request): unknown =>
     ask(kvService(new FakeNode(), { memory }), encode(request)).response?.error?.code;
   const growing: Request[] = [

@@ -3,11 +3,12 @@ import { decodeMessage, kvV1 } from '@raft/proto';
 import { toBytes } from '../bytes.js';
 import { checkKeyBytes, checkValueBytes, type KvLimits, maxListItems, maxOwnerBytes, maxPermits } from '../limits.js';
 import { checkRepeated } from '../wire/request.js';
+import { priorityOf } from './priority.js';
 
 const maxRenewedLeases = 1000;
 
-/** Approximate heap bytes that a key or a lease needs beyond its bytes in the command. */
-const recordBytes = 256;
+/** Approximate bytes that a key with a TTL, or a lease, needs beyond its bytes in the command. */
+const recordBytes = 384;
 
 /**
  * A client's request as a log entry. The entry is encoded again from the validated fields, so it has exactly one body
@@ -17,6 +18,8 @@ export interface CheckedCommand {
   readonly bytes: Uint8Array;
   /** The memory that applying it may add. With 0, the command is accepted even when memory is full. */
   readonly growthBytes: number;
+  /** See `KvMemory.admit`. */
+  readonly priority: number;
 }
 
 /** Validates the body of a request. Throws {@link InvalidArgumentError} and {@link DecodeError}. */
@@ -85,7 +88,8 @@ export const checkRevokeLease: CheckCommand = (body) => {
 
 function commandOf(command: kvV1.Command.$Properties, newRecords: number): CheckedCommand {
   const bytes = kvV1.Command.encode(command).finish();
-  return { bytes, growthBytes: newRecords === 0 ? 0 : bytes.length + newRecords * recordBytes };
+  const growthBytes = newRecords === 0 ? 0 : bytes.length + newRecords * recordBytes;
+  return { bytes, growthBytes, priority: priorityOf(command) };
 }
 
 function checkLockName({ length }: Uint8Array, { maxKeyBytes }: KvLimits): void {

@@ -22,6 +22,9 @@ import type { LockDelays } from './lock-delays.js';
 import type { StoreNode } from './node.js';
 import type { KvServiceOptions } from './options.js';
 
+/** What a key needs besides its name and value. If ignored, a burst of small writes would fill the memory reserve. */
+const keyOverheadBytes = 64;
+
 /**
  * The routes of the requests that are appended to the log. All of them require the write role, even a transaction that
  * only reads. That role includes the read role, so it covers every operation in a transaction.
@@ -39,14 +42,14 @@ export function writeRoutes(
     tag,
     check(request, _, batch) {
       checkWrite(request, limits);
-      batch.add(request, tag === BodyTag.delete ? 0 : request.length);
+      batch.add(request, tag === BodyTag.delete ? 0 : request.length + keyOverheadBytes);
     },
   });
   const reencoded = (tag: number, check: CheckCommand): CommandType<Uint8Array> => ({
     tag,
     check(request, bodyStart, batch) {
-      const { bytes, growthBytes } = check(request.subarray(bodyStart), limits);
-      batch.add(bytes, growthBytes);
+      const { bytes, growthBytes, priority } = check(request.subarray(bodyStart), limits);
+      batch.add(bytes, growthBytes, priority);
     },
   });
   return commandRoutes<Uint8Array, StoreResult, StoreResult | EncodedResult>(context, {

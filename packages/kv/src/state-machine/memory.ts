@@ -29,11 +29,27 @@ interface HeldParts {
   readonly externalBytes?: number | undefined;
 }
 
-/** Fractions of the limit. The rest is for the gaps that overwrites and deletes leave until they are compacted. */
+/** Fractions of the limit. The rest is for coordination, and for the gaps that overwrites and deletes leave. */
 const warnAt = 0.75;
 const rejectAt = 0.85;
 
 const MiB = 1024 * 1024;
+
+/**
+ * The order in which commands are rejected as memory fills up. Leases and runs of `once` outlive the calls that create
+ * them, so an application can pile them up. They must not take the space that locks and cron jobs need.
+ */
+export const priorities = { data: 0, accumulating: 1, coordination: 2 } as const;
+
+/**
+ * By priority: the usable fraction of the limit, the fraction of V8's heap for leases and TTLs, and the bytes that those
+ * may take beyond half of the limit. Pending TTLs are not counted, so the last must exceed what a burst of writes adds.
+ */
+const ceilings = [
+  { share: rejectAt, heapShare: 1 / 3, extraObjectBytes: 0 },
+  { share: 0.92, heapShare: 0.4, extraObjectBytes: 16 * MiB },
+  { share: 0.97, heapShare: 0.45, extraObjectBytes: 32 * MiB },
+] as const;
 
 /** The memory of the container or control group that this process runs in, or else of the machine. */
 export function totalMemoryBytes(): number {
@@ -123,20 +139,24 @@ export class KvMemory {
 
   /**
    * Reserves memory for a command of `bytes` and returns a function that releases it. Throws {@link OverloadedError}
-   * `RAFT_MEMORY_FULL` if it does not fit on this node or another member.
+   * `RAFT_MEMORY_FULL` if it does not fit on this node or another member. A command with `priority` 0 may fill 85% of the
+   * limit. The services use 1 (92%) and 2 (97%) for leases, locks and jobs.
    */
-  admit(bytes: number): () => void {
+  admit(bytes: number, priority: number = priorities.data): () => void {
+    const ceiling = ceilings[priority];
+    if (ceiling === undefined) throw wrongNumber('priority', '0, 1 or 2', priority);
     const limitBytes = this.#lowest?.limitBytes ?? this.limitBytes;
-    if (this.usedBytes + bytes > rejectAt * limitBytes) {
+    if (this.usedBytes + bytes > ceiling.share * limitBytes) {
       const owner = this.#lowest === undefined ? 'the servers' : `node ${this.#lowest.id}`;
       throw full(`memory is full on ${owner} ${describeUsage(this.usedBytes, limitBytes)}; ${this.#advice}`);
     }
     // The garbage collector needs free heap to work in. Members do not report their heap sizes, but V8 derives its
     // default from the container's memory, so a member with a low limit is likely to have a small heap too.
-    const maxObjectBytes = Math.min(this.#heapLimitBytes / 3, limitBytes / 2);
+    const heapBytes = ceiling.heapShare * this.#heapLimitBytes;
+    const maxObjectBytes = Math.min(heapBytes, limitBytes / 2 + ceiling.extraObjectBytes);
     if (this.#objectBytes > maxObjectBytes) {
       const usage = describeUsage(this.#objectBytes, maxObjectBytes);
-      const remedy = maxObjectBytes < limitBytes / 2 ? 'node --max-old-space-size=MiB' : this.#remedy;
+      const remedy = maxObjectBytes === heapBytes ? 'node --max-old-space-size=MiB' : this.#remedy;
       throw full(`too many leases and keys with a TTL ${usage}; remove some, or raise the limit: ${remedy}`);
     }
     this.#pendingBytes += bytes;

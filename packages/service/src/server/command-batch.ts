@@ -3,6 +3,14 @@ import type { DecodeError } from '@raft/proto';
 import type { ServiceContext } from './context.js';
 import type { RouteOptions } from './route.js';
 
+interface Memory {
+  /**
+   * Reserves memory and returns a function that releases it. Throws {@link RaftError} if the bytes do not fit. A higher
+   * `priority` than the default of 0 may use more memory.
+   */
+  admit(bytes: number, priority?: number): () => void;
+}
+
 /** Where a batch is proposed. */
 export interface CommandTarget<Command, Result, Reply> {
   /** An application's own node object may lack `proposeMany`. */
@@ -10,8 +18,7 @@ export interface CommandTarget<Command, Result, Reply> {
     propose(command: Command, options: ProposeOptions): Promise<Result>;
     proposeMany?(commands: readonly Command[], options: ProposeOptions): Promise<Result[]>;
   };
-  /** Reserves memory and returns a function that releases it. Throws {@link RaftError} if the bytes do not fit. */
-  readonly memory?: { admit(bytes: number): () => void } | undefined;
+  readonly memory?: Memory | undefined;
   /** Returns a command that is safe to keep in the log, if `command` may be a view of a receive buffer. */
   detach?(command: Command): Command;
   /** Converts results as soon as they are known, before the state machine can modify them. */
@@ -31,6 +38,8 @@ export class CommandBatch<Command, Result, Reply> {
   readonly #target: CommandTarget<Command, Result, Reply>;
   readonly #commands: Command[] = [];
   readonly #growthBytes: number[] = [];
+  /** By position, for the few commands whose priority is not 0. */
+  #priorities: Map<number, number> | undefined;
   /** By position. Undefined as long as no command has failed, which is the common case. */
   #errors: Map<number, RaftError | DecodeError> | undefined;
   #release: (() => void) | undefined;
@@ -49,7 +58,8 @@ export class CommandBatch<Command, Result, Reply> {
   }
 
   /** `growthBytes` is the memory that the command may add. With 0, it is accepted even when memory is full. */
-  add(command: Command, growthBytes: number): void {
+  add(command: Command, growthBytes: number, priority = 0): void {
+    if (priority > 0) (this.#priorities ??= new Map()).set(this.size, priority);
     this.#commands.push(command);
     this.#growthBytes.push(growthBytes);
   }
@@ -119,21 +129,28 @@ export class CommandBatch<Command, Result, Reply> {
   }
 
   /** Memory is nearly full, so admit the commands that still fit, as if each had been sent on its own. */
-  #admitEach(memory: { admit(bytes: number): () => void }, totalBytes: number, totalError: RaftError): void {
+  #admitEach(memory: Memory, totalBytes: number, totalError: RaftError): void {
     const releases: (() => void)[] = [];
     this.#release = () => {
       for (const release of releases) release();
     };
-    // Errors are costly to create, so reuse one for every command that is at least as large.
-    let smallestRejected = { bytes: totalBytes, error: totalError };
+    // Errors are costly to create, so reuse one for every command of the same priority that is at least as large.
+    const smallestRejected = new Map([[0, { bytes: totalBytes, error: totalError }]]);
     for (const [position, bytes] of this.#growthBytes.entries()) {
       if (bytes === 0) continue;
-      try {
-        if (bytes < smallestRejected.bytes) releases.push(memory.admit(bytes));
-      } catch (error) {
-        smallestRejected = { bytes, error: this.#context.changeError(error) };
+      const priority = this.#priorities?.get(position) ?? 0;
+      const rejected = smallestRejected.get(priority);
+      if (rejected !== undefined && bytes >= rejected.bytes) {
+        this.#fail(position, rejected.error);
+        continue;
       }
-      if (bytes >= smallestRejected.bytes) this.#fail(position, smallestRejected.error);
+      try {
+        releases.push(memory.admit(bytes, priority));
+      } catch (thrown) {
+        const error = this.#context.changeError(thrown);
+        smallestRejected.set(priority, { bytes, error });
+        this.#fail(position, error);
+      }
     }
   }
 
