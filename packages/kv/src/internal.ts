@@ -15,7 +15,7 @@ export { removeCronJob, requestCronRun } from './jobs/cron-admin.js';
 export { startCron } from './jobs/cron.js';
 export type { CronContext, CronJob, CronOptions } from './jobs/cron.js';
 export type { Schedule } from './jobs/plan.js';
-export { isFailing, isOverdue } from './jobs/state.js';
+export { isAbandoned, isFailing, isOverdue, isRequested } from './jobs/state.js';
 export type { JobOverview, LockOverview, RunOverview, StoreOverview } from './monitoring/types.js';
 export { defaultMaxWatches, minUniqueId, resolveLimits } from './limits.js';
 export type { StoreNode } from './server/node.js';

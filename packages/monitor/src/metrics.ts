@@ -9,6 +9,7 @@ type ObservedNode = Pick<RaftNode<never, unknown, never, unknown>, 'status' | 'o
 export interface BuildInfo {
   readonly version: string;
   readonly tlsExpiresAt?: number | undefined;
+  readonly showNames?: boolean | undefined;
 }
 
 /** Latency buckets in seconds, ranging from an in-memory write to a write that waits for an election. */
@@ -178,7 +179,7 @@ export class Metrics {
   }
 
   /** Resolves with the metrics in the Prometheus text format. */
-  async render(members: readonly MemberReport[], { version, tlsExpiresAt }: BuildInfo): Promise<string> {
+  async render(members: readonly MemberReport[], { version, tlsExpiresAt, showNames }: BuildInfo): Promise<string> {
     this.#build.reset();
     this.#build.set({ version }, 1);
     const status = this.#node.status();
@@ -199,7 +200,8 @@ export class Metrics {
     const own = await prom.Registry.merge([this.#metrics, processMetrics()]).metrics();
     // Read for each scrape, because the first one may come before the state machine is attached.
     const others = [...this.#instruments.machineMetrics, ...(tlsExpiresAt === undefined ? [] : [expiry(tlsExpiresAt)])];
-    return [own, ...others.map(formatMetric)].join('\n');
+    const shown = others.filter(({ type }) => type !== 'names' || showNames === true);
+    return [own, ...shown.map(formatMetric)].join('\n');
   }
 }
 
@@ -208,10 +210,18 @@ function expiry(expiresAt: number): MachineMetric {
   return { name: 'raft_tls_certificate_expiry_timestamp_seconds', help, type: 'gauge', read: () => expiresAt / 1000 };
 }
 
+function formatLabel([name, value]: [string, string]): string {
+  return `${name}="${value.replaceAll(/["\\]/g, '\\$&').replaceAll('\n', '\\n')}"`;
+}
+
 /** prom-client cannot export a histogram whose counts are kept elsewhere. */
 function formatMetric(metric: MachineMetric): string {
   const { name, help, type } = metric;
-  const head = `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n`;
+  const head = `# HELP ${name} ${help}\n# TYPE ${name} ${type === 'names' ? 'gauge' : type}\n`;
+  if (metric.type === 'names') {
+    const series = metric.read().map((labels) => `${name}{${Object.entries(labels).map(formatLabel).join(',')}} 1\n`);
+    return head + series.join('');
+  }
   if (metric.type !== 'histogram') return `${head}${name} ${metric.read()}\n`;
   const { buckets, sum } = metric.read();
   const lines = buckets.map(

@@ -79,7 +79,7 @@ export function createHandler(
     if (path === '/') return sendPage(response);
     if (path === '/status') return send(response, 200, { ...(await source.status()), version });
     if (path === '/metrics') {
-      return sendText(response, 200, await source.metrics({ version, tlsExpiresAt: tls?.expiresAt }), {
+      return sendText(response, 200, await source.metrics({ version, tlsExpiresAt: tls?.expiresAt, showNames }), {
         'content-type': 'text/plain; version=0.0.4; charset=utf-8',
       });
     }

@@ -50,9 +50,11 @@ test('reports the leases, locks and expirations of a key-value store that has no
     failed_runs_total: 0,
     failing_jobs: 0,
     overdue_jobs: 0,
+    abandoned_jobs: 0,
   };
   await expect.poll(scrape).toEqual(expected);
   expect(await scrape()).toEqual(expected);
   const alerts = readFileSync(new URL('../../../apps/server/deploy/prometheus/alerts.yaml', import.meta.url), 'utf8');
-  expect(Object.keys(expected)).toEqual(expect.arrayContaining([...alerts.match(/(?<=raft_kv_)\w+/g)!]));
+  const declared = (await metrics.render([], { version: '', showNames: true })).match(/(?<=# TYPE raft_kv_)\w+/g);
+  expect(declared).toEqual(expect.arrayContaining([...alerts.match(/(?<=raft_kv_)\w+/g)!]));
 });

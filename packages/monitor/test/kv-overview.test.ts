@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { defineStateMachine } from '@raft/core';
 import { joinCluster } from '@raft/embedded';
-import type { StoreOverview } from '@raft/kv/internal';
+import type { CronRecord, StoreOverview } from '@raft/kv/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { cronRecord } from '../../../tests/support/cron-records.js';
@@ -48,7 +48,7 @@ test.each([false, true])('sends no values or errors, and names only if allowed (
       jobs: [{ isFailing: true, isOverdue: false, runs: [{ outcome: 'completed' }, { outcome: 'failed' }] }],
     });
     expect((await event()).match(/private-\w+|secret/g)).toEqual(showNames ? ['private-lock', 'private-job'] : null);
-    expect(await metrics()).not.toMatch(/private|secret/);
+    expect(await metrics()).not.toMatch(showNames ? /private-lock|secret/ : /private|secret/);
   });
 });
 
@@ -57,9 +57,34 @@ test('counts failed runs and overdue jobs, and keeps the count when a job is del
   const counts = async () => (await metrics()).match(/(?<=^raft_kv_(failed_runs_total|\w+_jobs) )\d+/gm)!.map(Number);
   await kv.set('__cron/a', cronRecord(['failed', 'failed', 'interrupted'], 60_000));
   await kv.set('__cron/b', cronRecord(['failed', 'completed'], -120_000));
-  expect(await counts()).toEqual([3, 1, 1]);
+  expect(await counts()).toEqual([3, 1, 1, 1]);
   await kv.deletePrefix('__cron/');
-  expect(await counts()).toEqual([3, 0, 0]);
+  expect(await counts()).toEqual([3, 0, 0, 0]);
+});
+
+test('names a bounded number of jobs for each problem', async () => {
+  const { kv, metrics } = await start({ showNames: true });
+  const series = async () => (await metrics()).match(/(?<=^raft_kv_job_problem\{).*(?=\} 1$)/gm);
+  const failed = JSON.parse(cronRecord(['failed'], 600_000)) as CronRecord;
+  const running = [{ ...failed.recent[0], state: 'waiting', failures: 1, crashes: 0 }];
+  await kv.set('__cron/retrying', JSON.stringify({ ...failed, running }));
+  await kv.set('__cron/recovered', cronRecord(['failed', 'completed'], 600_000));
+  await kv.set('__cron/a"b\\c', cronRecord(['completed', 'interrupted'], 600_000));
+  for (const end of 'ab') await kv.set(`__cron/${'x'.repeat(120)}${end}`, cronRecord([], -120_000));
+  expect(await series()).toEqual([
+    'name="retrying",problem="failing"',
+    `name="${'x'.repeat(120)}…",problem="overdue"`,
+    String.raw`name="a\"b\\c",problem="abandoned"`,
+  ]);
+  for (let n = 0; n < 25; n++) await kv.set(`__cron/${n}`, cronRecord(['failed'], -120_000));
+  expect(await series()).toHaveLength(60);
+});
+
+test('shows a requested run as due now', async () => {
+  const { kv, overview } = await start();
+  const running = [{ scheduledAt: 1, attempt: 0, owner: '', startedAt: 1, state: 'waiting', failures: 0, crashes: 0 }];
+  await kv.set('__cron/a', JSON.stringify({ ...(JSON.parse(cronRecord([], 600_000)) as CronRecord), running }));
+  expect((await overview()).jobs).toMatchObject([{ nextInMs: 0, isOverdue: false, runs: [] }]);
 });
 
 test('reports a failed run of once until it succeeds', async () => {

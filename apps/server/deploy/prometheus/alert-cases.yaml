@@ -284,6 +284,52 @@ tests:
       - { series: 'raft_kv_overdue_jobs{job="raft", instance="b"}', values: '1x60' }
     promql_expr_test:
       - { expr: *firing, eval_time: 10m, exp_samples: [] }
+  - name: a job recovers with a retry, later keeps failing, gives up, and is fixed
+    interval: 15s
+    input_series:
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x60' }
+      - { series: 'raft_leader{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_kv_failing_jobs{job="raft", instance="a"}', values: '1x5 0x1 1x35 0x15' }
+      - { series: 'raft_kv_abandoned_jobs{job="raft", instance="a"}', values: '0x35 1x7 0x15' }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 1m, exp_samples: [] }
+      - expr: *firing
+        eval_time: 8m
+        exp_samples:
+          - { labels: '{alertname="RaftJobFailing", job="raft"}', value: 1 }
+      - { expr: *firing, eval_time: 12m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: RaftJobAbandoned
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: { job: raft, severity: warning }
+            exp_annotations:
+              summary: 'A cron job of raft gave up on a run. See raft-client jobs, fix the cause, then use raft-client jobs run NAME.'
+  - name: alerts name the jobs that the leader names
+    interval: 15s
+    input_series:
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x60' }
+      - { series: 'raft_leader{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_kv_failing_jobs{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_kv_abandoned_jobs{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_kv_overdue_jobs{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_kv_job_problem{job="raft", instance="a", name="x", problem="failing"}', values: '1x60' }
+      - { series: 'raft_kv_job_problem{job="raft", instance="a", name="y", problem="abandoned"}', values: '1x60' }
+      - { series: 'raft_kv_job_problem{job="raft", instance="a", name="z", problem="overdue"}', values: '1x60' }
+      - { series: 'raft_kv_job_problem{job="raft", instance="b", name="old", problem="failing"}', values: '1x60' }
+    promql_expr_test:
+      - expr: 'count by (alertname, name) (ALERTS{alertstate="firing"})'
+        eval_time: 6m
+        exp_samples:
+          - { labels: '{alertname="RaftJobFailing", name="x"}', value: 1 }
+          - { labels: '{alertname="RaftJobAbandoned", name="y"}', value: 1 }
+          - { labels: '{alertname="RaftJobOverdue", name="z"}', value: 1 }
+    alert_rule_test:
+      - alertname: RaftJobFailing
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: { job: raft, name: x, severity: warning }
+            exp_annotations: { summary: 'Cron job x of raft is failing. See its error in raft-client jobs.' }
   - name: a certificate nears its expiry, expires and is renewed
     interval: 15s
     input_series:

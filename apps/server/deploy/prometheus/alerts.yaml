@@ -87,12 +87,30 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} cannot take snapshots, so its log keeps growing. See snapshotError in its status.'
       # A replica that lags behind has outdated records, so only the leader's count is used.
+      # With showNames or --http-show-names, each cron job gets its own alert. Otherwise, the cluster gets one.
       - alert: RaftJobOverdue
-        expr: max by (job) (raft_kv_overdue_jobs and on (job, instance) raft_leader == 1) > 0
+        expr: |
+          max by (job, name) (raft_kv_job_problem{problem="overdue"} and on (job, instance) raft_leader == 1)
+          or on (job) max by (job) (raft_kv_overdue_jobs and on (job, instance) raft_leader == 1) > 0
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $value }} cron jobs of {{ $labels.job }} are overdue: no instance runs them, or a run hangs. Find them with raft-client jobs.'
+          summary: '{{ with $labels.name }}Cron job {{ . }}{{ else }}A cron job{{ end }} of {{ $labels.job }} is overdue: no instance runs it, or a run hangs. See raft-client jobs.'
+      - alert: RaftJobFailing
+        expr: |
+          max by (job, name) (raft_kv_job_problem{problem="failing"} and on (job, instance) raft_leader == 1)
+          or on (job) max by (job) (raft_kv_failing_jobs and on (job, instance) raft_leader == 1) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ with $labels.name }}Cron job {{ . }}{{ else }}A cron job{{ end }} of {{ $labels.job }} is failing. See its error in raft-client jobs.'
+      - alert: RaftJobAbandoned
+        expr: |
+          max by (job, name) (raft_kv_job_problem{problem="abandoned"} and on (job, instance) raft_leader == 1)
+          or on (job) max by (job) (raft_kv_abandoned_jobs and on (job, instance) raft_leader == 1) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ with $labels.name }}Cron job {{ . }}{{ else }}A cron job{{ end }} of {{ $labels.job }} gave up on a run. See raft-client jobs, fix the cause, then use raft-client jobs run NAME.'
       # If your certificates are renewed with less than 14 days left, lower this threshold.
       - alert: RaftCertificateExpiresSoon
         expr: (raft_tls_certificate_expiry_timestamp_seconds - time() > 0) < 14 * 86400

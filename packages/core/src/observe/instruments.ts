@@ -27,6 +27,8 @@ export interface InstrumentsHost {
 export type MachineMetric = { readonly name: string; readonly help: string } & (
   | { readonly type: 'gauge' | 'counter'; read(): number }
   | { readonly type: 'histogram'; read(): HistogramCounts }
+  /** A gauge that is 1 for each set of labels. The labels contain names, so it is reported only with `showNames`. */
+  | { readonly type: 'names'; read(): readonly Readonly<Record<string, string>>[] }
 );
 
 export interface HistogramCounts {

@@ -1,4 +1,4 @@
-import type { CronRecord } from './records.js';
+import type { CronRecord, CronRun } from './records.js';
 
 /** Longer than it takes another instance to replace one that has crashed, with the default TTL. */
 const idleGraceMs = 15_000;
@@ -14,4 +14,16 @@ export function isOverdue({ nextAt, running }: CronRecord, now: number): boolean
 /** Whether the job has failed and not completed since. An interruption, as by a deploy, changes nothing. */
 export function isFailing({ recent }: CronRecord): boolean {
   return recent.findLast(({ outcome }) => outcome !== 'interrupted')?.outcome === 'failed';
+}
+
+/** Whether a run ended without completing and will not be retried, and the job has not completed since. */
+export function isAbandoned({ recent, running }: CronRecord): boolean {
+  return recent
+    .slice(recent.findLastIndex(({ outcome }) => outcome === 'completed') + 1)
+    .some(({ scheduledAt }) => !running.some((run) => run.scheduledAt === scheduledAt));
+}
+
+/** Whether a run was requested outside the schedule, and no instance has started it yet. */
+export function isRequested({ state, attempt }: CronRun): boolean {
+  return state === 'waiting' && attempt === 0;
 }

@@ -1,9 +1,16 @@
 import type { MachineMetric } from '@raft/core/internal';
-import type { CronRecord } from '../jobs/records.js';
-import { isFailing, isOverdue } from '../jobs/state.js';
+import { cronPrefix } from '../jobs/records.js';
+import { isAbandoned, isFailing, isOverdue } from '../jobs/state.js';
 import type { KvStore } from '../state-machine/store.js';
 import type { Durations } from './durations.js';
 import type { JobRecords } from './jobs.js';
+import { displayName } from './names.js';
+
+const problems = { failing: isFailing, overdue: isOverdue, abandoned: isAbandoned };
+type Problem = keyof typeof problems;
+
+/** Bounds the number of series for each problem. */
+const maxNamedJobs = 20;
 
 export interface MetricsSource {
   readonly store: KvStore;
@@ -13,7 +20,7 @@ export interface MetricsSource {
   readonly wallNow: () => number;
 }
 
-/** The metrics that `@raft/monitor` reports for the store. Names are unbounded and private, so none is a label. */
+/** The metrics that `@raft/monitor` reports for the store. */
 export function metricsOf({ store, jobs, waits, holds, wallNow }: MetricsSource): MachineMetric[] {
   const metric = (type: 'gauge' | 'counter', name: string, help: string, read: () => number): MachineMetric => ({
     type,
@@ -27,9 +34,16 @@ export function metricsOf({ store, jobs, waits, holds, wallNow }: MetricsSource)
     help,
     read: () => durations.read(),
   });
-  const jobsThat = (test: (record: CronRecord, now: number) => boolean) => (): number => {
+  const jobsThatAre = (problem: Problem) => {
     const now = wallNow();
-    return jobs.cronJobs().filter(({ record }) => record !== undefined && test(record, now)).length;
+    return jobs.cronJobs().filter(({ record }) => record !== undefined && problems[problem](record, now));
+  };
+  const count = (problem: Problem) => (): number => jobsThatAre(problem).length;
+  const labelsOf = (problem: Problem) => {
+    const named = jobsThatAre(problem).slice(0, maxNamedJobs);
+    // Shortened names can be equal, and a scrape must not have duplicate series.
+    const names = new Set(named.map(({ key }) => displayName(key.slice(cronPrefix.length))));
+    return [...names].map((name) => ({ name, problem }));
   };
   return [
     metric('gauge', 'leases', 'Number of leases, including lock holders and waiters', () => store.leases.size),
@@ -43,7 +57,14 @@ export function metricsOf({ store, jobs, waits, holds, wallNow }: MetricsSource)
     metric('counter', 'failed_runs_total', 'Number of attempts of cron jobs and once that threw', () =>
       jobs.failures(),
     ),
-    metric('gauge', 'failing_jobs', 'Number of cron jobs whose latest run failed', jobsThat(isFailing)),
-    metric('gauge', 'overdue_jobs', 'Number of cron jobs whose next run is late', jobsThat(isOverdue)),
+    metric('gauge', 'failing_jobs', 'Number of cron jobs whose latest run failed', count('failing')),
+    metric('gauge', 'overdue_jobs', 'Number of cron jobs whose next run is late', count('overdue')),
+    metric('gauge', 'abandoned_jobs', 'Number of cron jobs that gave up on their latest run', count('abandoned')),
+    {
+      type: 'names',
+      name: 'raft_kv_job_problem',
+      help: `Always 1; names up to ${maxNamedJobs} cron jobs for each problem`,
+      read: () => (Object.keys(problems) as Problem[]).flatMap(labelsOf),
+    },
   ];
 }

@@ -1,17 +1,15 @@
-import { escapeControls } from '@raft/core/internal';
-import { fromBinary } from '../bytes.js';
 import { type CronRecord, cronPrefix, oncePrefix } from '../jobs/records.js';
-import { isFailing, isOverdue } from '../jobs/state.js';
+import { isAbandoned, isFailing, isOverdue, isRequested } from '../jobs/state.js';
 import type { KvMemory } from '../state-machine/memory.js';
 import type { KvStore } from '../state-machine/store.js';
 import type { JobRecords } from './jobs.js';
+import { displayName, shorten } from './names.js';
 import type { JobOverview, LockOverview, StoreOverview } from './types.js';
 
 /** These bound the size of an overview. */
 const maxRows = 20;
 const maxHolders = 3;
 const maxRuns = 20;
-const maxTextLength = 120;
 /** The most locks and holders that one scan visits. */
 const maxScanned = 10_000;
 
@@ -29,12 +27,11 @@ export interface OverviewSource {
 
 /** `now` is in milliseconds since the epoch. Fields are copied one by one, so that no error text can get through. */
 export function overviewOf({ store, jobs, memory }: OverviewSource, showsNames: boolean, now: number): StoreOverview {
-  const nameOf = (binary: string): string | undefined =>
-    showsNames ? shorten(new TextDecoder().decode(fromBinary(binary.slice(0, 4 * maxTextLength)))) : undefined;
+  const nameOf = (binary: string): string | undefined => (showsNames ? displayName(binary) : undefined);
   const cronJobs = jobs
     .cronJobs()
     .flatMap(({ key, record }, at) => (record === undefined ? [] : { key, record, number: at + 1 }));
-  const urgency = (record: CronRecord): number => Number(isOverdue(record, now) || isFailing(record));
+  const urgency = (record: CronRecord): number => Number(isOverdue(record, now) || hasFailed(record));
   const cronRows = cronJobs
     .toSorted((a, b) => urgency(b.record) - urgency(a.record))
     .slice(0, maxRows)
@@ -60,6 +57,10 @@ export function overviewOf({ store, jobs, memory }: OverviewSource, showsNames: 
   };
 }
 
+function hasFailed(record: CronRecord): boolean {
+  return isFailing(record) || isAbandoned(record);
+}
+
 function cronRow(record: CronRecord, now: number): JobOverview {
   const active = record.running
     .filter(({ state }) => state !== 'waiting')
@@ -70,10 +71,11 @@ function cronRow(record: CronRecord, now: number): JobOverview {
     startedAgoMs: now - startedAt,
     durationMs,
   }));
+  const nextAt = record.running.some(isRequested) ? Math.min(record.nextAt ?? now, now) : record.nextAt;
   return {
-    nextInMs: record.nextAt === undefined ? undefined : record.nextAt - now,
+    nextInMs: nextAt === undefined ? undefined : nextAt - now,
     isOverdue: isOverdue(record, now),
-    isFailing: isFailing(record),
+    isFailing: hasFailed(record),
     runs,
   };
 }
@@ -111,8 +113,4 @@ function countCronLocks({ leases }: KvStore): number {
     count++;
   }
   return count;
-}
-
-function shorten(text: string): string {
-  return escapeControls(text.length > maxTextLength ? `${text.slice(0, maxTextLength)}…` : text);
 }

@@ -29,10 +29,10 @@ export interface JobOverview {
   readonly name?: string | undefined;
   /** Stands in for the name: a cron job's position in `raft-client jobs`, from 1. Absent for a run of `once`. */
   readonly number?: number | undefined;
-  /** Negative if the time has passed, and absent if no run is scheduled. */
+  /** Negative if the time has passed, and absent if no run is scheduled. A requested run is due now. */
   readonly nextInMs?: number | undefined;
   readonly isOverdue: boolean;
-  /** Whether the latest run that ended has failed. */
+  /** Whether the latest run that ended has failed or was abandoned. */
   readonly isFailing: boolean;
   /** Oldest first. */
   readonly runs: readonly RunOverview[];
