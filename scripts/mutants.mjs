@@ -1,4 +1,5 @@
 // pnpm test:mutants [--only TEXT] … [--by quick|simulator|slow] [--seeds N] [--all] [--part K/N]
+// pnpm test:mutants --sample N --in PATH … [--tests PATH] … [--seed S]
 //
 // Mutation testing: applies one mutant at a time (from tests/mutants/*.json and packages/core/test/mutants/mutants.json)
 // to a copy of the sources, and reports what kills it. The killers are tried in order: the package's quick tests, the
@@ -8,12 +9,16 @@
 //   --seeds  the number of seeds for the cluster and recovery simulators (default 80)
 //   --all    run every killer instead of stopping at the first that detects the mutant
 //   --by     run only the killers whose name starts with this text
+//
+// --sample instead negates N randomly drawn conditions of the sources in --in. Only the merge gate's tests can kill them:
+// those of each --tests in turn, or by default those of the package.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { mutants } from './mutants-list.mjs';
+import { sampleMutants } from './mutants-sample.mjs';
 
 /** @import { Mutant } from './mutants-list.mjs' */
 
@@ -24,9 +29,16 @@ const { values } = parseArgs({
     by: { type: 'string', default: '' },
     seeds: { type: 'string', default: '80' },
     all: { type: 'boolean', default: false },
+    sample: { type: 'string' },
+    in: { type: 'string', multiple: true },
+    tests: { type: 'string', multiple: true },
+    seed: { type: 'string' },
     part: { type: 'string', default: '1/1' },
   },
 });
+const isSample = values.sample !== undefined;
+if (!isSample && (values.in ?? values.tests ?? values.seed) !== undefined)
+  throw new Error('--in, --tests and --seed require --sample');
 
 const root = resolve(import.meta.dirname, '..');
 const copy = mkdtempSync(join(tmpdir(), 'raft-mutants-'));
@@ -56,7 +68,8 @@ const testsOf = ({ tests, file }) => tests ?? [`${packageOf(file)}/test`];
 const tierOf = (path) => (/\.(slow|long)\.test\.ts$/.test(path) ? 'slow' : 'quick');
 const testFiles = execFileSync('git', ['ls-files', '-co', '--exclude-standard', '*.test.ts'], { cwd: root })
   .toString()
-  .split('\n');
+  .split('\n')
+  .filter((file) => !isSample || !file.endsWith('.long.test.ts'));
 
 /**
  * Compiles without type checking, because a mutant may leave a variable unused.
@@ -102,7 +115,15 @@ const allKillers = [
   { name: 'simulator of recovery', runsBuild: true, detect: () => simulate('recovery') },
   { name: 'slow test', runsBuild: true, detect: (mutant) => failing(mutant, 'slow') },
 ];
-const killers = allKillers.filter(({ name }) => name.startsWith(values.by));
+/** @type {typeof allKillers} */
+const gateKillers = (values.tests ?? [undefined]).flatMap((path) =>
+  ['quick', 'slow'].map((tier) => ({
+    name: `${tier} test`,
+    runsBuild: tier === 'slow',
+    detect: (mutant) => failing(path === undefined ? mutant : { ...mutant, tests: [path] }, tier),
+  })),
+);
+const killers = (isSample ? gateKillers : allKillers).filter(({ name }) => name.startsWith(values.by));
 
 /**
  * A mutant that names a slow test is probably killed by it, so that test goes before the simulators.
@@ -234,7 +255,9 @@ try {
   const before = simulates ? (simulate() ?? simulate('recovery') ?? simulateOnFiles()) : undefined;
   if (before !== undefined) throw new Error(`the simulator fails without any mutant: ${before}`);
   const [part, parts] = values.part.split('/').map(Number);
-  const chosen = mutants()
+  const { seed = String(Date.now()) } = values;
+  if (isSample) console.log(`--seed ${seed}`);
+  const chosen = (isSample ? sampleMutants(values.in ?? [], Number(values.sample), seed) : mutants())
     .filter(({ name }) => values.only.some((text) => name.includes(text)))
     .filter((_, index) => index % parts === part - 1);
   for (const mutant of chosen) {
