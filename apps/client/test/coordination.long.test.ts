@@ -195,20 +195,30 @@ describe('locks and jobs', () => {
     await kv.once('migrate', () => {});
     const [code, text] = await run('jobs');
     expect(code).toBe(0);
-    expect(text).toMatch(/^late +(\* ){5} *UTC +\S+Z +overdue by 2m\d+s, failing\nother .*invalid record$/m);
+    expect(text).toMatch(/^late +(\* ){5} *UTC +\S+Z +overdue by 2m\d+s, failing, abandoned\nother .*invalid record$/m);
     expect(text).toMatch(
       /^late +cron +\S+Z +1s +web-2:77 +failed: Error: \\u001b\[2Jsecret\nmigrate +once .* completed$/m,
     );
     expect((await run('jobs la'))[1].match(/completed|failed|migrate/g)).toEqual(['completed', 'failed']);
     expect(await json('jobs')).toMatchObject({
       cron: [
-        { name: 'late', overdue: true, failing: true, totals: { failed: 1 } },
+        { name: 'late', overdue: true, failing: true, abandoned: true, totals: { failed: 1 } },
         { name: 'other', invalid: true },
       ],
       once: [{ name: 'migrate', outcome: 'completed' }],
       more: false,
     });
     expect((await run('jobs --limit 1'))[2]).toContain('raise --limit');
+  });
+
+  it('requests a run of a cron job, and lists it', async () => {
+    onTestFinished(async () => void (await kv.deletePrefix('__cron/')));
+    for (const name of ['a', 'b']) await kv.set(`__cron/${name}`, cronRecord(['failed'], 600_000));
+    expect(await run('jobs run a')).toEqual([0, expect.stringMatching(/^requested a run at \S+Z\n$/), '']);
+    expect((await run('jobs a'))[1]).toMatch(/^a +cron +- +- +\S+:\d+ +requested$/m);
+    const { scheduledAt } = (await json('jobs run b')) as { scheduledAt: number };
+    expect(await json('jobs b')).toMatchObject({ cron: [{ running: [{ scheduledAt, attempt: 0 }] }] });
+    expect(await run('jobs run c')).toEqual([4, '', expect.stringContaining('cron job c not found')]);
   });
 
   it('shows skipped runs, and removes a cron job', async () => {

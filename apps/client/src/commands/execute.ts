@@ -5,7 +5,7 @@ import { importStore } from '../backup/import.js';
 import { bench } from './bench.js';
 import { check } from './check.js';
 import { configure } from './configure.js';
-import { jobs, removeJob } from './jobs.js';
+import { jobs, removeJob, runJob } from './jobs.js';
 import { compareAndSet, get, increment, remove, set } from './keys.js';
 import { lease } from './lease.js';
 import { list } from './list.js';
@@ -52,6 +52,7 @@ export async function execute(
     case 'locks':
       return locks(client, options);
     case 'jobs':
+      if ('run' in request) return runJob(request.run, client, options);
       return 'remove' in request
         ? removeJob(request.remove, client, options)
         : jobs(request, client, options, context.note);

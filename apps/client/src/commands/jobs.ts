@@ -1,5 +1,16 @@
 import type { KvClient } from '@raft/kv';
-import { cronPrefix, isFailing, isOverdue, listCronJobs, listOnceRuns, removeCronJob } from '@raft/kv/internal';
+import {
+  cronPrefix,
+  isAbandoned,
+  isFailing,
+  isOverdue,
+  isRequested,
+  listCronJobs,
+  listOnceRuns,
+  removeCronJob,
+  requestCronRun,
+  resolveOwner,
+} from '@raft/kv/internal';
 import type { CronRecord, OnceRecord, PageReader } from '@raft/kv/internal';
 import type { CommonOptions } from '../flags/options.js';
 import type { Request } from '../flags/request.js';
@@ -49,23 +60,38 @@ export async function jobs(
 }
 
 export async function removeJob(name: Uint8Array, client: KvClient, options: CommonOptions): Promise<Result> {
-  const existed = await removeCronJob(client, Buffer.concat([Buffer.from(cronPrefix), name]));
-  if (existed) return result(options, 'ok\n', { done: true });
+  const existed = await removeCronJob(client, keyOf(name));
+  return existed ? result(options, 'ok\n', { done: true }) : notFound(name, options);
+}
+
+/** Only requests the run. An instance that has registered the job starts it. */
+export async function runJob(name: Uint8Array, client: KvClient, options: CommonOptions): Promise<Result> {
+  const scheduledAt = await requestCronRun(client, keyOf(name), resolveOwner(undefined));
+  if (scheduledAt === undefined) return notFound(name, options);
+  return result(options, `requested a run at ${formatTime(scheduledAt)}\n`, { scheduledAt });
+}
+
+function keyOf(name: Uint8Array): Uint8Array {
+  return Buffer.concat([Buffer.from(cronPrefix), name]);
+}
+
+function notFound(name: Uint8Array, options: CommonOptions): Result {
   const { encoding, output } = options;
   if (output !== 'json') throw new NotDoneError(`cron job ${shown(name, encoding)} not found`, exitCodes.keyNotFound);
   return result(options, '', { found: false, name: shown(name, encoding) }, exitCodes.keyNotFound);
 }
 
-/** The attempts that have ended and the latest skip, or only the last of them, and then the attempts in progress. */
+/** The attempts that have ended and the latest skip, or only the last of them, then running and requested ones. */
 function runsOf({ recent, running, skipped }: CronRecord, isDetailed: boolean): Run[] {
   const active = running.filter(({ state }) => state !== 'waiting').map((run) => ({ ...run, outcome: run.state }));
+  const requested = running.filter(isRequested).map(({ owner }) => ({ owner, outcome: 'requested' }));
   const past: Run[] = [...recent];
   if (skipped !== undefined) {
     const [from, until] = skipped;
     const at = recent.findLastIndex(({ scheduledAt }) => scheduledAt < from) + 1;
     past.splice(at, 0, { outcome: `skipped from ${formatTime(from)} until before ${formatTime(until)}` });
   }
-  return [...(isDetailed ? past : past.slice(-1)), ...active];
+  return [...(isDetailed ? past : past.slice(-1)), ...active, ...requested];
 }
 
 function jobRow({ name, record }: Named<CronRecord>, now: number): string[] {
@@ -74,6 +100,7 @@ function jobRow({ name, record }: Named<CronRecord>, now: number): string[] {
   const problems = [
     ...(isOverdue(record, now) ? [`overdue by ${formatAge(now - nextAt!)}`] : []),
     ...(isFailing(record) ? ['failing'] : []),
+    ...(isAbandoned(record) ? ['abandoned'] : []),
   ];
   return [name, pattern, timezone, formatTime(nextAt), problems.join(', ') || 'ok'];
 }
@@ -86,7 +113,7 @@ function runRow(name: string, kind: string, { startedAt, durationMs, owner, outc
 function jobJson({ name, record }: Named<CronRecord>, now: number): object {
   if (record === undefined) return { name, invalid: true };
   const { pattern, timezone, nextAt = null, running, recent, totals, skipped } = record;
-  const state = { overdue: isOverdue(record, now), failing: isFailing(record) };
+  const state = { overdue: isOverdue(record, now), failing: isFailing(record), abandoned: isAbandoned(record) };
   return { name, pattern, timezone, nextAt, ...state, running, recent, totals, skipped };
 }
 

@@ -38,7 +38,7 @@ const server = custom('server', 'The node', unescapeId, verbatim);
 const all = toggle('all', 'Change the settings of every server');
 const listLimit = integer('limit', 'Maximum number of keys', { min: 1, max: 1_000_000, default: 1000 });
 const jobPrefix = text('prefix', 'Select the jobs whose names start with this prefix', verbatim);
-const jobName = text('name', 'The cron job to remove', verbatim);
+const jobName = text('name', 'The cron job to run or remove', verbatim);
 const jobLimit = integer('limit', 'Maximum number of jobs of each kind', { min: 1, max: 1_000_000, default: 1000 });
 const fromLine = integer('from-line', 'Skip the lines before this one', { ...positive, default: 1 });
 const levels = 'linearizable, lease, local, at-least=REVISION or bounded-staleness=DURATION';
@@ -185,9 +185,10 @@ const commands: Readonly<Record<Request['command'], ClientCommand>> = {
   },
   locks: { describe: 'List the locks with their holders and waiters', read: () => ({ command: 'locks' }) },
   jobs: {
-    usage: '[PREFIX] | remove NAME',
-    describe: 'List the cron jobs and the runs of once, or retire a cron job',
-    details: 'With a prefix, lists all recent runs. A removed job stops until an instance registers it again.',
+    usage: '[PREFIX] | run NAME | remove NAME',
+    describe: 'List the cron jobs and the runs of once, or run or retire a job',
+    details:
+      'With a prefix, lists all recent runs. "run" requests one extra run and does not wait for it. A removed job stops until an instance registers it again.',
     operands: [jobPrefix, jobName],
     flags: [jobLimit],
     read(line, bytes) {
@@ -195,8 +196,10 @@ const commands: Readonly<Record<Request['command'], ClientCommand>> = {
       if (name === undefined) {
         return { command: 'jobs', prefix: bytes(jobPrefix) ?? Buffer.alloc(0), limit: line.get(jobLimit) };
       }
-      if (line.get(jobPrefix) !== 'remove') throw new UsageError('expected "jobs [PREFIX]" or "jobs remove NAME"');
-      return { command: 'jobs', remove: bytes(jobName)! };
+      const action = line.get(jobPrefix);
+      if (action === 'run') return { command: 'jobs', run: bytes(jobName)! };
+      if (action === 'remove') return { command: 'jobs', remove: bytes(jobName)! };
+      throw new UsageError('expected "jobs [PREFIX]", "jobs run NAME" or "jobs remove NAME"');
     },
   },
   lease: {

@@ -51,6 +51,7 @@ export type Request =
   | { readonly command: 'status' | 'check' | 'locks' }
   | { readonly command: 'jobs'; readonly prefix: Uint8Array; readonly limit: number }
   | { readonly command: 'jobs'; readonly remove: Uint8Array }
+  | { readonly command: 'jobs'; readonly run: Uint8Array }
   | ({
       readonly command: 'members';
       readonly expected: number | undefined;
