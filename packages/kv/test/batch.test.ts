@@ -11,14 +11,7 @@ import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
-import {
-  encodeCompareAndSet,
-  encodeDelete,
-  encodeSet,
-  KvMemory,
-  kvService,
-  KvStateMachine,
-} from '../src/index.js';
+import { encodeCompareAndSet, encodeDelete, encodeSet, KvMemory, kvService, KvStateMachine } from '../src/index.js';
 import type { KvAnswer, KvQuery, KvResult } from '../src/types.js';
 import { encodeBatch } from '../../service/src/wire/batch.js';
 import { ask, type Asked, FakeNode, settled } from './support/node.js';

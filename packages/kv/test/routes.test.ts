@@ -117,7 +117,7 @@ it.each([
   };
   for (const [kind, all] of Object.entries(requests)) {
     const codes = all.map((one) => ask(kvService(new FakeNode(), { memory }), encode(one)).response?.error?.code);
-    const isAccepted = (accepted as string[]).includes(kind);
+    const isAccepted = accepted.includes(kind);
     expect({ kind, codes }).toEqual({ kind, codes: times(all.length, isAccepted ? undefined : 'RAFT_MEMORY_FULL') });
   }
 });

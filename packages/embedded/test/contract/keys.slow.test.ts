@@ -179,8 +179,8 @@ describe.each(modes)('$name', ({ start }) => {
     });
 
     it('an error of a callback is logged', async () => {
-      const fail = () => Promise.reject(new Error('a bug'));
-      await a.kv.mirror('failing/', { onChange: fail, onError: () => JSON.parse('{') });
+      const fail = (): void => JSON.parse('{');
+      await a.kv.mirror('failing/', { onChange: fail, onError: fail });
       await b.kv.set('failing/k', '');
       await untilLogged(a, 'callback_failed', 'onError');
     });
