@@ -29,6 +29,36 @@ describe('a hung cron run', () => {
     expect(errors).toEqual(['TimeoutError: the job timed out after 300 ms']);
   });
 
+  it('is fenced off from its retry, which still waits for the backoff', async () => {
+    const { instance, advance } = await scene();
+    const tokens: number[] = [];
+    instance('a', once, { runTimeoutMs: 300, job: ({ token }) => tokens.push(token) > 1 || never() });
+    await advance(3700);
+    expect(tokens).toHaveLength(1);
+    await advance(700);
+    expect(tokens[1]).toBeGreaterThan(tokens[0]!);
+  });
+
+  it('is logged when it holds up a requested run, which a removal then cancels', async () => {
+    const { cluster, instance, advance, record } = await scene();
+    const { connection, runNow, remove } = instance('a', once, { job: never });
+    await advance(1000);
+    await cluster.run(runNow());
+    await advance(1100);
+    expect(connection.warnings).toEqual([expect.stringContaining('cannot start its run')]);
+    await cluster.run(remove());
+    expect((await record()).running).toHaveLength(1);
+  });
+
+  it('is not logged while its instance stops', async () => {
+    const { instance, advance } = await scene();
+    const { connection, stop } = instance('a', everySecond, { job: never });
+    await advance(700);
+    void stop();
+    await advance(3000);
+    expect(connection.warnings).toEqual([]);
+  });
+
   it('has its error reported even after its timeout', async () => {
     const { instance, advance, errors, sleep } = await scene();
     instance('a', once, { runTimeoutMs: 300, retries: 0, job: () => sleep(3000).then(() => JSON.parse('{')) });

@@ -23,7 +23,8 @@ const maxAttempts = 20;
 export function removeCronJob(kv: KvClient, key: Bytes): Promise<boolean> {
   return update(kv, key, (record) => {
     if (record === undefined) return 'delete';
-    return record.removed === true ? undefined : { ...record, nextAt: undefined, removed: true };
+    const running = record.running.filter(({ state }) => state !== 'waiting');
+    return record.removed === true ? undefined : { ...record, running, nextAt: undefined, removed: true };
   });
 }
 

@@ -47,6 +47,8 @@ export class CronHolder {
   #loaded: Loaded | undefined;
   /** The run that was last reported as holding up a scheduled time. */
   #blocking: number | undefined;
+  /** A job that has timed out is still running. Only a new lock gives the next attempt a token that fences it off. */
+  #needsNewToken = false;
   #wake: LinkedController | undefined;
 
   constructor(setup: HolderSetup, lease: HeldLease) {
@@ -82,7 +84,7 @@ export class CronHolder {
       const isEnding = stopping.aborted || draft.record.removed === true;
       const now = dispatcher.options.clock.now();
       if (stopping.aborted) draft.markStopping();
-      if (!isEnding) {
+      if (!isEnding && !this.#needsNewToken) {
         draft.takeOver((run) => !this.#attempts.has(run.scheduledAt));
         draft.resumeWaiting((run) => (this.#retryAt.get(run.scheduledAt) ?? now) <= now);
         draft.claimDue();
@@ -95,11 +97,12 @@ export class CronHolder {
       this.#job.unrecorded = [];
       started();
       if (isEnding && this.#attempts.size === 0) return;
+      if (this.#needsNewToken) return this.#wait(Math.max(now, ...this.#retryAt.values()) - now);
       const waitMs = isEnding ? maxWaitMs : this.#untilWorkMs(draft.record, now);
       // Keeping the lock between frequent runs saves every instance two writes per run. Keeping it longer than its TTL
       // would only let a crash or a slow clock of this instance delay the next run.
       if (this.#attempts.size + draft.record.running.length === 0 && waitMs > this.#lease.ttlMs) return;
-      if (!hasCapacity(draft.record, this.#job)) this.#warnIfBlocked();
+      if (!isEnding && !hasCapacity(draft.record, this.#job)) this.#warnIfBlocked();
       await this.#wait(Math.min(waitMs, maxWaitMs));
     }
   }
@@ -162,7 +165,8 @@ export class CronHolder {
   #warnIfBlocked(): void {
     const [oldest] = this.#attempts.keys();
     if (oldest === undefined || oldest === this.#blocking || this.#job.isRemoved) return;
-    const { due } = plan(this.#loaded!.record!, this.#job.view());
+    const record = this.#loaded!.record!;
+    const due = plan(record, this.#job.view()).due ?? record.running.find(({ attempt }) => attempt === 0)?.scheduledAt;
     if (due === undefined) return;
     this.#blocking = oldest;
     const cause = `the run at ${timeText(oldest)} is still in progress; runTimeoutMs limits how long a run can take`;
@@ -186,6 +190,7 @@ export class CronHolder {
       outcome,
       failure,
       survivesLoss = false,
+      isStillRunning = false,
     } = await (timeoutMs === undefined
       ? attempt.run(call)
       : attempt.runWithin(call, {
@@ -194,6 +199,7 @@ export class CronHolder {
           onLateError: (error) => report('after its timeout', error),
         }));
     attempt.unlink();
+    this.#needsNewToken = isStillRunning && !job.settings.overlap;
     this.#attempts.delete(run.scheduledAt);
     this.#wake?.abort(undefined);
     // The next holder records an interruption, just as it does after a crash.

@@ -34,6 +34,12 @@ describe('withLock', () => {
     expect(await cluster.leases()).toEqual([]);
   });
 
+  it('lets a wrapper replace parts of the context', async () => {
+    const { connect, run } = await virtualCluster();
+    const parts = { signal: AbortSignal.abort(), token: -1 };
+    expect(await run(connect().client.withLock('l', (context) => Object.assign(context, parts)))).toMatchObject(parts);
+  });
+
   it('limits only the wait with timeoutMs, and promotes no one when a waiter leaves', async () => {
     const cluster = await virtualCluster();
     const holder = await contend(cluster, { timeoutMs: 100 });

@@ -36,6 +36,8 @@ export interface Ending<Result = unknown> {
    * recorded under a later lock. Any other outcome must be recorded under the attempt's own lock.
    */
   readonly survivesLoss?: boolean;
+  /** Set if the job has timed out and has not stopped. */
+  readonly isStillRunning?: boolean;
 }
 
 /** How long a job that has timed out gets to clean up, before the next attempt can start. */
@@ -102,20 +104,27 @@ export class Attempt {
     this.abort(error);
     void running.then(({ failure }) => failure && limit.onLateError(failure.error));
     await limit.wait(CLEANUP_MS, running);
-    return ending;
+    return { ...ending, isStillRunning: !hasEnded };
   }
 
   /** The getters record which parts of its context the job takes. */
   #createContext(): JobContext {
-    const [used, signal, token] = [this.#used, this.signal, this.#setup.token];
+    const used = this.#used;
+    let [signal, token] = [this.signal, this.#setup.token];
     return {
       get signal() {
         used.signal = true;
         return signal;
       },
+      set signal(value) {
+        signal = value;
+      },
       get token() {
         used.token = true;
         return token;
+      },
+      set token(value) {
+        token = value;
       },
       isHeld: () => {
         used.sawLoss = !this.isHeld();
