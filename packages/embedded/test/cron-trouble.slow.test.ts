@@ -67,6 +67,19 @@ describe('a hung cron run', () => {
   });
 });
 
+it('reports once that a full store refuses the record of a finished run, and keeps trying', async () => {
+  const { instance, advance, errors, record, sleep } = await scene();
+  const { connection } = instance('a', once, { job: () => sleep(500) });
+  await advance(700);
+  let refusals = 5;
+  connection.isRefused = ({ body }) => body === 'transaction' && refusals-- > 0;
+  await advance(3000);
+  expect([errors, (await record()).recent]).toMatchObject([
+    [expect.stringContaining('full')],
+    [{ outcome: 'completed' }],
+  ]);
+});
+
 describe('runNow', () => {
   it('adds one run per call, which waits for the run in progress and leaves the schedule alone', async () => {
     const { cluster, instance, advance, times, record, sleep } = await scene();

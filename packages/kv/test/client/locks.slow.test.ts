@@ -210,6 +210,14 @@ describe('whileLeader', () => {
 });
 
 describe('once', () => {
+  it('runs again on the same client after its record is deleted', async () => {
+    const { connect, run } = await virtualCluster();
+    const { client } = connect();
+    await run(client.once('job', () => 1));
+    await run(client.delete('__once/job'));
+    expect(await run(client.once('job', () => 2))).toEqual({ ran: true, result: 2 });
+  });
+
   it('records a job that completes while its client is disposed of', async () => {
     const cluster = await virtualCluster();
     const { client } = cluster.connect();

@@ -16,6 +16,8 @@ export interface TestClient {
   onSend: (request: kvV1.Request) => void;
   /** Responses to the requests that this selects are lost. */
   losesResponse: (request: kvV1.Request) => boolean;
+  /** The requests that this selects are refused as by a full store. */
+  isRefused: (request: kvV1.Request) => boolean;
   /** Added to the client's clock readings without firing timers, as after a blocked event loop. */
   blockedMs: number;
   setConnected(isConnected: boolean): void;
@@ -89,6 +91,8 @@ export async function virtualCluster(time: VirtualClock = virtualClock()): Promi
           const decoded = kvV1.Request.decode(payload);
           result.sent.push(decoded);
           result.onSend(decoded);
+          if (result.isRefused(decoded))
+            return kvV1.Response.encode({ error: { code: 'RAFT_MEMORY_FULL', message: 'full' } }).finish();
           const response = await request(payload, requestOptions);
           if (kvV1.Response.decode(response).error || !result.losesResponse(decoded)) return response;
           throw new ChannelError('RAFT_CHANNEL_LOST', 'the response was lost', 'maybe');
@@ -101,6 +105,7 @@ export async function virtualCluster(time: VirtualClock = virtualClock()): Promi
       warnings: [],
       onSend: () => {},
       losesResponse: () => false,
+      isRefused: () => false,
       blockedMs: 0,
       client: new KvClient({
         peers: members,
