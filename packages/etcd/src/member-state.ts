@@ -1,5 +1,5 @@
 import { CommandVersionError, RaftError } from '@raft/core';
-import { firstVersion, instrumentsOf, realTime } from '@raft/core/internal';
+import { firstVersion, internalsOf, realTime } from '@raft/core/internal';
 import type { ServiceContext } from '@raft/service/internal';
 import type { StoreNode } from '@raft/kv/internal';
 import { etcdError } from './errors.js';
@@ -35,7 +35,6 @@ interface Waiter {
 export class MemberState {
   readonly #node: StoreNode;
   readonly #service: ServiceContext;
-  readonly #hasNodeStopped: () => boolean;
   readonly #waiters = new Set<Waiter>();
   readonly #closed = new AbortController();
   #unsubscribe: (() => void)[] = [];
@@ -48,12 +47,10 @@ export class MemberState {
   constructor(node: StoreNode, service: ServiceContext) {
     this.#node = node;
     this.#service = service;
-    const host = instrumentsOf(node)?.host;
-    this.#hasNodeStopped = () => host?.hasStopped() === true;
   }
 
   get phase(): Phase {
-    if (this.#closed.signal.aborted || this.#hasNodeStopped()) return 'stopped';
+    if (this.#closed.signal.aborted || internalsOf(this.#node)?.hasStopped() === true) return 'stopped';
     if (this.#isRemoved) return 'removed';
     if (this.#hasCaughtUp) return 'serving';
     return this.#hasStarted ? 'catching up' : 'starting';
@@ -72,7 +69,7 @@ export class MemberState {
 
   /** Asks for command version 2, which cannot be undone, and starts to follow the node. */
   open(): void {
-    instrumentsOf(this.#node)?.host.raiseAutomaticVersion(etcdCommandVersion);
+    internalsOf(this.#node)?.raiseAutomaticVersion(etcdCommandVersion);
     const update = (): void => {
       this.#isRemoved = this.#node.status().removed;
       if (this.#isRemoved) this.#hasCaughtUp = false;

@@ -1,6 +1,6 @@
 import { createNode } from '@raft/core';
 import type { CallHandler, CommandVersions, Logger, RaftError } from '@raft/core';
-import { firstVersion, secondVersion, versionPair } from '@raft/core/internal';
+import { firstVersion, internalsOf, secondVersion, versionPair } from '@raft/core/internal';
 import { KvMemory, kvService, KvStateMachine, learnMemory } from '@raft/kv';
 import type { Autopilot } from './autopilot/api.js';
 import { caughtUp } from './caught-up.js';
@@ -64,26 +64,9 @@ export async function startMember(options: MemberOptions): Promise<Member> {
   const { min, max } = node.configure().electionTimeoutMs;
 
   const stopped = new AbortController();
-  const stopNode = node.stop.bind(node);
-  node.stop = async () => {
-    // Stop the node first, so that the autopilot does not report the canceled lookup.
-    const stopping = stopNode();
-    stopped.abort();
-    try {
-      await stopping;
-    } finally {
-      await transport.close();
-    }
-  };
+  internalsOf(node)!.ownTransport(() => stopped.abort());
   let failure: RaftError | undefined;
-  node.on('fatal', ({ error: fatal }) => {
-    failure = fatal;
-    stopped.abort();
-    // An open port would keep the process alive.
-    transport.close().catch((error: unknown) => {
-      logger('error', 'closing the transport failed', { event: 'close_failed', error });
-    });
-  });
+  node.on('fatal', ({ error }) => (failure = error));
 
   let autopilot: Autopilot | undefined;
   try {

@@ -4,6 +4,7 @@ import type { Clock, Random } from '../clock.js';
 import { systemClock } from '../clock.js';
 import { InvalidArgumentError } from '../errors.js';
 import type { Logger } from '../logger.js';
+import { internalsOf } from '../node/internals.js';
 import type { CallOptions, NodeFor, ProposeOptions, RaftNode, ReadOptions, Session } from '../node/api.js';
 import { createNode } from '../node/start/create-node.js';
 import type { RaftNodeOptions } from '../node/options/options.js';
@@ -110,27 +111,16 @@ export async function startNode<Command, Result, Query, Answer>(
   let handler: CallHandler | undefined;
   const transport = transportOf(options, options.service && ((call) => handler?.(call)));
   const node: RaftNode<Command, Result, Query, Answer> = createNode({ ...options, transport });
-  const stopNode = node.stop.bind(node);
-  node.stop = async () => {
-    try {
-      await stopNode();
-    } finally {
-      await transport.close();
-    }
-  };
-  const closeTransport = (): Promise<void> =>
-    transport
-      .close()
-      .catch((error: unknown) => logger('error', 'closing the transport failed', { event: 'close_failed', error }));
-  // Close the transport after a fatal error, so that it does not keep the process alive.
-  node.on('fatal', () => void closeTransport());
+  internalsOf(node)!.ownTransport();
   try {
     handler = options.service?.(node);
     await transport.start();
     await node.start();
     return node;
   } catch (error) {
-    await closeTransport();
+    await transport.close().catch((error: unknown) => {
+      logger('error', 'closing the transport failed', { event: 'close_failed', error });
+    });
     throw error;
   }
 }

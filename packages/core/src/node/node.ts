@@ -46,6 +46,7 @@ import { Driver } from './steps/driver.js';
 import { EventEmitter } from './event-emitter.js';
 import { Incidents } from './incidents.js';
 import { LeaderJobs } from './jobs/leader-jobs.js';
+import { setInternals } from './internals.js';
 import { membershipControls } from './membership/control.js';
 import { checkChange, checkMembershipOptions } from './membership/validate-change.js';
 import { checkEventName, checkProposeOptions } from './options/call-arguments.js';
@@ -98,6 +99,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   #isStorageOpen = false;
   /** Settles when a stopping leader has ended its jobs and tried to transfer leadership. */
   #handover: Promise<void> | undefined;
+  /** Set if the node owns its transport. */
+  #closeTransport: (() => Promise<void>) | undefined;
   #closing: Promise<void> | undefined;
   #restored: Restored | undefined;
   #driver: Driver<Command, Result, Query, Answer> | undefined;
@@ -115,15 +118,20 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     validateParts(options);
     const { clock, logger, maxSessions, raft, sessionTimeoutMs } = this.#options;
     this.id = options.id;
+    // Applications pass this method as a listener.
+    this.stop = this.stop.bind(this);
     const { codec, resultCodec, queryCodec, answerCodec } = options.stateMachine;
     this.codecs = { codec, resultCodec, queryCodec, answerCodec };
-    this.#instruments = new Instruments({
-      node: this,
+    const hasStopped = (): boolean => this.#state === 'stopped';
+    const connector = () => options.transport.connector?.();
+    this.#instruments = new Instruments({ node: this, clock, logger, hasStopped, connector });
+    setInternals(this, {
       clock,
-      logger,
-      hasStopped: () => this.#state === 'stopped',
+      hasStopped,
       raiseAutomaticVersion: (version) => this.#raiseAutomaticVersion(version),
-      connector: () => options.transport.connector?.(),
+      ownTransport: (beforeClose) => {
+        this.#closeTransport = () => (beforeClose?.(), this.#transport.close());
+      },
     });
     this.#storage = this.#instruments.observer.storage(options.storage);
     this.#transport = options.transport;
@@ -244,7 +252,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       this.#jobs.close(new NodeStoppedError(`node ${this.id} is stopping`));
     }
     if (this.#handover !== undefined) await this.#handover;
-    return this.#close();
+    return this.#close().finally(this.#closeTransport);
   }
 
   /** The node keeps running until its jobs have returned, so that its lease keeps a successor out in the meantime. */
@@ -276,6 +284,10 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#failure = error;
     this.#options.logger('error', error.message, { event: 'node_failed', error: cause });
     void this.#closeQuietly();
+    // An open port would keep the process alive.
+    this.#closeTransport?.().catch((error: unknown) => {
+      this.#options.logger('error', 'closing the transport failed', { event: 'close_failed', error });
+    });
     this.#events.emit('fatal', { error });
   }
 

@@ -17,8 +17,6 @@ export interface InstrumentsHost {
   readonly logger: Logger;
   /** Unlike the node's status, this is false before and during startup. */
   hasStopped(): boolean;
-  /** Raises `commandVersions.automatic`, at most to `latest`. For a service that needs a version before its first request. */
-  raiseAutomaticVersion(version: number): void;
   /** See `Transport.connector`. */
   connector(): Connector | undefined;
 }

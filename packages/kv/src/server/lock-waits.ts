@@ -5,9 +5,8 @@ import {
   NotLeaderError,
   onAbort,
   OverloadedError,
-  systemClock,
 } from '@raft/core';
-import { instrumentsOf } from '@raft/core/internal';
+import { clockOf } from '@raft/core/internal';
 import { LeaseNotFoundError } from '../errors.js';
 import type { StoreAnswer } from '../types.js';
 import type { StoreNode } from './node.js';
@@ -44,7 +43,7 @@ export class LockWaits {
    * LeaseNotFoundError}, {@link OverloadedError}, {@link NotLeaderError}, or an error from the node's `read`.
    */
   async wait(id: LogIndex, waitMs: number, { timeoutMs = maxWaitMs, signal }: CallOptions): Promise<boolean> {
-    const clock = instrumentsOf(this.#node)?.host.clock ?? systemClock();
+    const clock = clockOf(this.#node);
     const until = clock.now() + Math.min(waitMs, maxWaitMs, timeoutMs);
     this.#listen();
     if (holdsLock(id, await this.#find(id, { timeoutMs, signal }))) return true;

@@ -6,10 +6,9 @@ import {
   NotLeaderError,
   onAbort,
   OverloadedError,
-  systemClock,
   type Timer,
 } from '@raft/core';
-import { instrumentsOf } from '@raft/core/internal';
+import { clockOf } from '@raft/core/internal';
 import { ResponseThrottle } from '@raft/service/internal';
 import { HistoryGoneError } from '../errors.js';
 import type { StoreAnswer, KvChanges, KvSelection } from '../types.js';
@@ -95,7 +94,7 @@ export class Watches {
   }
 
   get #clock(): Clock {
-    return instrumentsOf(this.#node)?.host.clock ?? systemClock();
+    return clockOf(this.#node);
   }
 
   /**

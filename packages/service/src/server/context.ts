@@ -6,10 +6,17 @@ import {
   RaftError,
   type ReadLevel,
   type ReadOptions,
-  systemClock,
   UnknownOutcomeError,
 } from '@raft/core';
-import { captureContext, checkTimeout, checkType, guardLogger, instrumentsOf, requireSync } from '@raft/core/internal';
+import {
+  captureContext,
+  checkTimeout,
+  checkType,
+  clockOf,
+  guardLogger,
+  instrumentsOf,
+  requireSync,
+} from '@raft/core/internal';
 import type { ServerStatus } from '../status.js';
 import { Access } from './access.js';
 import { HistoryGuard } from './history-guard.js';
@@ -70,7 +77,7 @@ export class ServiceContext {
 
   /** The node's clock. It is looked up on use, because a server creates the service before its node. */
   get clock(): Clock {
-    return instrumentsOf(this.node)?.host.clock ?? systemClock();
+    return clockOf(this.node);
   }
 
   /** Returns the effective timeout of a request in milliseconds. A `timeoutMs` of 0 selects the default. */

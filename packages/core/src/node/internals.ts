@@ -1,0 +1,29 @@
+import { type Clock, systemClock } from '../clock.js';
+import { packageVersion } from '../package-version.js';
+
+/** What our own packages need from a node beyond its public API. Measurements are in `Instruments`. */
+export interface NodeInternals {
+  readonly clock: Clock;
+  /** Unlike the node's status, this is false before and during startup. */
+  hasStopped(): boolean;
+  /** Raises `commandVersions.automatic`, at most to `latest`. For a service that needs a version before its first request. */
+  raiseAutomaticVersion(version: number): void;
+  /** Makes the node close its transport when it stops or fails, right after it calls `beforeClose`. */
+  ownTransport(beforeClose?: () => void): void;
+}
+
+/** A registered symbol, so that it also works with a node from another copy of this package at the same version. */
+const INTERNALS = Symbol.for(`raft.internals@${packageVersion}`);
+
+export function setInternals(node: object, internals: NodeInternals): void {
+  Object.defineProperty(node, INTERNALS, { value: internals });
+}
+
+/** Returns undefined for an object that `createNode` did not create, such as a wrapper or a test double. */
+export function internalsOf(node: object): NodeInternals | undefined {
+  return (node as { readonly [INTERNALS]?: NodeInternals })[INTERNALS];
+}
+
+export function clockOf(node: object): Clock {
+  return internalsOf(node)?.clock ?? systemClock();
+}
