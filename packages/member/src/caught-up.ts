@@ -1,6 +1,5 @@
-import { NotLeaderError, OverloadedError, TimeoutError } from '@raft/core';
-import type { RaftNode } from '@raft/core';
-import { realTime } from '@raft/core/internal';
+import { NotLeaderError, OverloadedError, systemClock, TimeoutError } from '@raft/core';
+import type { Clock, RaftNode } from '@raft/core';
 
 export interface ReadyLimits {
   readonly timeoutMs: number;
@@ -14,20 +13,21 @@ const retryMs = 20;
 export async function caughtUp(
   node: Pick<RaftNode<never, unknown, never, unknown>, 'barrier'>,
   { timeoutMs, signal }: ReadyLimits,
+  clock: Clock = systemClock(),
 ): Promise<void> {
-  const deadline = realTime.now() + timeoutMs;
+  const deadline = clock.now() + timeoutMs;
   for (;;) {
     try {
-      const leftMs = Math.max(1, deadline - realTime.now());
+      const leftMs = Math.max(1, deadline - clock.now());
       return await node.barrier({ timeoutMs: Math.min(leftMs, maxAttemptMs), signal });
     } catch (cause) {
       if (!(cause instanceof TimeoutError || cause instanceof NotLeaderError || cause instanceof OverloadedError))
         throw cause;
-      if (realTime.now() + retryMs >= deadline) {
+      if (clock.now() + retryMs >= deadline) {
         const reason = `this instance has not caught up with a leader (${cause.message})`;
         throw new TimeoutError(`not ready after ${timeoutMs} ms: ${reason}`, { reason, cause });
       }
     }
-    await new Promise<void>((resolve) => void realTime.setTimeout(resolve, retryMs));
+    await new Promise<void>((resolve) => void clock.setTimer(clock.now() + retryMs, resolve));
   }
 }

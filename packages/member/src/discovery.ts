@@ -17,16 +17,18 @@ export interface Discovery {
 /** Determines the node's id and address. Creates the storage if it is new, and leaves it closed. */
 export async function prepareDiscovery(options: MemberOptions, members: DiscoveredMembers): Promise<Discovery> {
   const { discover: source, listen = defaultListen(source), settings } = members;
+  const { resolver = { createDiscovery, findOwnAddress } } = members;
   const id = await readId(options, members.id);
-  const own = await findOwnAddress(source, members.advertise ?? listen, options.logger);
+  const own = await resolver.findOwnAddress(source, members.advertise ?? listen, options.logger);
   return {
     identity: { id, listen, advertise: () => own.address, adaptTls: (tls) => tlsForDiscovery(tls, source) },
     start(node, connector, signal) {
-      const lookUp = createDiscovery(source, { listen, signal });
+      const lookUp = resolver.createDiscovery(source, { listen, signal });
       return startAutopilot({
         ...settings,
         node,
         connector,
+        random: options.tuning.random,
         label: options.label ?? hostname(),
         ephemeral: options.directory === undefined,
         get address(): Address {
@@ -43,9 +45,10 @@ export async function prepareDiscovery(options: MemberOptions, members: Discover
 }
 
 /** An id that is left over from fixed members is harmless for as long as the directory exists. */
-async function readId({ storage, clusterId, directory, names }: MemberOptions, given?: NodeId): Promise<NodeId> {
-  if (directory === undefined) return generateNodeId();
-  const stored = await storedNodeId(storage, clusterId, generateNodeId());
+async function readId(options: MemberOptions, given?: NodeId): Promise<NodeId> {
+  const { storage, clusterId, directory, names, tuning } = options;
+  if (directory === undefined) return generateNodeId(tuning.random);
+  const stored = await storedNodeId(storage, clusterId, generateNodeId(tuning.random));
   if (given === undefined || given === stored) return stored;
   throw new InvalidArgumentError(
     `${names.directory} ${directory} belongs to node ${stored}, not to node ${given}; ` +

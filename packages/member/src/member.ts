@@ -95,7 +95,7 @@ export async function startMember(options: MemberOptions): Promise<Member> {
     logger,
     otherCluster: findOtherCluster(transport, status, { ...options, id, peers: fixed?.peers ?? {}, timeoutMs: min }),
     handover: new Handover(node, autopilot, max, logger),
-    ready: (limits) => autopilot?.ready(limits) ?? caughtUp(node, limits),
+    ready: (limits) => autopilot?.ready(limits) ?? caughtUp(node, limits, tuning.clock),
   };
 }
 

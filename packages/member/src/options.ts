@@ -2,6 +2,7 @@ import type { Address, CallHandler, Connector, Logger, NodeId, RaftNode, RaftNod
 import type { StateMachine, Storage, Transport } from '@raft/core';
 import type { KvAnswer, KvNode, KvQuery, KvResult, KvServiceOptions, KvStateMachine } from '@raft/kv';
 import type { Discover, TlsConfig } from '@raft/net';
+import type { createDiscovery, findOwnAddress } from '@raft/net/internal';
 import type { AutopilotSettings } from './autopilot/api.js';
 import type { CommandStyle } from './suggestions.js';
 
@@ -28,6 +29,8 @@ export interface DiscoveredMembers {
   /** Default: derived from `listen` and from the lookups. */
   readonly advertise: Address | undefined;
   readonly settings: AutopilotSettings;
+  /** Replaces DNS and the machine's network interfaces in the simulator. */
+  readonly resolver?: { createDiscovery: typeof createDiscovery; findOwnAddress: typeof findOwnAddress };
 }
 
 export interface Identity {
