@@ -45,7 +45,7 @@ class Pilot implements Autopilot, MembershipManager {
     const members = new Members(context);
     const survey = new Survey(context, contacts, lookups, members);
     const seeker = new Seeker(context, contacts, survey);
-    const standing = new Standing(context, members, (last) => new Leader(context, contacts, lookups, members, last));
+    const standing = new Standing(context, members, (last) => new Leader(this.#parts, last));
     const handover = new Handover(context, contacts, lookups, members, seeker);
     const alarms = new Alarms(context);
     this.#parts = { context, alarms, contacts, handover, lookups, members, seeker, standing, survey };
@@ -99,7 +99,7 @@ class Pilot implements Autopilot, MembershipManager {
   lockWaitMs(): number {
     const { context, seeker } = this.#parts;
     this.#checkArrival();
-    return Math.max(0, seeker.grantsLocksAt - context.clock.now());
+    return Math.max(0, seeker.lineage.grantsLocksAt - context.clock.now());
   }
 
   stop(): void {
@@ -182,8 +182,7 @@ class Pilot implements Autopilot, MembershipManager {
   #lead(leader: Leader, now: number): void {
     const { handover, standing } = this.#parts;
     const self = this.#exchange.report();
-    leader.record(self);
-    leader.step(now);
+    leader.step(self, now);
     if (!standing.hasJoined || handover.state !== 'running') this.#exchange.follow(leader.rosterFor(self), self);
   }
 }

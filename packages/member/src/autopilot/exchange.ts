@@ -98,8 +98,8 @@ export class Exchange {
       if (seeker.hasLog && own !== '' && other !== '' && report.hasLog) alarms.otherCluster(this.report(), report);
       return false;
     }
-    const leader = this.#leader;
-    if (leader?.isImpostor(report) !== true && members.record(report)) leader?.record(report);
+    const census = this.#leader?.census;
+    if (census?.isImpostor(report) !== true && members.record(report)) census?.record(report);
     return true;
   }
 }

@@ -143,3 +143,6 @@ export function outcomeOf(
   });
   return hasDefected ? 'abandon' : 'wait';
 }
+
+export const votersOf = ({ founders }: Formation): NodeId[] =>
+  founders.filter(({ isVoter }) => isVoter).map(({ id }) => id);

@@ -25,8 +25,8 @@ export function search({ context: { timing }, contacts, lookups, members, seeker
   }
   if (fellows.some(([, { roster }]) => roster !== null)) return;
   // Every lookup before a formation is a chance to find an existing cluster.
-  lookups.start(seeker.isSettling ? timing.searchMs / 2 : timing.searchMs);
-  if (seeker.takeProgress()) contacts.expediteAll();
+  lookups.start(seeker.agreement.isSettling ? timing.searchMs / 2 : timing.searchMs);
+  if (seeker.agreement.takeProgress()) contacts.expediteAll();
   const addresses = new Set([...seeker.addresses, ...members.addresses]);
   // All instances poll each other until they have a leader, so larger groups do it less often.
   const intervalMs = seeker.isForming ? timing.busyMs : timing.searchMs / 2;

@@ -6,7 +6,7 @@ import type { Parts } from './parts.js';
 
 export function statusOf(parts: Parts): AutopilotStatus {
   const { alarms, context, members, seeker } = parts;
-  const { dataLosses } = seeker;
+  const { dataLosses } = seeker.lineage;
   return {
     phase: phaseOf(parts),
     waitingFor: waitingFor(parts),
@@ -56,7 +56,7 @@ function memberStatuses({ context, handover, members, standing }: Parts): Member
   const { configuration, leaderId } = context.control.raft;
   const leader = handover.state === 'stopped' ? undefined : standing.leader;
   const { latest } = members;
-  const entries = leader?.entries() ?? latest?.roster.members ?? [];
+  const entries = leader?.census.entries() ?? latest?.roster.members ?? [];
   const ageMs = leader === undefined ? Math.round(context.clock.now() - (latest?.at ?? 0)) : 0;
   return idsOf(configuration).map((id) => {
     const { lastContactMs = null, state = 'running' } = entries.find((entry) => entry.id === id) ?? {};

@@ -1,0 +1,58 @@
+import type { Context } from './context.js';
+import type { Observation } from './formation.js';
+import { chooseCluster } from './joining.js';
+import type { Survey } from './survey.js';
+
+/** Carries out the decision to join an existing cluster (`joining.ts`). */
+export class Joiner {
+  /** The UUID of the cluster that this instance has asked to join, until it has that cluster's log. */
+  joining = '';
+  readonly #context: Context;
+  readonly #survey: Survey;
+  /** The cluster that this instance hesitates to join, and since when. */
+  #doubt = { uuid: '', since: 0 };
+
+  constructor(context: Context, survey: Survey) {
+    this.#context = context;
+    this.#survey = survey;
+  }
+
+  /** Returns what this instance is waiting for, if it has found a cluster that it does not join yet. */
+  step({ self, responses, failed }: Observation, leaderlessMs: number, now: number): string | undefined {
+    const { control, timing } = this.#context;
+    const led = [...responses.values()].filter(({ hasLog, leaderAddress }) => hasLog && leaderAddress !== '');
+    if (self.clusterUuid !== '' && led.some(({ clusterUuid }) => clusterUuid === self.clusterUuid)) return undefined;
+    const { clusterUuid: own, lastIndex } = control.raft;
+    const successor = led.find(({ predecessor }) => own !== '' && predecessor === own);
+    const discovered = this.#survey.discovered(responses);
+    const choice = successor
+      ? { member: successor, isCertain: true }
+      : chooseCluster({ self, discovered, responses, failed });
+    if (choice === undefined) {
+      if (this.joining !== '' && !this.#survey.suspects(this.joining)) this.join('');
+      return undefined;
+    }
+    const { clusterUuid, address } = choice.member;
+    if (clusterUuid === own) return void this.join('');
+    if (this.#doubt.uuid !== clusterUuid) this.#doubt = { uuid: clusterUuid, since: now };
+    const found = `cluster ${clusterUuid} at ${address}`;
+    if (lastIndex === 0 && !choice.isCertain && now - this.#doubt.since < timing.doubtMs)
+      return `${found} to discover this instance, because it may belong to another deployment`;
+    // A survivor gives up its data for an unrelated cluster only when its own is unlikely to return.
+    if (lastIndex > 0 && successor === undefined && (!choice.isCertain || leaderlessMs < timing.doubtMs))
+      return `a leader of its own cluster, although it has found ${found}`;
+    // Indexes never decrease on a node.
+    if (lastIndex > 0 && choice.member.lastIndex <= lastIndex)
+      return `a restart, because ${found} is older than this instance's own`;
+    this.join(clusterUuid);
+    const doubt = choice.isCertain ? '' : ', although it does not discover this instance; check that discover is right';
+    const message = `joining cluster ${clusterUuid}, found at ${address}${doubt}`;
+    this.#context.log(choice.isCertain ? 'info' : 'warn', 'cluster_joining', message);
+    return undefined;
+  }
+
+  join(clusterUuid: string): void {
+    this.joining = clusterUuid;
+    this.#context.control.expectCluster(clusterUuid);
+  }
+}

@@ -1,0 +1,67 @@
+import type { Context } from './context.js';
+import { votersOf } from './formation.js';
+import type { Formation, Report } from './report.js';
+
+/** Tracks which cluster's log this node has and where that cluster came from, and reports each change. */
+export class Lineage {
+  uuid: string;
+  /** The cluster that this one has replaced. Empty if none is known. */
+  predecessor = '';
+  /** How often this instance has seen its cluster healed or replaced. */
+  dataLosses = 0;
+  /** See `Timing.firstLockMs`. */
+  grantsLocksAt: number = Number.NEGATIVE_INFINITY;
+  readonly #context: Context;
+
+  constructor(context: Context) {
+    this.#context = context;
+    this.uuid = context.control.raft.clusterUuid;
+  }
+
+  /** An instance that joins learns the cluster's origin from the other members. */
+  receive({ clusterUuid, hasLog, predecessor }: Report): void {
+    if (!hasLog || clusterUuid !== this.uuid) return;
+    this.predecessor ||= predecessor;
+  }
+
+  /** Called when the node has received the log of another cluster. `formation` is set if this instance is a founder. */
+  arrive(uuid: string, formation: Formation | undefined): void {
+    const before = this.uuid;
+    this.uuid = uuid;
+    this.predecessor = formation?.predecessor ?? '';
+    this.#logArrival(before, formation);
+    this.#delayLocks(formation !== undefined);
+  }
+
+  #delayLocks(isFounder: boolean): void {
+    const { clock, control, timing } = this.#context;
+    const now = clock.now();
+    // The log began at the clock in microseconds, which tells an instance that joins how old the cluster is.
+    const ageMs = isFounder ? 0 : (clock.wallNow?.() ?? now) - control.raft.lastIndex / 1000;
+    this.grantsLocksAt = now + timing.firstLockMs - Math.max(0, ageMs);
+  }
+
+  /** `before` is the cluster whose log this node had until now. */
+  #logArrival(before: string, formation: Formation | undefined): void {
+    const { id, log } = this.#context;
+    const { uuid, predecessor } = this;
+    const voters = formation === undefined ? [] : votersOf(formation);
+    const formed = `formed a new cluster with no data; its voters are ${voters.join(', ')}`;
+    if (before === '' && predecessor === '') {
+      // A first start cannot be told from a restart that has lost everything.
+      if (voters.includes(id))
+        log('warn', 'cluster_formed', `${formed}; unless this is the first start, the earlier data is lost`);
+      return;
+    }
+    this.dataLosses++;
+    if (formation?.heals === true) {
+      const healed = `cluster ${predecessor} lost its majority, and continues as cluster ${uuid} with the data of node ${voters.join()}`;
+      log('error', 'cluster_healed', `${healed}; the last acknowledged writes may be missing, and all locks are lost`);
+    } else if (formation !== undefined) {
+      log('error', 'cluster_formed', `${formed}; all data of cluster ${predecessor} is lost`);
+    } else {
+      const replaced = `joined cluster ${uuid}, which has replaced cluster ${before}`;
+      log('error', 'cluster_replaced', `${replaced}; acknowledged writes may be missing, and all locks are lost`);
+    }
+  }
+}

@@ -1,0 +1,53 @@
+import type { Address } from '@raft/core';
+import type { Admission } from './admission.js';
+import type { Contacts } from './contacts.js';
+import type { Context } from './context.js';
+import type { Lookups } from './lookups.js';
+import type { Members } from './members.js';
+
+/** A leader's search for other clusters and new instances, at the discovered addresses that no live member has. */
+export class Patrol {
+  /** When this leader first reported that it is leaving. */
+  leavingSince: number | undefined;
+  readonly #context: Context;
+  readonly #contacts: Contacts;
+  readonly #lookups: Lookups;
+  readonly #members: Members;
+  readonly #admission: Admission;
+
+  constructor(context: Context, contacts: Contacts, lookups: Lookups, members: Members, admission: Admission) {
+    this.#context = context;
+    this.#contacts = contacts;
+    this.#lookups = lookups;
+    this.#members = members;
+    this.#admission = admission;
+  }
+
+  step(now: number): void {
+    const { timing } = this.#context;
+    const isLeaving = this.leavingSince !== undefined;
+    if (this.leavingSince === undefined) this.#lookups.start(timing.patrolMs);
+    else this.#lookups.start(this.#lookups.hasResultSince(this.leavingSince) ? timing.searchMs : 0);
+    for (const address of this.#unclaimed(now))
+      this.#contacts.poll(address, isLeaving ? timing.searchMs : timing.deadMs);
+  }
+
+  #unclaimed(now: number): Address[] {
+    const { address, control, timing } = this.#context;
+    const live = [...control.raft.progress].filter(([, { contactAt }]) => now - contactAt < timing.deadMs);
+    const taken = new Set([address, ...live.map(([id]) => control.raft.configuration.addresses[id])]);
+    return (this.#lookups.latest ?? []).filter((other) => !taken.has(other));
+  }
+
+  /** Whether an instance that may want to join has responded, or is at an address that has just been listed. */
+  expectsApplicants(now: number): boolean {
+    const since = this.leavingSince;
+    if (since === undefined) return false;
+    if (!this.#lookups.hasResultSince(since) && now - since < this.#context.timing.searchMs) return true;
+    return this.#unclaimed(now).some((address) => {
+      const report = this.#contacts.responses().get(address);
+      if (report === undefined) return this.#lookups.isNew(address) && !this.#members.hasUsed(address);
+      return !report.hasLog && report.state === 'running' && this.#admission.refusalOf(report) === undefined;
+    });
+  }
+}

@@ -1,0 +1,33 @@
+import { commonVersion, newUuid } from '@raft/core/internal';
+import type { LogIndex } from '@raft/core';
+import type { Context } from './context.js';
+import type { Formation, Report } from './report.js';
+
+/** The formation that this instance proposes to `instances`. No earlier cluster has reached `unusedIndex`. */
+export function proposalOf(context: Context, instances: readonly Report[], unusedIndex: LogIndex): Formation {
+  const { clock, control, id: self, random, settings } = context;
+  const { raft, options } = control;
+  const heals = instances.some(({ hasLog }) => hasLog);
+  // Earlier releases share no addresses. They would ignore the predecessor, and found the cluster with another state.
+  const areCurrent = instances.every(({ discovered }) => discovered.length > 0);
+  const vanished = instances.find(({ predecessor }) => areCurrent && predecessor !== '')?.predecessor ?? '';
+  const common = instances.reduce(
+    (version, { commandVersion }) => commonVersion(version, commandVersion),
+    options.automaticVersion ?? options.commandVersion ?? 0,
+  );
+  return {
+    heals,
+    clusterUuid: newUuid(random),
+    predecessor: heals ? raft.clusterUuid : vanished,
+    // Revisions and fencing tokens are log indexes. Starting at the clock in microseconds keeps them above those of
+    // any cluster that this one replaces, even one that no founder has seen.
+    index: Math.max(2, Math.floor((clock.wallNow?.() ?? clock.now()) * 1000), unusedIndex),
+    commandVersion: heals ? (raft.configuration.commandVersion ?? 0) : common,
+    founders: instances.map(({ id, address, viewId }, position) => ({
+      id,
+      address,
+      viewId,
+      isVoter: heals ? id === self : position < settings.voters,
+    })),
+  };
+}
