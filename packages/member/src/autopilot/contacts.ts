@@ -126,8 +126,10 @@ export class Contacts {
     const askedAt = (contact.askedAt = clock.now());
     const request = this.#host.report();
     contact.isAsking = true;
-    // A new channel skips the reconnection backoff of the old one.
-    if (contact.isDue && contact.refusedSince !== undefined) contact.channel?.close();
+    // A new channel skips the reconnection backoff of the old one. An instance with data in memory must reach a
+    // restarted one before that one forms an empty cluster.
+    const isUrgent = contact.isDue || (request.hasLog && !request.hasDirectory);
+    if (isUrgent && contact.refusedSince !== undefined) contact.channel?.close();
     contact.isDue = false;
     try {
       if (contact.channel?.closed !== false) contact.channel = this.#host.connector.connect(address);

@@ -54,6 +54,7 @@ export class Exchange {
       contacts.expediteIfChanged(report);
       // The sender has probably started since the last lookup.
       if (!seeker.hasLog && !survey.addresses.includes(report.address)) lookups.expedite();
+      survey.receiveCall(report, this.report());
     }
     // An instance that has yet to choose this cluster wants to know whether discovery leads here and back.
     if (report.clusterUuid !== seeker.clusterUuid && report.leaderAddress === '')

@@ -37,7 +37,7 @@ export class Joiner {
     if (this.#doubt.uuid !== clusterUuid) this.#doubt = { uuid: clusterUuid, since: now };
     const found = `cluster ${clusterUuid} at ${address}`;
     if (lastIndex === 0 && !choice.isCertain && now - this.#doubt.since < timing.doubtMs)
-      return `${found} to discover this instance, because it may belong to another deployment`;
+      return `${found} and this instance to discover each other, because it may belong to another deployment`;
     // A survivor gives up its data for an unrelated cluster only when its own is unlikely to return.
     if (lastIndex > 0 && successor === undefined && (!choice.isCertain || leaderlessMs < timing.doubtMs))
       return `a leader of its own cluster, although it has found ${found}`;
@@ -45,7 +45,7 @@ export class Joiner {
     if (lastIndex > 0 && choice.member.lastIndex <= lastIndex)
       return `a restart, because ${found} is older than this instance's own`;
     this.join(clusterUuid);
-    const doubt = choice.isCertain ? '' : ', although it does not discover this instance; check that discover is right';
+    const doubt = choice.isCertain ? '' : ', although it discovers other instances; check that discover is right';
     const message = `joining cluster ${clusterUuid}, found at ${address}${doubt}`;
     this.#context.log(choice.isCertain ? 'info' : 'warn', 'cluster_joining', message);
     return undefined;

@@ -38,10 +38,27 @@ export function chooseCluster({ self, discovered, responses, failed }: Candidate
   if (second !== undefined && sizeOf(second) === sizeOf(first)) return undefined;
   const theirs = new Set(chosen.flatMap((report) => report.discovered));
   const common = discovered.filter((address) => theirs.has(address)).length;
+  // One stale record explains either of these, because an ephemeral instance also finds the clusters that call it.
+  const listsSelf = [...theirs].some(isOwn);
+  const isListed = sizeOf(first) > 0;
   // A cluster's lookups may not list this instance yet. They still return mostly the same addresses.
-  const isMutual =
-    [...theirs].some(isOwn) || 2 * common > discovered.length || (hasMajority && 2 * common > theirs.size);
+  const isSimilar = 2 * common > discovered.length || ((hasMajority || listsSelf) && 2 * common > theirs.size);
+  const isMutual = isSimilar || (listsSelf && (isListed || self.hasDirectory));
   // Earlier releases report neither their last index nor their addresses.
   if (isMutual || member.lastIndex === 0) return { member, isCertain: true };
-  return sizeOf(first) > 0 ? { member, isCertain: false } : undefined;
+  return isListed || listsSelf ? { member, isCertain: false } : undefined;
+}
+
+/**
+ * Whether the sender of a request counts as discovered, even if no lookup lists it. Having this instance's address as
+ * that of a former member is not enough, because addresses are reused across deployments.
+ */
+export function isDiscoveredCaller(
+  caller: Report,
+  { self, discovered, responses }: Omit<Candidates, 'failed'>,
+): boolean {
+  if (caller.hasLog && caller.clusterUuid === self.clusterUuid) return true;
+  if (!caller.discovered.some((one) => one === self.address || responses.get(one)?.id === self.id)) return false;
+  // Without data at stake, one stale record must not tie two deployments together.
+  return caller.hasLog || 2 * discovered.filter((one) => caller.discovered.includes(one)).length > discovered.length;
 }

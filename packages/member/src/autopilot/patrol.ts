@@ -24,19 +24,24 @@ export class Patrol {
   }
 
   step(now: number): void {
-    const { timing } = this.#context;
+    const { ephemeral, timing } = this.#context;
     const isLeaving = this.leavingSince !== undefined;
     if (this.leavingSince === undefined) this.#lookups.start(timing.patrolMs);
     else this.#lookups.start(this.#lookups.hasResultSince(this.leavingSince) ? timing.searchMs : 0);
-    for (const address of this.#unclaimed(now))
-      this.#contacts.poll(address, isLeaving ? timing.searchMs : timing.deadMs);
+    // New ephemeral instances may not discover this cluster. They form an empty one unless it calls within `stableMs`.
+    const addresses = ephemeral
+      ? this.#unclaimed(this.#lookups.recent, now - timing.responsiveMs)
+      : this.#unclaimed(this.#lookups.latest, now - timing.deadMs);
+    for (const address of addresses)
+      this.#contacts.poll(address, isLeaving || ephemeral ? timing.searchMs : timing.deadMs);
   }
 
-  #unclaimed(now: number): Address[] {
-    const { address, control, timing } = this.#context;
-    const live = [...control.raft.progress].filter(([, { contactAt }]) => now - contactAt < timing.deadMs);
+  /** Leaves out the addresses of the members that have responded after `since`. */
+  #unclaimed(listed: readonly Address[] | undefined, since: number): Address[] {
+    const { address, control } = this.#context;
+    const live = [...control.raft.progress].filter(([, { contactAt }]) => contactAt > since);
     const taken = new Set([address, ...live.map(([id]) => control.raft.configuration.addresses[id])]);
-    return (this.#lookups.latest ?? []).filter((other) => !taken.has(other));
+    return (listed ?? []).filter((other) => !taken.has(other));
   }
 
   /** Whether an instance that may want to join has responded, or is at an address that has just been listed. */
@@ -44,7 +49,7 @@ export class Patrol {
     const since = this.leavingSince;
     if (since === undefined) return false;
     if (!this.#lookups.hasResultSince(since) && now - since < this.#context.timing.searchMs) return true;
-    return this.#unclaimed(now).some((address) => {
+    return this.#unclaimed(this.#lookups.latest, now - this.#context.timing.deadMs).some((address) => {
       const report = this.#contacts.responses().get(address);
       if (report === undefined) return this.#lookups.isNew(address) && !this.#members.hasUsed(address);
       return !report.hasLog && report.state === 'running' && this.#admission.refusalOf(report) === undefined;

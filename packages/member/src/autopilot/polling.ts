@@ -5,13 +5,17 @@ import type { Parts } from './parts.js';
 // Whom an instance that does not lead sends its reports to.
 
 /** In the steady state, a member reports to the leader once per election timeout, and does nothing else. */
-export function reportToLeader({ context, contacts, handover, standing }: Parts, leaderAddress: Address): void {
-  const { control, id, timing } = context;
+export function reportToLeader(parts: Parts, leaderAddress: Address): void {
+  const { context, contacts, handover, lookups, standing } = parts;
+  const { clock, control, ephemeral, id, timing } = context;
   const isManual = contacts.lacksAutopilot(leaderAddress);
   // A leader with fixed peers changes nothing by itself, so there is nothing to wait for.
   if (isManual && idsOf(control.raft.configuration).includes(id)) standing.hasJoined = true;
   const isIdle = (isManual || standing.isMember) && handover.state === 'running';
   contacts.poll(leaderAddress, isIdle ? timing.idleMs : timing.busyMs);
+  // If the voters have crashed and restart immediately, they must hear of this instance's data within `stableMs`.
+  if (ephemeral && clock.now() - control.raft.leaderContactAt > timing.responsiveMs)
+    for (const address of lookups.recent) contacts.poll(address, timing.searchMs / 2);
 }
 
 /** Without a leader, an instance polls every address that it knows or discovers. */

@@ -3,6 +3,7 @@ import type { Contacts } from './contacts.js';
 import type { Context } from './context.js';
 import { sharedAddresses } from './formation.js';
 import type { Observation } from './formation.js';
+import { isDiscoveredCaller } from './joining.js';
 import type { Lookups } from './lookups.js';
 import type { Members } from './members.js';
 import { isGoneForGood } from './report.js';
@@ -25,6 +26,8 @@ export class Survey {
   readonly #members: Members;
   /** A cluster that has been seen does not cease to exist when a lookup omits it. */
   readonly #suspects = new Map<Address, Suspect>();
+  /** When each instance that counts as discovered by its requests sent the last one. */
+  readonly #calledAt = new Map<Address, number>();
   /** For how many milliseconds successful lookups have omitted each address that is of interest. */
   #omittedMs = new Map<Address, number>();
   /** The voters at whose addresses other instances have responded. */
@@ -48,10 +51,12 @@ export class Survey {
     return [...new Set([...latest, ...recent.filter((address) => responses.has(address))])];
   }
 
-  /** The addresses that this instance tells the others about. Every survivor has a say, even if no lookup lists it. */
+  /** The addresses that this instance tells the others about. Survivors and callers count even if no lookup lists them. */
   shared(responses: ReadonlyMap<Address, Report> = this.#contacts.responses()): Address[] {
-    const survivors = [...responses].filter(([, { hasLog, leaderAddress }]) => hasLog && leaderAddress === '');
-    return [...new Set([...this.discovered(responses), ...survivors.map(([address]) => address)])];
+    const unlisted = [...responses].filter(
+      ([address, { hasLog, leaderAddress }]) => (hasLog && leaderAddress === '') || this.#calledAt.has(address),
+    );
+    return [...new Set([...this.discovered(responses), ...unlisted.map(([address]) => address)])];
   }
 
   /** The addresses to poll. */
@@ -59,7 +64,7 @@ export class Survey {
     const responses = this.#contacts.responses();
     const listed = sharedAddresses(this.shared(responses), responses);
     const advertised = listed.flatMap((address) => responses.get(address)?.address ?? []);
-    return [...new Set([...listed, ...advertised, ...this.#suspects.keys()])];
+    return [...new Set([...listed, ...advertised, ...this.#calledAt.keys(), ...this.#suspects.keys()])];
   }
 
   /** The voters of this node's configuration that will never return. */
@@ -102,9 +107,20 @@ export class Survey {
     if (hasLog && this.#lookups.latest?.includes(address) === true) this.#suspect(address, report);
   }
 
+  /** Takes note of a request. A caller with data blocks a formation from now on, even if it cannot be called back. */
+  receiveCall(caller: Report, self: Report): void {
+    const { clock, ephemeral } = this.#context;
+    const responses = this.#contacts.responses();
+    if (!ephemeral || !isDiscoveredCaller(caller, { self, responses, discovered: this.discovered(responses) })) return;
+    this.#calledAt.set(caller.address, clock.now());
+    this.#omittedMs.delete(caller.address);
+    if (caller.hasLog) this.#suspect(caller.address, caller);
+  }
+
   /** Called once this instance has a leader. */
   reset(): void {
     this.#suspects.clear();
+    this.#calledAt.clear();
     this.#omittedMs.clear();
     this.#replaced.clear();
     this.#stoppedAt.clear();
@@ -113,6 +129,8 @@ export class Survey {
 
   /** `joining` is the cluster that this instance has chosen. `founders` may become suspects. */
   observe(self: Report, joining: string, founders: readonly Address[], now: number): Observation {
+    for (const [address, at] of this.#calledAt)
+      if (now - at > this.#context.timing.deadMs) this.#calledAt.delete(address);
     const responses = this.#contacts.responses();
     const observation = {
       self,

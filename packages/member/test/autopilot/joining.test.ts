@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { chooseCluster } from '../../src/autopilot/joining.js';
+import { chooseCluster, isDiscoveredCaller } from '../../src/autopilot/joining.js';
 import type { Report } from '../../src/autopilot/report.js';
 import { byAddress, report, survivor } from './reports.js';
 
@@ -44,5 +44,35 @@ describe('chooseCluster', () => {
 
   it('trusts a cluster of an earlier release, which shares no lookups', () => {
     expect(choose([member('a', 'one', { lastIndex: 0 }), report('b'), report('c')])).toEqual(['one', true]);
+  });
+});
+
+describe('an instance that calls but is not listed', () => {
+  const seeds = ['a:1', 'b:1', 'z:1'];
+  const foreign = ['x:1', 'y:1', 'z:1'];
+  const self = report('z');
+
+  it.each([
+    ['has data and discovers this instance', survivor('x', 'old', { discovered: foreign }), true],
+    ['discovers another address of this instance', survivor('x', 'old', { discovered: ['alias:1'] }), true],
+    ['does not discover this instance', survivor('x', 'old', { discovered: ['x:1'] }), false],
+    ['is empty and has the same seeds', report('x', { discovered: seeds }), true],
+    ['is empty and has one stale record', report('x', { discovered: foreign }), false],
+  ])('is judged by its lookups if it %s', (_, caller, counts) => {
+    const responses = new Map([['alias:1', self]]);
+    expect(isDiscoveredCaller(caller, { self, discovered: seeds, responses })).toBe(counts);
+  });
+
+  it('always counts if it has the log of the same cluster', () => {
+    const candidates = { self: survivor('z', 'old'), discovered: [], responses: byAddress() };
+    expect(isDiscoveredCaller(survivor('x', 'old'), candidates)).toBe(true);
+  });
+
+  it.each([
+    [seeds, true],
+    [foreign, false],
+  ])('is joined immediately only if it discovers mostly the same addresses (%s)', (discovered, isCertain) => {
+    const responses = byAddress(report('a'), report('b'), member('x', 'one', { discovered }));
+    expect(chooseCluster({ self, discovered: seeds, responses, failed: new Set() })).toMatchObject({ isCertain });
   });
 });
