@@ -10851,6 +10851,9 @@ export namespace kv {
             /** InstanceReport label. */
             label: string;
 
+            /** InstanceReport healedFrom. */
+            healedFrom: string[];
+
             /**
              * Encodes the specified InstanceReport message. Does not implicitly {@link kv.v1.InstanceReport.verify|verify} messages.
              * @param message InstanceReport message or plain object to encode
@@ -10952,6 +10955,9 @@ export namespace kv {
 
                 /** InstanceReport label */
                 label?: (string|null);
+
+                /** InstanceReport healedFrom */
+                healedFrom?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

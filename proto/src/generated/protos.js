@@ -15771,6 +15771,7 @@ export const kv = $root.kv = (() => {
                 this.view = [];
                 this.confirmed = [];
                 this.discovered = [];
+                this.healedFrom = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -15803,6 +15804,7 @@ export const kv = $root.kv = (() => {
             InstanceReport.prototype.lastTerm = 0;
             InstanceReport.prototype.predecessor = "";
             InstanceReport.prototype.label = "";
+            InstanceReport.prototype.healedFrom = $util.emptyArray;
 
             InstanceReport.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -15866,6 +15868,9 @@ export const kv = $root.kv = (() => {
                     writer.uint32(202).string(message.predecessor);
                 if (message.label != null && $Object.hasOwnProperty.call(message, "label") && message.label !== "")
                     writer.uint32(210).string(message.label);
+                if (message.healedFrom != null && message.healedFrom.length)
+                    for (let i = 0; i < message.healedFrom.length; ++i)
+                        writer.uint32(218).string(message.healedFrom[i]);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -16121,6 +16126,14 @@ export const kv = $root.kv = (() => {
                                 message.label = value;
                             else
                                 delete message.label;
+                            continue;
+                        }
+                    case 27: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.healedFrom && message.healedFrom.length))
+                                message.healedFrom = [];
+                            message.healedFrom.push(reader.stringVerify());
                             continue;
                         }
                     }

@@ -1,6 +1,7 @@
 import { describeSuggestion } from '@raft/core/internal';
 import type { Suggestion } from '@raft/core/internal';
 import type { Context } from './context.js';
+import { isSuccessor } from './healing.js';
 import type { Report } from './report.js';
 
 /** Reports the conditions that the autopilot cannot resolve. Each is logged when it begins. */
@@ -8,6 +9,7 @@ export class Alarms {
   readonly #context: Context;
   /** When each other cluster was last seen, by UUID. */
   readonly #otherClusters = new Map<string, number>();
+  #relative: { readonly uuid: string; readonly since: number } | undefined;
   #wait: { readonly reason: string; readonly since: number } | undefined;
   #loggedReason = '';
   #waitingSince: number | undefined;
@@ -29,11 +31,16 @@ export class Alarms {
   }
 
   otherCluster(self: Report, other: Report): void {
-    const { clock, control, log } = this.#context;
+    const { clock, control, log, timing } = this.#context;
     const { id, address, clusterUuid } = other;
     // A survivor of an earlier cluster joins the later one without help.
     const earlier = self.lastIndex < other.lastIndex ? self : other;
     if (!earlier.hasDirectory && earlier.leaderAddress === '') return;
+    // So does a cluster that meets its successor, unless it runs an earlier release or cannot call back.
+    if (isSuccessor(self, other) || isSuccessor(other, self)) {
+      if (this.#relative?.uuid !== clusterUuid) this.#relative = { uuid: clusterUuid, since: clock.now() };
+      if (clock.now() - this.#relative.since < timing.deadMs) return;
+    }
     const isKnown = this.otherClusters > 0 && this.#otherClusters.has(clusterUuid);
     this.#otherClusters.set(clusterUuid, clock.now());
     if (isKnown) return;

@@ -169,9 +169,10 @@ class Pilot implements Autopilot, MembershipManager {
   }
 
   #seek(now: number): void {
-    const { context, members, seeker, standing } = this.#parts;
+    const { context, contacts, members, seeker, standing } = this.#parts;
     const isLeaderless = context.ephemeral && standing.leaderAddress === undefined;
-    if (seeker.hasLog && !seeker.isForming && !isLeaderless) return seeker.rest();
+    const mustYield = [...contacts.responses().values()].some((report) => seeker.lineage.yieldsTo(report));
+    if (seeker.hasLog && !seeker.isForming && !isLeaderless && !mustYield) return seeker.rest();
     const before = seeker.clusterUuid;
     seeker.step(this.#exchange.report(), standing.ledAt, now);
     if (!seeker.isForming && seeker.clusterUuid === before) return;

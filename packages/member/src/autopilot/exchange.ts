@@ -56,6 +56,8 @@ export class Exchange {
       if (!seeker.hasLog && !survey.addresses.includes(report.address)) lookups.expedite();
       survey.receiveCall(report, this.report());
     }
+    // Only a response shows that the successor can be joined.
+    if (seeker.lineage.yieldsTo(report)) contacts.poll(report.address, context.timing.searchMs);
     // An instance that has yet to choose this cluster wants to know whether discovery leads here and back.
     if (report.clusterUuid !== seeker.clusterUuid && report.leaderAddress === '')
       lookups.start(context.timing.searchMs);

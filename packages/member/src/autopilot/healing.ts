@@ -34,3 +34,16 @@ export function votersInDoubt(
   const mayContinue = sets.some((set) => 2 * set.filter(isInDoubt).length > set.length);
   return isLost && !mayContinue ? undefined : [...new Set(sets.flat())].filter(isInDoubt);
 }
+
+type Origin = Pick<Report, 'clusterUuid' | 'healedFrom' | 'lastIndex'>;
+
+/**
+ * Whether the cluster `own` must yield to that of `other`, which was healed from it or from a common ancestor. The
+ * later one wins, because it has the higher fencing tokens. Being named as the predecessor of a cluster that started
+ * empty is not enough: its founders may have seen another deployment.
+ */
+export function isSuccessor(other: Report, own: Origin): boolean {
+  if (other.clusterUuid === own.clusterUuid || other.leaderAddress === '' || other.lastIndex <= own.lastIndex)
+    return false;
+  return other.healedFrom.some((uuid) => uuid === own.clusterUuid || own.healedFrom.includes(uuid));
+}

@@ -1,6 +1,7 @@
 import type { Context } from './context.js';
 import type { Observation } from './formation.js';
 import { chooseCluster } from './joining.js';
+import type { Lineage } from './lineage.js';
 import type { Survey } from './survey.js';
 
 /** Carries out the decision to join an existing cluster (`joining.ts`). */
@@ -9,21 +10,25 @@ export class Joiner {
   joining = '';
   readonly #context: Context;
   readonly #survey: Survey;
+  readonly #lineage: Lineage;
   /** The cluster that this instance hesitates to join, and since when. */
   #doubt = { uuid: '', since: 0 };
 
-  constructor(context: Context, survey: Survey) {
+  constructor(context: Context, survey: Survey, lineage: Lineage) {
     this.#context = context;
     this.#survey = survey;
+    this.#lineage = lineage;
   }
 
   /** Returns what this instance is waiting for, if it has found a cluster that it does not join yet. */
   step({ self, responses, failed }: Observation, leaderlessMs: number, now: number): string | undefined {
     const { control, timing } = this.#context;
     const led = [...responses.values()].filter(({ hasLog, leaderAddress }) => hasLog && leaderAddress !== '');
-    if (self.clusterUuid !== '' && led.some(({ clusterUuid }) => clusterUuid === self.clusterUuid)) return undefined;
+    const healed = led.find((report) => this.#lineage.yieldsTo(report));
+    const isLed = self.clusterUuid !== '' && led.some(({ clusterUuid }) => clusterUuid === self.clusterUuid);
+    if (isLed && (healed === undefined || this.joining !== '')) return undefined;
     const { clusterUuid: own, lastIndex } = control.raft;
-    const successor = led.find(({ predecessor }) => own !== '' && predecessor === own);
+    const successor = healed ?? led.find(({ predecessor }) => own !== '' && predecessor === own);
     const discovered = this.#survey.discovered(responses);
     const choice = successor
       ? { member: successor, isCertain: true }

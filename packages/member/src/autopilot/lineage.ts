@@ -1,12 +1,17 @@
 import type { Context } from './context.js';
 import { votersOf } from './formation.js';
+import { isSuccessor } from './healing.js';
 import type { Formation, Report } from './report.js';
+
+const maxAncestors = 16;
 
 /** Tracks which cluster's log this node has and where that cluster came from, and reports each change. */
 export class Lineage {
   uuid: string;
   /** The cluster that this one has replaced. Empty if none is known. */
   predecessor = '';
+  /** The clusters whose data this one has inherited, latest first. */
+  healedFrom: string[] = [];
   /** How often this instance has seen its cluster healed or replaced. */
   dataLosses = 0;
   /** See `Timing.firstLockMs`. */
@@ -18,10 +23,18 @@ export class Lineage {
     this.uuid = context.control.raft.clusterUuid;
   }
 
+  /** Whether this node must give up its log for the cluster of `other`, even if its own has a leader. */
+  yieldsTo(other: Report): boolean {
+    const { control, ephemeral } = this.#context;
+    const { clusterUuid, lastIndex } = control.raft;
+    return ephemeral && isSuccessor(other, { clusterUuid, lastIndex, healedFrom: this.healedFrom });
+  }
+
   /** An instance that joins learns the cluster's origin from the other members. */
-  receive({ clusterUuid, hasLog, predecessor }: Report): void {
+  receive({ clusterUuid, hasLog, healedFrom, predecessor }: Report): void {
     if (!hasLog || clusterUuid !== this.uuid) return;
     this.predecessor ||= predecessor;
+    if (healedFrom.length > this.healedFrom.length) this.healedFrom = healedFrom.slice(0, maxAncestors);
   }
 
   /** Called when the node has received the log of another cluster. `formation` is set if this instance is a founder. */
@@ -29,6 +42,8 @@ export class Lineage {
     const before = this.uuid;
     this.uuid = uuid;
     this.predecessor = formation?.predecessor ?? '';
+    const earlier = before === this.predecessor ? this.healedFrom : [];
+    this.healedFrom = formation?.heals === true ? [this.predecessor, ...earlier].slice(0, maxAncestors) : [];
     this.#logArrival(before, formation);
     this.#delayLocks(formation !== undefined);
   }

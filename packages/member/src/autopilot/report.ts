@@ -33,6 +33,7 @@ export interface Report {
   readonly lastTerm: Term;
   readonly predecessor: string;
   readonly label: string;
+  readonly healedFrom: string[];
 }
 
 export interface Formation {

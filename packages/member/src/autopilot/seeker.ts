@@ -11,7 +11,7 @@ import { Lineage } from './lineage.js';
 import type { Report } from './report.js';
 import type { Survey } from './survey.js';
 
-/** Chooses between joining, forming and waiting, for an instance that has an empty log, or is ephemeral and has no leader. */
+/** Chooses between joining, forming and waiting, for an instance whose log is empty or may have to be replaced. */
 export class Seeker {
   readonly agreement: Agreement;
   readonly lineage: Lineage;
@@ -25,7 +25,7 @@ export class Seeker {
     this.#context = context;
     this.#survey = survey;
     this.lineage = new Lineage(context);
-    this.#joiner = new Joiner(context, survey);
+    this.#joiner = new Joiner(context, survey, this.lineage);
     this.#snapshot = new FirstSnapshot(context);
     this.agreement = new Agreement(context, contacts, survey, this.#joiner, this.#snapshot);
   }
@@ -59,9 +59,9 @@ export class Seeker {
     return [...this.#survey.addresses, ...this.agreement.founderAddresses];
   }
 
-  report(): Pick<Report, 'view' | 'viewId' | 'formation' | 'confirmed' | 'predecessor'> {
+  report(): Pick<Report, 'view' | 'viewId' | 'formation' | 'confirmed' | 'predecessor' | 'healedFrom'> {
     const predecessor = this.#context.control.raft.lastIndex > 0 ? this.lineage.predecessor : this.#survey.vanished;
-    return { ...this.agreement.report(), predecessor };
+    return { ...this.agreement.report(), predecessor, healedFrom: this.hasLog ? this.lineage.healedFrom : [] };
   }
 
   /** Takes note of a request or a response. */

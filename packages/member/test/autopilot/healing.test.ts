@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { bestSurvivor, votersInDoubt } from '../../src/autopilot/healing.js';
+import { bestSurvivor, isSuccessor, votersInDoubt } from '../../src/autopilot/healing.js';
 import { report, survivor } from './reports.js';
 
 describe('bestSurvivor', () => {
@@ -31,5 +31,23 @@ describe('votersInDoubt', () => {
   it('needs one set of a joint configuration to be lost, and neither to have a majority without the founders', () => {
     expect(inDoubt('ade', 'abc', 'de', 'ab')).toBeUndefined();
     expect(inDoubt('ade', 'abc', 'de', 'a')).toEqual(['b', 'c']);
+  });
+});
+
+describe('isSuccessor', () => {
+  const own = survivor('a', 'own', { healedFrom: ['root'] });
+
+  it.each([
+    ['was healed from this one', {}, true],
+    ['was healed from it in two steps', { healedFrom: ['between', 'own'] }, true],
+    ['was healed later from the same cluster', { healedFrom: ['root'] }, true],
+    ['was healed earlier from the same cluster', { healedFrom: ['root'], lastIndex: 5 }, false],
+    ['is this one', { clusterUuid: 'own', healedFrom: ['root'] }, false],
+    ['has no leader', { leaderAddress: '' }, false],
+    ['started empty after seeing this one', { healedFrom: [], predecessor: 'own' }, false],
+    ['is unrelated', { healedFrom: ['foreign'] }, false],
+  ])('decides for a cluster that %s', (_, rest, yields) => {
+    const other = survivor('b', 'other', { healedFrom: ['own'], leaderAddress: 'b:1', lastIndex: 1000, ...rest });
+    expect(isSuccessor(other, own)).toBe(yields);
   });
 });

@@ -31,6 +31,7 @@ export function report(id: string, rest: Partial<Report> = {}): Report {
     lastTerm: 0,
     predecessor: '',
     label: '',
+    healedFrom: [],
     ...rest,
   };
 }
