@@ -10854,6 +10854,9 @@ export namespace kv {
             /** InstanceReport healedFrom. */
             healedFrom: string[];
 
+            /** InstanceReport removed. */
+            removed: string[];
+
             /**
              * Encodes the specified InstanceReport message. Does not implicitly {@link kv.v1.InstanceReport.verify|verify} messages.
              * @param message InstanceReport message or plain object to encode
@@ -10958,6 +10961,9 @@ export namespace kv {
 
                 /** InstanceReport healedFrom */
                 healedFrom?: (string[]|null);
+
+                /** InstanceReport removed */
+                removed?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -15772,6 +15772,7 @@ export const kv = $root.kv = (() => {
                 this.confirmed = [];
                 this.discovered = [];
                 this.healedFrom = [];
+                this.removed = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -15805,6 +15806,7 @@ export const kv = $root.kv = (() => {
             InstanceReport.prototype.predecessor = "";
             InstanceReport.prototype.label = "";
             InstanceReport.prototype.healedFrom = $util.emptyArray;
+            InstanceReport.prototype.removed = $util.emptyArray;
 
             InstanceReport.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -15871,6 +15873,9 @@ export const kv = $root.kv = (() => {
                 if (message.healedFrom != null && message.healedFrom.length)
                     for (let i = 0; i < message.healedFrom.length; ++i)
                         writer.uint32(218).string(message.healedFrom[i]);
+                if (message.removed != null && message.removed.length)
+                    for (let i = 0; i < message.removed.length; ++i)
+                        writer.uint32(226).string(message.removed[i]);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -16134,6 +16139,14 @@ export const kv = $root.kv = (() => {
                             if (!(message.healedFrom && message.healedFrom.length))
                                 message.healedFrom = [];
                             message.healedFrom.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 28: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.removed && message.removed.length))
+                                message.removed = [];
+                            message.removed.push(reader.stringVerify());
                             continue;
                         }
                     }

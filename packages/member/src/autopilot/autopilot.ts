@@ -13,6 +13,7 @@ import { Handover } from './handover.js';
 import { Leader } from './leader.js';
 import { Lookups } from './lookups.js';
 import { Members } from './members.js';
+import { Occupants } from './occupants.js';
 import type { Parts } from './parts.js';
 import { reportToLeader, search } from './polling.js';
 import { truncateLabel } from './report.js';
@@ -39,16 +40,17 @@ class Pilot implements Autopilot, MembershipManager {
     const contacts = new Contacts(context, {
       connector: options.connector,
       report: () => this.#exchange.report(),
-      receive: (response, request) => this.#exchange.receiveResponse(response, request),
+      receive: (...exchanged) => this.#exchange.receiveResponse(...exchanged),
     });
     const lookups = new Lookups(context, options.discover);
     const members = new Members(context);
+    const occupants = new Occupants(context, lookups);
     const survey = new Survey(context, contacts, lookups, members);
     const seeker = new Seeker(context, contacts, survey);
     const standing = new Standing(context, members, (last) => new Leader(this.#parts, last));
     const handover = new Handover(context, contacts, lookups, members, seeker);
     const alarms = new Alarms(context);
-    this.#parts = { context, alarms, contacts, handover, lookups, members, seeker, standing, survey };
+    this.#parts = { context, alarms, contacts, handover, lookups, members, occupants, seeker, standing, survey };
     this.#exchange = new Exchange(this.#parts);
     context.control.manager = this;
     context.control.updatePeers();
@@ -138,9 +140,10 @@ class Pilot implements Autopilot, MembershipManager {
   }
 
   #step(now: number): void {
-    const { context, alarms, contacts, handover, members, seeker, standing } = this.#parts;
+    const { context, alarms, contacts, handover, members, occupants, seeker, standing } = this.#parts;
     const { control, timing } = context;
     this.#checkArrival();
+    occupants.step(now);
     this.#seek(now);
     const { leader, leaderAddress } = standing;
     if (leaderAddress !== undefined) standing.ledAt = now;

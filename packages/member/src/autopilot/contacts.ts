@@ -10,8 +10,8 @@ interface ContactsHost {
   readonly connector: Connector;
   /** Returns this instance's next report. */
   report(): Report;
-  /** Takes the response to `request`. */
-  receive(response: Report, request: Report): void;
+  /** Takes the response to `request`, which was sent to `address`. */
+  receive(response: Report, request: Report, address: Address): void;
 }
 
 interface Contact {
@@ -137,7 +137,7 @@ export class Contacts {
       const report = decodeReportResponse(bytes);
       contact.response = { report, askedAt, sequence: request.sequence };
       contact.error = contact.refusedSince = undefined;
-      if (!this.#isClosed) this.#host.receive(report, request);
+      if (!this.#isClosed) this.#host.receive(report, request, address);
     } catch (error) {
       contact.response = undefined;
       contact.error = error;

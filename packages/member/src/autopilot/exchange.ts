@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from '@raft/core';
-import type { NodeId } from '@raft/core';
+import type { Address, NodeId } from '@raft/core';
 import type { Leader } from './leader.js';
 import { idsOf } from './members.js';
 import type { Parts } from './parts.js';
@@ -18,7 +18,7 @@ export class Exchange {
   }
 
   report(): Report {
-    const { context, handover, lookups, seeker, standing, survey } = this.#parts;
+    const { context, handover, lookups, occupants, seeker, standing, survey } = this.#parts;
     const { address, control, ephemeral, id, label } = context;
     const { raft } = control;
     const { clusterUuid, hasLog } = seeker;
@@ -41,6 +41,7 @@ export class Exchange {
       discovered: leaderAddress === '' ? survey.shared() : lookups.recent,
       lastIndex: hasLog ? raft.lastIndex : 0,
       lastTerm: hasLog ? (raft.termAt(raft.lastIndex) ?? 0) : 0,
+      removed: occupants.removed,
       roster: null,
     };
   }
@@ -65,12 +66,14 @@ export class Exchange {
     return encodeReportResponse({ ...this.report(), roster: roster ?? null });
   }
 
-  receiveResponse(response: Report, request: Report): void {
-    const { context, members, standing } = this.#parts;
+  receiveResponse(response: Report, request: Report, address: Address): void {
+    const { context, members, occupants, standing } = this.#parts;
     const { roster, term } = response;
+    occupants.receiveResponse(address, response);
     // A deposed leader does not know whether its successor counts on this instance.
     if (!this.#receive(response) || roster === null || term < context.control.raft.term) return;
     members.recordRoster(roster);
+    occupants.adopt(response.removed);
     standing.ledAt = context.clock.now();
     this.follow(roster, request);
   }

@@ -61,7 +61,9 @@ export function viewOf(observation: Observation, bootstrapExpect: number): View 
   // The best survivor accounts for the members of its cluster. Any other cluster may be running behind a firewall.
   const isIgnored = (address: Address): boolean =>
     isEphemeral && refusing.has(address) && (suspects.get(address) ?? best?.clusterUuid) === best?.clusterUuid;
-  const missing = [...new Set([...addresses, ...suspects.keys()])].filter((address) => !responses.has(address));
+  // A dead machine can stay in DNS long after the cluster has removed its instance.
+  const expected = addresses.filter((address) => best?.removed.includes(address) !== true);
+  const missing = [...new Set([...expected, ...suspects.keys()])].filter((address) => !responses.has(address));
   const silent = missing.filter((address) => !isIgnored(address));
   if (silent.length > 0) return { obstacle: `a response from ${silent.join(', ')}, which may have a cluster` };
   // A survivor that is stopping can still pass its data on.

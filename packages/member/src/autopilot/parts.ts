@@ -4,6 +4,7 @@ import type { Context } from './context.js';
 import type { Handover } from './handover.js';
 import type { Lookups } from './lookups.js';
 import type { Members } from './members.js';
+import type { Occupants } from './occupants.js';
 import type { Seeker } from './seeker.js';
 import type { Standing } from './standing.js';
 import type { Survey } from './survey.js';
@@ -16,6 +17,7 @@ export interface Parts {
   readonly handover: Handover;
   readonly lookups: Lookups;
   readonly members: Members;
+  readonly occupants: Occupants;
   readonly seeker: Seeker;
   readonly standing: Standing;
   readonly survey: Survey;

@@ -34,6 +34,7 @@ export interface Report {
   readonly predecessor: string;
   readonly label: string;
   readonly healedFrom: string[];
+  readonly removed: Address[];
 }
 
 export interface Formation {

@@ -39,6 +39,18 @@ describe('viewOf', () => {
     });
   });
 
+  it('heals without the instances that the best survivor knows to be removed', () => {
+    const removed = ['d:1', 'e:1', 'f:1'];
+    const best = survivor('b', 'old', { removed });
+    const observed = { discovered: ['a:1', 'b:1', 'c:1', ...removed], responses: byAddress(a, best, c) };
+    expect(view(observed)).toEqual({ instances: [a, best, c] });
+    expect(view({ ...observed, suspects: ['d:1'] })).toEqual({
+      obstacle: 'a response from d:1, which may have a cluster',
+    });
+    const better = survivor('c', 'old', { lastTerm: 3 });
+    expect(view({ ...observed, responses: byAddress(a, best, better) })).toHaveProperty('obstacle');
+  });
+
   it('does not count an address that refuses connections toward bootstrapExpect', () => {
     expect(view(withRefusing('d:1'), 4)).toEqual({
       obstacle: '4 instances to form a cluster (bootstrapExpect); found 3, and nothing is listening on d:1',

@@ -32,6 +32,7 @@ export function report(id: string, rest: Partial<Report> = {}): Report {
     predecessor: '',
     label: '',
     healedFrom: [],
+    removed: [],
     ...rest,
   };
 }
