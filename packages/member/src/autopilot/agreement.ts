@@ -84,10 +84,16 @@ export class Agreement {
     if (this.#view.length > 0) this.#setView([], 0);
   }
 
-  /** Steps 1 to 3, for the instances that could form a cluster now. */
-  negotiate(self: Report, instances: readonly Report[], now: number): void {
+  /** Step 1, for the instances that could form a cluster now. Returns false if they have changed. */
+  keepsView(instances: readonly Report[], now: number): boolean {
     const ids = instances.map(({ id }) => id);
-    if (ids.join() !== this.#view.join()) return this.#setView(ids, now);
+    if (ids.join() === this.#view.join()) return true;
+    this.#setView(ids, now);
+    return false;
+  }
+
+  /** Steps 2 and 3. */
+  negotiate(self: Report, instances: readonly Report[], now: number): void {
     const proposed = instances.find(({ formation }) => formation !== null && mayConfirm(self, formation));
     if (proposed?.formation) this.#confirm(self, proposed.formation, proposed.confirmed, now);
     else if (mayPropose(self, instances))

@@ -1,14 +1,44 @@
+import { NodeStoppedError } from '@raft/core';
+import { messageOf } from './context.js';
 import type { Context } from './context.js';
 import { votersOf } from './formation.js';
 import type { Formation } from './report.js';
 
-/** Stores the snapshot with which a voter starts a new or healed cluster. */
+/**
+ * Stores the snapshot with which a voter starts a new or healed cluster. If the state machine of a survivor fails to
+ * write or read it, the survivor keeps its data and retries.
+ */
 export class FirstSnapshot {
-  isStoring = false;
+  /** What healing is waiting for, if the last attempt has failed. */
+  obstacle: string | undefined;
   readonly #context: Context;
+  /** Set until the snapshot is stored. There is no way back to the old cluster, whose whole log may have been applied. */
+  #pending: (() => Promise<void>) | undefined;
+  /** The end of the log when a trial last succeeded. */
+  #triedIndex = 0;
+  #retryAt = Number.NEGATIVE_INFINITY;
 
   constructor(context: Context) {
     this.#context = context;
+  }
+
+  get isStoring(): boolean {
+    return this.#pending !== undefined;
+  }
+
+  /**
+   * Returns whether an ordinary snapshot has succeeded, and starts one if not. A survivor needs that before it proposes
+   * to heal, because its old cluster can still return until then.
+   */
+  passesTrial(): boolean {
+    const { control } = this.#context;
+    const { lastIndex } = control.raft;
+    if (this.#triedIndex === lastIndex) return true;
+    void this.#attempt(async () => {
+      await control.takeSnapshot();
+      this.#triedIndex = lastIndex;
+    });
+    return false;
   }
 
   store(formation: Formation): void {
@@ -17,10 +47,34 @@ export class FirstSnapshot {
     const members = { voters: votersOf(formation), outgoing: [], learners: [], returning: [], stores: {} };
     const versions = commandVersion === 0 ? {} : { commandVersion };
     const configuration = { ...members, addresses: Object.fromEntries(addresses), clusterUuid, ...versions };
-    this.isStoring = true;
-    void this.#context.control.found(index, configuration, { hasPredecessor: predecessor !== '' }).then(() => {
-      this.isStoring = false;
-      this.#context.wake();
-    });
+    this.#pending = async () => {
+      await this.#context.control.found(index, configuration, { hasPredecessor: predecessor !== '' });
+      this.#pending = undefined;
+    };
+    this.retry();
+  }
+
+  /** Called in every step while {@link isStoring}. */
+  retry(): void {
+    void this.#attempt(this.#pending!);
+  }
+
+  async #attempt(action: () => Promise<void>): Promise<void> {
+    const { clock, log, timing, wake } = this.#context;
+    if (clock.now() < this.#retryAt) return;
+    this.#retryAt = Number.POSITIVE_INFINITY;
+    try {
+      await action();
+      this.#retryAt = Number.NEGATIVE_INFINITY;
+      this.obstacle = undefined;
+    } catch (error) {
+      if (error instanceof NodeStoppedError) return;
+      this.#retryAt = clock.now() + timing.alarmMs;
+      const obstacle = `a working snapshot of the state machine (${messageOf(error)})`;
+      const message = `cannot heal the cluster without ${obstacle}; this instance keeps its data until it stops`;
+      if (obstacle !== this.obstacle) log('error', 'healing_failed', message, { error });
+      this.obstacle = obstacle;
+    }
+    wake();
   }
 }

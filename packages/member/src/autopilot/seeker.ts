@@ -31,6 +31,7 @@ export class Seeker {
   }
 
   get waitingFor(): string {
+    if (this.#snapshot.isStoring) return this.#snapshot.obstacle ?? 'the first snapshot of the new cluster';
     return this.isForming ? 'the other instances to confirm the new cluster' : this.#obstacle;
   }
 
@@ -88,7 +89,7 @@ export class Seeker {
 
   /** `ledAt` is when this instance last knew of a leader. */
   step(self: Report, ledAt: number, now: number): void {
-    if (this.#snapshot.isStoring) return;
+    if (this.#snapshot.isStoring) return this.#snapshot.retry();
     if (self.hasLog) this.#survey.sawIndex(self.lastIndex, ledAt);
     const observation = this.#survey.observe(self, this.joining, this.agreement.founderAddresses, now);
     if (this.isForming) return this.agreement.conclude(self, now);
@@ -106,7 +107,10 @@ export class Seeker {
       best === undefined || best.id === self.id
         ? 'all discovered instances to discover the same instances'
         : `a leader, or for node ${best.id} at ${best.address} to heal the cluster`;
-    this.agreement.negotiate(self, view.instances, now);
+    const isPrepared = best?.id !== self.id || this.#snapshot.passesTrial();
+    if (!isPrepared) this.#obstacle = this.#snapshot.obstacle ?? 'a snapshot of the state machine';
+    if (this.agreement.keepsView(view.instances, now) && isPrepared)
+      this.agreement.negotiate(self, view.instances, now);
   }
 
   #viewOf(observation: Observation): View {

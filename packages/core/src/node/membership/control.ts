@@ -122,10 +122,16 @@ export class MembershipControl {
     if (raft.isQuiescent) steps.enqueue((now) => raft.wakeGroup(now));
   }
 
+  /** Resolves once the applied state has a snapshot. Rejects with the error of the state machine. */
+  async takeSnapshot(): Promise<void> {
+    await this.#host.snapshots.take(false);
+  }
+
   /**
    * Starts a cluster whose log begins after `index`. Every founding member does this with the same arguments, after
    * {@link expectCluster}. A node that has the log of another cluster carries its state over, and must be the only voter.
-   * Does nothing if the node has the new cluster's log already, or the term is not durable yet. A failure stops the node.
+   * Does nothing if the node has the new cluster's log already, or the term is not durable yet.
+   * See `Snapshots.found` for failures.
    */
   async found(index: LogIndex, configuration: Configuration, context: RecoveryContext): Promise<void> {
     const { raft, snapshots, steps } = this.#host;

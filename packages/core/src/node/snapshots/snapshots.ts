@@ -61,7 +61,9 @@ export class Snapshots {
   #restoring: Promise<void> | undefined;
   /** Cleared one step before `#restoring`, as soon as the state is consistent again. */
   #isInconsistent = false;
-  #founding: Promise<boolean> | undefined;
+  #founding: Promise<unknown> | undefined;
+  /** The indexes of the first snapshots for which `recovered` was called, and which was stored. A retry skips those steps. */
+  readonly #founded = { recovered: 0, stored: 0 };
   #onApplied: (() => void) | undefined;
   #endRestoring: () => void = () => {};
   #isStopped = false;
@@ -98,7 +100,7 @@ export class Snapshots {
         logger,
         broken,
         openSnapshot: () => storage.openSnapshot(),
-        takeSnapshot: (corrupt) => this.#take(corrupt),
+        takeSnapshot: (corrupt) => this.take(corrupt),
         send: (peer, term, chunk) => {
           const message = this.#isStopped ? undefined : raft.snapshotChunk(peer, term, chunk);
           if (message !== undefined) host.send(message);
@@ -219,7 +221,8 @@ export class Snapshots {
     return (count - ((position - origin + count) % count)) / count;
   }
 
-  #take(corrupt: boolean): Promise<unknown> {
+  /** Unlike {@link request}, this has no timeout. `corrupt` says that the latest snapshot cannot be reused. */
+  take(corrupt: boolean): Promise<unknown> {
     if (corrupt) this.#taker.markCorrupt();
     return new Promise((resolve, reject) => this.#taker.request({ resolve, reject }));
   }
@@ -244,30 +247,50 @@ export class Snapshots {
    * Stores the state as a snapshot and installs it, so that the log starts at a high index, as it does after a recovery.
    * The state is the initial one, or the result of the whole log of the cluster that this node is switching from.
    * Resolves with false if the node has received the new cluster's data in the meantime, or has failed.
+   *
+   * A node that is switching may have the only copy of the data. If its state machine fails, the node keeps running and
+   * this rejects. The caller must then retry with the same arguments, because the node cannot return to its old cluster.
    */
   found(meta: SnapshotMeta, context: RecoveryContext): Promise<boolean> {
-    return (this.#founding = this.#found(meta, context));
+    const founding = this.#found(meta, context);
+    this.#founding = founding.catch(() => 'the caller gets the error');
+    return founding;
   }
 
   async #found(meta: SnapshotMeta, context: RecoveryContext): Promise<boolean> {
-    const { raft, storage, machine, sessions, failed } = this.#host;
+    const { raft, failed } = this.#host;
     const release = await this.#reserve();
     try {
       if (raft.isSwitchingCluster) await this.#applyWholeLog();
       else if (this.#latest !== undefined || raft.lastIndex > 0) return false;
       if (this.#isStopped) return false;
-      // `recovered` changes the state, which from here on belongs to the new cluster.
-      this.#hideMachine();
-      // A JavaScript state machine may return a promise.
-      await Promise.resolve(machine.recovered?.(meta.index, context));
-      // Drop all sessions. Their clients may have seen results that were lost, so a retry is not a first attempt.
-      await writeSnapshot(storage, meta, frameSnapshot(encodeSessions(sessions.emptied()), machine.snapshot()));
-      return await this.#install(meta);
+      if (this.#founded.stored !== meta.index) await this.#storeFirst(meta, context);
+      return await this.#install(meta, { rethrows: raft.isSwitchingCluster });
     } catch (error) {
-      if (!this.#isStopped) failed('storing the first snapshot of the cluster failed', error);
+      if (this.#isStopped) return false;
+      if (raft.isSwitchingCluster && !(error instanceof StorageError)) throw error;
+      failed('storing the first snapshot of the cluster failed', error);
       return false;
     } finally {
       release();
+    }
+  }
+
+  async #storeFirst(meta: SnapshotMeta, context: RecoveryContext): Promise<void> {
+    const { storage, machine, sessions } = this.#host;
+    // `recovered` changes the state, which from here on belongs to the new cluster.
+    this.#hideMachine();
+    try {
+      // A JavaScript state machine may return a promise.
+      if (this.#founded.recovered !== meta.index) await Promise.resolve(machine.recovered?.(meta.index, context));
+      this.#founded.recovered = meta.index;
+      // Drop all sessions. Their clients may have seen results that were lost, so a retry is not a first attempt.
+      await writeSnapshot(storage, meta, frameSnapshot(encodeSessions(sessions.emptied()), machine.snapshot()));
+      this.#founded.stored = meta.index;
+    } catch (error) {
+      // Local reads are now the only way to save the data.
+      this.#resumeQueries();
+      throw error;
     }
   }
 
@@ -297,7 +320,7 @@ export class Snapshots {
     return this.#writing.lock();
   }
 
-  async #install(meta: SnapshotMeta): Promise<boolean> {
+  async #install(meta: SnapshotMeta, { rethrows } = { rethrows: false }): Promise<boolean> {
     const { applier, raft, enqueue, emit, failed, skippedTo, validateVersion } = this.#host;
     const tooOld = validateVersion(meta.configuration);
     if (tooOld !== undefined) {
@@ -318,14 +341,14 @@ export class Snapshots {
         applier.resume(meta.index);
         if (isNewer) {
           // Queries wait until here, so that none sees the new state with the old configuration and cluster UUID.
-          this.#restoring = undefined;
-          this.#endRestoring();
+          this.#resumeQueries();
           skippedTo(meta.index);
         }
         emit('snapshot', { index: meta.index, term: meta.term, source: 'installed' });
       });
       return true;
     } catch (error) {
+      if (rethrows) throw error;
       if (!this.#isStopped) this.#installFailed(meta, error);
       return false;
     }
@@ -352,6 +375,11 @@ export class Snapshots {
     this.#hideMachine();
     await restoreSnapshot(this.#host.storage, this.#host);
     this.#isInconsistent = false;
+  }
+
+  #resumeQueries(): void {
+    this.#restoring = undefined;
+    this.#endRestoring();
   }
 
   /** Blocks applies and queries until a snapshot is restored, because the state may be inconsistent until then. */
