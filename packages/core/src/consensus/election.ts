@@ -125,7 +125,7 @@ const isBoundByEarlierPromise = ({ earlierPromiseEndsAt, now }: RaftState): bool
 export function canCampaign(state: RaftState): boolean {
   if (state.founding !== undefined || state.needsSnapshot || hasLostStorage(state)) return false;
   if (state.removedBy !== undefined) return false;
-  if (state.isSwitchingCluster) return false;
+  if (state.isSwitchingCluster || !state.mayLead) return false;
   // Vote requests are not sent until the term and vote are durable. Campaigning again before then would only restart
   // the wait.
   return state.isHardStateDurable && isDiskHealthy(state) && countsAsVoter(state);

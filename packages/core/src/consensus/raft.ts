@@ -10,6 +10,7 @@ import {
   receiveRequestVote,
   receiveRequestVoteResponse,
   requestVotes,
+  stepDown,
 } from './election.js';
 import { recordApplyWait } from './extensions/apply-health.js';
 import { commitLog, expectCluster, isFromOtherCluster } from './extensions/cluster-uuid.js';
@@ -269,6 +270,13 @@ export class Raft extends RaftStatus {
   /** Lets the leader of two voters demote the other one when it stops responding, instead of stepping down. */
   allowContinuingAlone(isAllowed: boolean): void {
     this.state.mayContinueAlone = isAllowed;
+  }
+
+  /** Steps down, and does not campaign until this is called without a reason. The node still votes and follows. */
+  forbidLeading(reason: string | undefined, now: number): void {
+    const state = this.#at(now);
+    state.mayLead = reason === undefined;
+    if (reason !== undefined && !state.isFollower()) stepDown(state, reason);
   }
 
   /** Ends a long pause between idle heartbeats, because the host wants to know which followers are alive. */

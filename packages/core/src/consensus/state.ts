@@ -92,6 +92,8 @@ export class RaftState {
   expectedClusterUuid = '';
   /** See `Raft.allowContinuingAlone`. */
   mayContinueAlone = false;
+  /** See `Raft.forbidLeading`. */
+  mayLead = true;
 
   // Output of the next flush.
   /** Messages that can be sent immediately, because they do not depend on a pending write. */

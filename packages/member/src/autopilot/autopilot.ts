@@ -9,6 +9,7 @@ import { Contacts } from './contacts.js';
 import { messageOf } from './context.js';
 import type { Context } from './context.js';
 import { Exchange } from './exchange.js';
+import { Fence } from './fence.js';
 import { Handover } from './handover.js';
 import { Leader } from './leader.js';
 import { Lookups } from './lookups.js';
@@ -45,12 +46,13 @@ class Pilot implements Autopilot, MembershipManager {
     const lookups = new Lookups(context, options.discover);
     const members = new Members(context);
     const occupants = new Occupants(context, lookups);
+    const fence = new Fence({ context, contacts, lookups, members, occupants });
     const survey = new Survey(context, contacts, lookups, members);
     const seeker = new Seeker(context, contacts, survey);
     const standing = new Standing(context, members, (last) => new Leader(this.#parts, last));
     const handover = new Handover(context, contacts, lookups, members, seeker);
     const alarms = new Alarms(context);
-    this.#parts = { context, alarms, contacts, handover, lookups, members, occupants, seeker, standing, survey };
+    this.#parts = { context, alarms, contacts, fence, handover, lookups, members, occupants, seeker, standing, survey };
     this.#exchange = new Exchange(this.#parts);
     context.control.manager = this;
     context.control.updatePeers();
@@ -140,10 +142,11 @@ class Pilot implements Autopilot, MembershipManager {
   }
 
   #step(now: number): void {
-    const { context, alarms, contacts, handover, members, occupants, seeker, standing } = this.#parts;
+    const { context, alarms, contacts, fence, handover, members, occupants, seeker, standing } = this.#parts;
     const { control, timing } = context;
     this.#checkArrival();
     occupants.step(now);
+    fence.step(now);
     this.#seek(now);
     const { leader, leaderAddress } = standing;
     if (leaderAddress !== undefined) standing.ledAt = now;
@@ -161,14 +164,17 @@ class Pilot implements Autopilot, MembershipManager {
     contacts.prune();
     members.prune();
     if (handover.state !== 'running') return handover.step(leaderAddress, standing.ledAt, now);
-    alarms.checkLeader(seeker.hasLog && !seeker.isForming ? standing.ledAt : now, seeker.waitingFor, now);
+    const expectsLeader = seeker.hasLog && !seeker.isForming && control.suspension === undefined;
+    alarms.checkLeader(expectsLeader ? standing.ledAt : now, seeker.waitingFor, now);
     alarms.checkProgress(standing.isMember ? undefined : waitingFor(this.#parts), now);
   }
 
   #checkArrival(): void {
-    const { context, seeker, standing } = this.#parts;
+    const { context, fence, seeker, standing } = this.#parts;
+    if (!seeker.checkArrival()) return;
     // The time that it took to find the cluster does not count as time without a leader.
-    if (seeker.checkArrival()) standing.ledAt = context.clock.now();
+    standing.ledAt = context.clock.now();
+    fence.reset(standing.ledAt);
   }
 
   #seek(now: number): void {

@@ -1,5 +1,6 @@
 import type { NodeId } from '@raft/core';
 import type { Context } from './context.js';
+import type { Fence } from './fence.js';
 import { idsOf } from './members.js';
 import type { Members } from './members.js';
 import { mayPromote } from './plan.js';
@@ -18,6 +19,7 @@ export const staysForNow = ({ state, isDraining }: Report): boolean => state ===
 export class Census {
   readonly #context: Context;
   readonly #members: Members;
+  readonly #fence: Fence;
   readonly #since: number;
   /** The leader that this node followed last, and when it last heard from it. */
   readonly #previous: { readonly id: NodeId; readonly contactAt: number } | undefined;
@@ -27,9 +29,10 @@ export class Census {
   /** When an instance last arrived or announced its departure. */
   #changedAt: number;
 
-  constructor(context: Context, members: Members, previousId: NodeId | undefined) {
+  constructor(context: Context, members: Members, fence: Fence, previousId: NodeId | undefined) {
     this.#context = context;
     this.#members = members;
+    this.#fence = fence;
     this.#since = this.#changedAt = context.clock.now();
     // After a long outage, the previous leader gets time to reconnect like any other voter.
     const contactAt = Math.max(context.control.raft.leaderContactAt, this.#since - context.timing.idleMs);
@@ -153,6 +156,7 @@ export class Census {
     // The previous leader has been silent since before the election, unless it has responded to this one.
     const silentSince = !hasAnswered && id === this.#previous?.id ? this.#previous.contactAt : contactAt;
     const isDead = now - silentSince >= deadMs || state === 'stopped';
+    const hasTimedOut = silentMs >= settings.removeAfterMs && this.#fence.mayForget(contactAt);
     const hasAddress = ({ report, at }: Reporter): boolean =>
       report.id !== id && report.address === addresses[id] && at > contactAt;
     return {
@@ -165,7 +169,7 @@ export class Census {
       isAutomatic: this.#members.isAutomatic(id),
       intent: state === 'running' ? 'stay' : leaves ? 'leave' : willLeave ? 'retire' : 'stop',
       isResponsive: !isDead && hasAnswered && silentMs < timing.responsiveMs && contactAt >= this.#changedAt,
-      isExpired: isDead && (silentMs >= settings.removeAfterMs || [...this.#reporters.values()].some(hasAddress)),
+      isExpired: isDead && (hasTimedOut || [...this.#reporters.values()].some(hasAddress)),
       isCurrent: this.#isCurrent(id, now),
       isStable: now - (this.#currentSince.get(id) ?? now) >= timing.stableMs,
     };

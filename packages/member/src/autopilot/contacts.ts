@@ -10,8 +10,8 @@ interface ContactsHost {
   readonly connector: Connector;
   /** Returns this instance's next report. */
   report(): Report;
-  /** Takes the response to `request`, which was sent to `address`. */
-  receive(response: Report, request: Report, address: Address): void;
+  /** Takes the response to `request`, which was sent to `address` at `askedAt`. */
+  receive(response: Report, request: Report, address: Address, askedAt: number): void;
 }
 
 interface Contact {
@@ -82,6 +82,11 @@ export class Contacts {
     return this.#where(({ failedAt, refusedSince }) => failedAt - (refusedSince ?? failedAt) >= deadMs);
   }
 
+  /** The addresses at which the last request found nothing listening. */
+  refused(): Set<Address> {
+    return this.#where(({ refusedSince }) => refusedSince !== undefined);
+  }
+
   #where(test: (contact: Contact) => boolean): Set<Address> {
     return new Set([...this.#contacts].filter(([, contact]) => test(contact)).map(([address]) => address));
   }
@@ -137,7 +142,7 @@ export class Contacts {
       const report = decodeReportResponse(bytes);
       contact.response = { report, askedAt, sequence: request.sequence };
       contact.error = contact.refusedSince = undefined;
-      if (!this.#isClosed) this.#host.receive(report, request, address);
+      if (!this.#isClosed) this.#host.receive(report, request, address, askedAt);
     } catch (error) {
       contact.response = undefined;
       contact.error = error;

@@ -66,13 +66,15 @@ export class Exchange {
     return encodeReportResponse({ ...this.report(), roster: roster ?? null });
   }
 
-  receiveResponse(response: Report, request: Report, address: Address): void {
-    const { context, members, occupants, standing } = this.#parts;
+  receiveResponse(response: Report, request: Report, address: Address, askedAt: number): void {
+    const { context, fence, members, occupants, standing } = this.#parts;
     const { roster, term } = response;
     occupants.receiveResponse(address, response);
+    fence.receiveResponse(address, response, askedAt);
     // A deposed leader does not know whether its successor counts on this instance.
     if (!this.#receive(response) || roster === null || term < context.control.raft.term) return;
     members.recordRoster(roster);
+    fence.receiveRoster(roster, askedAt);
     occupants.adopt(response.removed);
     standing.ledAt = context.clock.now();
     this.follow(roster, request);

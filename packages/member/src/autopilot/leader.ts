@@ -19,9 +19,9 @@ export class Leader {
   #isBusy = false;
   #retryAt = 0;
 
-  constructor({ context, contacts, lookups, members }: Parts, previousId: NodeId | undefined) {
+  constructor({ context, contacts, fence, lookups, members }: Parts, previousId: NodeId | undefined) {
     this.term = context.control.raft.term;
-    this.census = new Census(context, members, previousId);
+    this.census = new Census(context, members, fence, previousId);
     this.#context = context;
     this.#admission = new Admission(context, contacts, this.census);
     this.#patrol = new Patrol(context, contacts, lookups, members, this.#admission);

@@ -11,7 +11,7 @@ export class Lookups {
   #lookup = { startedAt: never, isPending: false };
   #latest: { readonly addresses: readonly Address[]; readonly at: number } | undefined;
   /** When each address was last listed, and when it appeared, unless the first lookup had it already. */
-  readonly #listed = new Map<Address, { readonly at: number; readonly appearedAt: number }>();
+  readonly #listed = new Map<Address, { readonly at: number; readonly askedAt: number; readonly appearedAt: number }>();
   #failure: { readonly since: number; message: string; isLogged: boolean } | undefined;
   #lastCompletedStart = never;
   #isDue = false;
@@ -33,6 +33,11 @@ export class Lookups {
   get recent(): Address[] {
     const { clock, timing } = this.#context;
     return [...this.#listed].filter(([, { at }]) => clock.now() - at <= timing.alarmMs).map(([address]) => address);
+  }
+
+  /** When the last lookup that listed each address began. */
+  get listedAt(): Map<Address, number> {
+    return new Map([...this.#listed].map(([address, { askedAt }]) => [address, askedAt]));
   }
 
   /** Why the last lookup failed, if it did. */
@@ -93,7 +98,11 @@ export class Lookups {
     if (addresses.length === 0) return;
     const now = this.#listed.size === 0 ? never : at;
     for (const address of addresses)
-      this.#listed.set(address, { at, appearedAt: this.#listed.get(address)?.appearedAt ?? now });
+      this.#listed.set(address, {
+        at,
+        askedAt: this.#lookup.startedAt,
+        appearedAt: this.#listed.get(address)?.appearedAt ?? now,
+      });
     for (const [address, listed] of this.#listed) {
       if (at - listed.at > this.#context.timing.alarmMs) this.#listed.delete(address);
     }

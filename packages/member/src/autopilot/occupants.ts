@@ -27,6 +27,10 @@ export class Occupants {
     return [...this.#occupants].flatMap(([address, { id }]) => (ids.includes(id) ? [] : address));
   }
 
+  at(address: Address): NodeId | undefined {
+    return this.#occupants.get(address)?.id;
+  }
+
   receiveResponse(address: Address, { id }: Report): void {
     if (this.#ids.includes(id)) this.#set(address, id);
     else if (this.#occupants.get(address)?.id !== id) this.#occupants.delete(address);

@@ -1,6 +1,7 @@
 import type { Alarms } from './alarms.js';
 import type { Contacts } from './contacts.js';
 import type { Context } from './context.js';
+import type { Fence } from './fence.js';
 import type { Handover } from './handover.js';
 import type { Lookups } from './lookups.js';
 import type { Members } from './members.js';
@@ -14,6 +15,7 @@ export interface Parts {
   readonly context: Context;
   readonly alarms: Alarms;
   readonly contacts: Contacts;
+  readonly fence: Fence;
   readonly handover: Handover;
   readonly lookups: Lookups;
   readonly members: Members;

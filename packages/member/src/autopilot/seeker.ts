@@ -10,6 +10,7 @@ import { Joiner } from './joiner.js';
 import { Lineage } from './lineage.js';
 import type { Report } from './report.js';
 import type { Survey } from './survey.js';
+import { mayBeServing } from './suspension.js';
 
 /** Chooses between joining, forming and waiting, for an instance whose log is empty or may have to be replaced. */
 export class Seeker {
@@ -114,7 +115,7 @@ export class Seeker {
   }
 
   #viewOf(observation: Observation): View {
-    const { control, settings } = this.#context;
+    const { control, settings, timing } = this.#context;
     const { self } = observation;
     const view = viewOf(observation, settings.bootstrapExpect);
     if ('obstacle' in view || !self.hasLog) return view;
@@ -124,7 +125,12 @@ export class Seeker {
     const { configuration } = control.raft;
     const founders = view.instances.map(({ id }) => id);
     const inDoubt = votersInDoubt(configuration, this.#survey.gone, founders);
-    if (inDoubt === undefined) return view;
+    if (inDoubt === undefined) {
+      const [address] = [...this.#survey.absences].find(([, absence]) => mayBeServing(absence, timing)) ?? [];
+      return address === undefined
+        ? view
+        : { obstacle: `the instance at ${address}, which has left discovery, to stop` };
+    }
     const listed = inDoubt.map((id) => `${id} (${configuration.addresses[id]})`).join(', ');
     return {
       obstacle:

@@ -34,6 +34,7 @@ export function waitingFor(parts: Parts): string | undefined {
     if (standing.isMember) return undefined;
     return standing.hasJoined ? 'this node to catch up' : 'this node to catch up and to vote if it is needed';
   }
+  if (seeker.hasLog && context.control.suspension !== undefined) return `a leader (${context.control.suspension})`;
   // A survivor that has been without a leader for longer than an election takes says what healing is waiting for.
   const isHealing = context.ephemeral && context.clock.now() - standing.ledAt >= context.timing.deadMs;
   const awaited = (seeker.hasLog || seeker.joining !== '') && !isHealing ? 'a leader' : seeker.waitingFor;

@@ -1,4 +1,6 @@
 import type { Address, LogIndex, NodeId } from '@raft/core';
+import { trackAbsences } from './absences.js';
+import type { Absences } from './absences.js';
 import type { Contacts } from './contacts.js';
 import type { Context } from './context.js';
 import { sharedAddresses } from './formation.js';
@@ -20,6 +22,7 @@ interface Suspect {
 export class Survey {
   /** A cluster that was seen at an address where it no longer is. Empty if there is none. */
   vanished = '';
+  absences: Absences = new Map();
   readonly #context: Context;
   readonly #contacts: Contacts;
   readonly #lookups: Lookups;
@@ -121,6 +124,7 @@ export class Survey {
   reset(): void {
     this.#suspects.clear();
     this.#calledAt.clear();
+    this.absences = new Map();
     this.#omittedMs.clear();
     this.#replaced.clear();
     this.#stoppedAt.clear();
@@ -173,6 +177,9 @@ export class Survey {
     const watched = [...this.#suspects.keys(), ...founders, ...this.#otherVoters.map(([, address]) => address)];
     const omitted = watched.filter((address) => !addresses.includes(address));
     this.#omittedMs = new Map(omitted.map((address) => [address, (this.#omittedMs.get(address) ?? 0) + addedMs]));
+    const known = [...this.#suspects.keys(), ...Object.values(this.#context.control.raft.configuration.addresses)];
+    const interval = { known, refused: this.#contacts.refused(), elapsedMs, omittedMs: addedMs };
+    this.absences = trackAbsences(this.absences, observation, interval);
   }
 
   #updateSuspects({ self, addresses, responses }: Omit<Observation, 'suspects'>, joining: string, now: number): void {

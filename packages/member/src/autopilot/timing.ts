@@ -22,6 +22,10 @@ export interface Timing {
   readonly replaceMs: number;
   /** The silence after which a member counts as dead otherwise, and the age at which a report or a lookup is outdated. */
   readonly deadMs: number;
+  /** How long an ephemeral instance may lead without evidence that no one is healing its cluster. See `suspension.ts`. */
+  readonly suspendMs: number;
+  /** The time after which the others rely on that: `suspendMs` plus a margin. It must not exceed `goneMs`. */
+  readonly stoppedMs: number;
   /** How long a problem lasts before it is logged as one. Also the default timeout of a handover. */
   readonly alarmMs: number;
   /** How long lookups must omit an unreachable ephemeral instance before it counts as gone. */
@@ -42,6 +46,8 @@ export function timingOf({ min, max }: { readonly min: number; readonly max: num
     responsiveMs: min,
     replaceMs: 2 * max,
     deadMs: 3 * max,
+    suspendMs: 6 * max,
+    stoppedMs: 9 * max,
     alarmMs: 10 * max,
     goneMs: 15 * max,
     doubtMs: 30 * max,

@@ -52,6 +52,8 @@ export interface ControlHost {
 /** Tells the transport which peers to connect to, and offers the operations that automatic membership needs. */
 export class MembershipControl {
   manager: MembershipManager | undefined;
+  /** Why this node must not lead, if so. Set by {@link forbidLeading}. */
+  suspension: string | undefined;
   readonly #host: ControlHost;
   #peers: ReadonlyMap<NodeId, Address> = new Map();
   /** The last arguments of `setPeers` under a manager, as JSON for change detection. */
@@ -108,6 +110,14 @@ export class MembershipControl {
   /** See `Raft.allowContinuingAlone`. */
   allowContinuingAlone(isAllowed: boolean): void {
     this.#host.raft.allowContinuingAlone(isAllowed);
+  }
+
+  /** See `Raft.forbidLeading`. */
+  forbidLeading(reason: string | undefined): void {
+    const { raft, steps } = this.#host;
+    if (reason === this.suspension) return;
+    this.suspension = reason;
+    steps.enqueue((now) => raft.forbidLeading(reason, now));
   }
 
   /** See `Raft.heartbeatSoon`. */

@@ -86,7 +86,8 @@ export class Driver<Command, Result, Query, Answer> {
     const { heartbeatIntervalMs: retryDelayMs, electionTimeoutMs } = options.raft;
     const { maxInflightBytes, maxMessageBytes } = options.raft;
     const notLeader = (): NotLeaderError => notLeaderError(this.raft, transport);
-    const noLeader = (): string | undefined => (this.raft.leaderId === undefined ? incidents.noLeader : undefined);
+    const noLeader = (): string | undefined =>
+      this.raft.leaderId === undefined ? (this.control.suspension ?? incidents.noLeader) : undefined;
     this.#host = host;
     this.steps = new StepScheduler(clock, () => this.step());
     const { standalone } = host.sharedTransport;

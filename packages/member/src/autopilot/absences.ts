@@ -1,0 +1,41 @@
+import type { Address, NodeId } from '@raft/core';
+import type { Observation } from './formation.js';
+import type { Absence } from './suspension.js';
+
+/** `id` is the instance that responds at the address. */
+export type Absences = ReadonlyMap<Address, Absence & { readonly id: NodeId | undefined }>;
+
+export interface Interval {
+  /** The addresses of the members, and those at which a cluster was seen. */
+  readonly known: readonly Address[];
+  /** The addresses at which the last request found nothing listening. */
+  readonly refused: ReadonlySet<Address>;
+  /** The time since the last observation, and the part of it in which lookups could show an omission. */
+  readonly elapsedMs: number;
+  readonly omittedMs: number;
+}
+
+/** Updates what a survivor has seen of its old cluster. A silent address may be a member that joined after the partition. */
+export function trackAbsences(
+  before: Absences,
+  observation: Omit<Observation, 'suspects'>,
+  interval: Interval,
+): Absences {
+  const { self, addresses, responses, failed } = observation;
+  const { known, refused, elapsedMs, omittedMs } = interval;
+  const silent = addresses.filter((one) => failed.has(one) && !refused.has(one) && !self.removed.includes(one));
+  return new Map(
+    [...new Set([self.address, ...before.keys(), ...known, ...silent])].map((address) => {
+      const report = address === self.address ? self : responses.get(address);
+      let state: Absence['state'] = 'omitted';
+      if (report !== undefined) state = report.leaderAddress === '' ? 'leaderless' : 'active';
+      else if (addresses.includes(address)) state = refused.has(address) ? 'refusing' : 'active';
+      const last = before.get(address);
+      const isSame = last?.state === state && last.id === report?.id;
+      const ms = isSame ? last.ms + (state === 'omitted' ? omittedMs : elapsedMs) : 0;
+      const earlierMs = last?.activeMs ?? 0;
+      const activeMs = { active: earlierMs + elapsedMs, omitted: earlierMs, refusing: 0, leaderless: 0 }[state];
+      return [address, { state, id: report?.id, ms, activeMs }];
+    }),
+  );
+}

@@ -1,0 +1,145 @@
+import type { Address, NodeId } from '@raft/core';
+import { idsOf } from './members.js';
+import type { Parts } from './parts.js';
+import type { Report, Roster } from './report.js';
+import { lastSafeAt, mayResume } from './suspension.js';
+
+const never = Number.NEGATIVE_INFINITY;
+
+type FenceParts = Pick<Parts, 'context' | 'contacts' | 'lookups' | 'members' | 'occupants'>;
+
+/** Keeps an ephemeral instance from leading while others may be healing its cluster. `suspension.ts` has the argument. */
+export class Fence {
+  readonly isEnabled: boolean;
+  readonly #parts: FenceParts;
+  /** When each address last responded, to this instance or its leader, with no cluster other than this one. */
+  readonly #heardAt = new Map<Address, number>();
+  /** The members that discovery has listed. */
+  #listed = new Set<NodeId>();
+  #safeAt: number;
+  /** The last time at which the evidence was old enough for the others to have healed, until this instance resumes. */
+  #overdueAt: number | undefined;
+  #suspendedAt: number | undefined;
+  #hasLogged = false;
+
+  constructor(parts: FenceParts) {
+    const { clock, ephemeral, settings } = parts.context;
+    this.#parts = parts;
+    this.isEnabled = ephemeral && settings.bootstrapExpect > 0;
+    this.#safeAt = clock.now();
+  }
+
+  /** Whether a member that has been silent since `contactAt` may be removed. A short `removeAfterMs` must not lift the fence. */
+  mayForget(contactAt: number): boolean {
+    return !this.isEnabled || this.#safeAt > contactAt + this.#parts.context.timing.idleMs;
+  }
+
+  /** A new instance at a member's address counts too, because that member has ended. */
+  receiveResponse(address: Address, report: Report, askedAt: number): void {
+    const { clusterUuid } = report.formation ?? report;
+    if (clusterUuid === '' || clusterUuid === this.#parts.context.control.raft.clusterUuid)
+      this.#hear(address, askedAt);
+  }
+
+  receiveRoster({ members }: Roster, askedAt: number): void {
+    for (const { id, lastContactMs } of members)
+      if (lastContactMs !== null) this.#hear(this.#addressOf(id), askedAt - lastContactMs);
+  }
+
+  /** Called while this node has no cluster that it could lead, and when it gets a new one. */
+  reset(now: number): void {
+    this.#safeAt = now;
+    this.#overdueAt = this.#suspendedAt = undefined;
+    this.#hasLogged = false;
+    this.#parts.context.control.forbidLeading(undefined);
+  }
+
+  step(now: number): void {
+    if (!this.isEnabled) return;
+    const { context, lookups, members, occupants } = this.#parts;
+    const { control, settings, timing } = context;
+    for (const [address, at] of this.#heardAt) if (now - at > timing.goneMs) this.#heardAt.delete(address);
+    if (control.raft.lastIndex === 0) return this.reset(now);
+    for (const [id, { hasAnswered, contactAt }] of control.raft.progress)
+      if (hasAnswered) this.#hear(this.#addressOf(id), contactAt);
+
+    const ids = idsOf(control.raft.configuration);
+    const { listedAt } = lookups;
+    const listedIds = new Set([...listedAt.keys()].map((address) => occupants.at(address)));
+    this.#listed = new Set(ids.filter((id) => this.#listed.has(id) || listedIds.has(id)));
+    const healers = ids
+      .filter((id) => members.isAutomatic(id) && !members.hasStopped(id) && !members.get(id)?.hasDirectory)
+      .map((id) => this.#addressOf(id));
+    const missing = healers.filter((address) => this.#isSilent(address, now));
+    this.#inquire(missing, this.#listed.size < ids.length);
+
+    // Check this before taking new evidence, which says nothing about what happened during a pause.
+    if (now - this.#safeAt >= timing.goneMs) this.#overdueAt = now;
+    const evidence = {
+      heardAt: healers.map((address) => this.#lastHeard(address, now)),
+      listings: [...listedAt].map(([address, at]) => ({ listedAt: at, heardAt: this.#lastHeard(address, now) })),
+      wasListed: [...this.#listed].some((id) => !this.#isSilent(this.#addressOf(id), now)),
+    };
+    this.#safeAt = Math.max(this.#safeAt, lastSafeAt(evidence, now));
+    if (now - this.#safeAt >= timing.suspendMs) {
+      const cause = lookups.latest === undefined ? 'is failing' : 'lists no instance that this one can reach';
+      return this.#suspend(`${missing.join(', ')}, and discovery ${cause}`, now);
+    }
+    if (this.#overdueAt !== undefined) {
+      const unknown = this.#unknown(now);
+      const comeback = { missesMember: missing.length > 0, safeMs: now - this.#overdueAt, unknown: unknown.length };
+      if (!mayResume(comeback, settings.bootstrapExpect, timing))
+        return this.#suspend([...new Set([...missing, ...unknown])].join(', '), now);
+    }
+    if (this.#hasLogged) context.log('info', 'cluster_resumed', 'this instance may lead its cluster again');
+    this.reset(this.#safeAt);
+  }
+
+  /** A follower makes no lookups once it has seen every member listed, until a member is missing. */
+  #inquire(missing: readonly Address[], hasUnlisted: boolean): void {
+    const { context, contacts, lookups, occupants } = this.#parts;
+    const { idleMs, patrolMs, searchMs } = context.timing;
+    if (missing.length === 0 && !hasUnlisted) return;
+    lookups.start(missing.length > 0 ? searchMs : patrolMs);
+    const unidentified = (lookups.latest ?? []).filter((address) => occupants.at(address) === undefined);
+    for (const address of [...missing, ...unidentified]) contacts.poll(address, idleMs);
+  }
+
+  /** See `Comeback.unknown`. */
+  #unknown(now: number): Address[] {
+    const { contacts, lookups, occupants } = this.#parts;
+    const vacant = new Set([...contacts.refusing(), ...occupants.removed]);
+    return lookups.recent.filter((address) => this.#isSilent(address, now) && !vacant.has(address));
+  }
+
+  #suspend(silent: string, now: number): void {
+    const { control, log, timing } = this.#parts.context;
+    const reason = `the cluster is suspended, because other instances may heal it: no response from ${silent}`;
+    control.forbidLeading(reason);
+    this.#suspendedAt ??= now;
+    // Nothing is wrong if another voter takes over, or if this process was only paused.
+    const unledMs = now - Math.max(this.#suspendedAt, control.raft.leaderContactAt);
+    if (this.#hasLogged || unledMs < timing.replaceMs) return;
+    this.#hasLogged = true;
+    log('error', 'cluster_suspended', reason);
+  }
+
+  #addressOf(id: NodeId): Address {
+    const { address, control, id: self } = this.#parts.context;
+    return id === self ? address : (control.raft.configuration.addresses[id] ?? '');
+  }
+
+  #hear(address: Address, at: number): void {
+    if (this.isEnabled && address !== '') this.#heardAt.set(address, Math.max(at, this.#heardAt.get(address) ?? never));
+  }
+
+  #lastHeard(address: Address, now: number): number {
+    const { context, occupants } = this.#parts;
+    const aliases = [address, this.#addressOf(occupants.at(address) ?? '')];
+    return Math.max(...aliases.map((one) => (one === context.address ? now : (this.#heardAt.get(one) ?? never))));
+  }
+
+  #isSilent(address: Address, now: number): boolean {
+    return now - this.#lastHeard(address, now) >= this.#parts.context.timing.deadMs;
+  }
+}
