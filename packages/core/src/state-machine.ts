@@ -59,6 +59,8 @@ export interface RecoveryContext {
    * of its founders has seen an earlier cluster. Clients may still rely on what that cluster granted them.
    */
   readonly hasPredecessor: boolean;
+  /** After healing, the milliseconds for which the predecessor is known to have committed nothing. */
+  readonly stoppedForMs?: number;
 }
 
 /** Makes `codec` optional if `Command` is bytes or unknown, and required otherwise. */

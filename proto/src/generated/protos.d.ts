@@ -10857,6 +10857,9 @@ export namespace kv {
             /** InstanceReport removed. */
             removed: string[];
 
+            /** InstanceReport stopsFirst. */
+            stopsFirst: boolean;
+
             /**
              * Encodes the specified InstanceReport message. Does not implicitly {@link kv.v1.InstanceReport.verify|verify} messages.
              * @param message InstanceReport message or plain object to encode
@@ -10964,6 +10967,9 @@ export namespace kv {
 
                 /** InstanceReport removed */
                 removed?: (string[]|null);
+
+                /** InstanceReport stopsFirst */
+                stopsFirst?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -11265,6 +11271,9 @@ export namespace kv {
             /** RosterEntry label. */
             label: string;
 
+            /** RosterEntry stopsFirst. */
+            stopsFirst: boolean;
+
             /**
              * Encodes the specified RosterEntry message. Does not implicitly {@link kv.v1.RosterEntry.verify|verify} messages.
              * @param message RosterEntry message or plain object to encode
@@ -11312,6 +11321,9 @@ export namespace kv {
 
                 /** RosterEntry label */
                 label?: (string|null);
+
+                /** RosterEntry stopsFirst */
+                stopsFirst?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

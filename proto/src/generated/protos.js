@@ -15807,6 +15807,7 @@ export const kv = $root.kv = (() => {
             InstanceReport.prototype.label = "";
             InstanceReport.prototype.healedFrom = $util.emptyArray;
             InstanceReport.prototype.removed = $util.emptyArray;
+            InstanceReport.prototype.stopsFirst = false;
 
             InstanceReport.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -15876,6 +15877,8 @@ export const kv = $root.kv = (() => {
                 if (message.removed != null && message.removed.length)
                     for (let i = 0; i < message.removed.length; ++i)
                         writer.uint32(226).string(message.removed[i]);
+                if (message.stopsFirst != null && $Object.hasOwnProperty.call(message, "stopsFirst") && message.stopsFirst !== false)
+                    writer.uint32(232).bool(message.stopsFirst);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -16147,6 +16150,15 @@ export const kv = $root.kv = (() => {
                             if (!(message.removed && message.removed.length))
                                 message.removed = [];
                             message.removed.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 29: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.stopsFirst = value;
+                            else
+                                delete message.stopsFirst;
                             continue;
                         }
                     }
@@ -16571,6 +16583,7 @@ export const kv = $root.kv = (() => {
             RosterEntry.prototype.lastContactMs = null;
             RosterEntry.prototype.hasDirectory = false;
             RosterEntry.prototype.label = "";
+            RosterEntry.prototype.stopsFirst = false;
 
             let $oneOfFields;
 
@@ -16603,6 +16616,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(56).bool(message.hasDirectory);
                 if (message.label != null && $Object.hasOwnProperty.call(message, "label") && message.label !== "")
                     writer.uint32(66).string(message.label);
+                if (message.stopsFirst != null && $Object.hasOwnProperty.call(message, "stopsFirst") && message.stopsFirst !== false)
+                    writer.uint32(72).bool(message.stopsFirst);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -16703,6 +16718,15 @@ export const kv = $root.kv = (() => {
                                 message.label = value;
                             else
                                 delete message.label;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.stopsFirst = value;
+                            else
+                                delete message.stopsFirst;
                             continue;
                         }
                     }

@@ -1,9 +1,9 @@
 // A cluster that takes over from another does not know all of that cluster's lock holders, and they keep working until
 // their own deadlines. The callers of one lock normally use the same TTL, so each lock is delayed for the TTL of its
-// next holder, as if the previous one had crashed when the cluster began.
+// next holder, as if the previous one had crashed when the earlier cluster stopped or, if that is unknown, when this one began.
 //
 // The only replicated state is the marker, an ordinary lease on the lock `__recovery`, whose remaining time tells the
-// age of the cluster. Servers apply the delay to their responses (see `server/lock-delays.ts`). No command depends on
+// time since then. Servers apply the delay to their responses (see `server/lock-delays.ts`). No command depends on
 // it, so members of earlier versions apply the log identically.
 import type { LogIndex } from '@raft/core';
 import { defaultLeaseTtlMs, markerLock, maxDelayMs } from '../limits.js';

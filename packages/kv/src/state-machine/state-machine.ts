@@ -143,7 +143,7 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
    * leases can no longer be renewed, and no lock is granted until the old cluster's holders have had time to stop.
    */
   recovered(index: LogIndex, context?: RecoveryContext): void {
-    if (context?.hasPredecessor === true) this.#store.tookOver(index);
+    if (context?.hasPredecessor === true) this.#store.tookOver(index, context.stoppedForMs);
     else this.#store.recovered(index);
   }
 

@@ -230,9 +230,16 @@ export class KvStore {
    * Like {@link recovered}, for a cluster that takes over without an operator and has lost at most the last writes of
    * the state that it has. All locks are blocked for at most the default TTL. Longer TTLs delay only their own locks,
    * through the marker (see `lock-delay.ts`). The blocking lease has the id `index - 1`, and the marker `index`.
+   *
+   * All of these count from when the predecessor stopped, which was `stoppedForMs` ago. That time is recorded as a tick,
+   * which earlier releases understand too.
    */
-  tookOver(index: LogIndex): void {
-    const { leases } = this;
+  tookOver(index: LogIndex, stoppedForMs: number = 0): void {
+    const { expirations, leases } = this;
+    // A failed attempt to heal is retried, and must not count the time twice.
+    if (expirations.tickIndex === index) return;
+    // A tick applies only to earlier renewals.
+    const renewedIndex = stoppedForMs > 0 ? index - 1 : index;
     // The initial state of a founder says nothing about the TTLs that the predecessor has granted.
     const blockMs = this.isUpgraded ? Math.min(leases.longestLockTtlMs, defaultLeaseTtlMs) : defaultLeaseTtlMs;
     // Earlier snapshot formats cannot hold a lease.
@@ -245,14 +252,16 @@ export class KvStore {
         continue;
       }
       // A lease from before an earlier recovery cannot have been renewed, so it keeps its deadline.
-      if (lease.id > leases.recoveredIndex) this.renew(lease, index);
+      if (lease.id > leases.recoveredIndex) this.renew(lease, renewedIndex);
       if (lease.lock !== '') markerTtlMs = Math.max(markerTtlMs, this.expirations.get(lease.id)!.ttlMs);
     }
     leases.recoveredIndex = index - 1;
     if (blockMs > 0 && leases.get(index - 1) === undefined) this.grant(index - 1, blockMs, '');
     // Unlike `grant`, this does not count as a use of a lock.
     leases.add(index, markerLock, 1);
-    this.expirations.renew(index, markerTtlMs, index);
+    expirations.renew(index, markerTtlMs, renewedIndex);
+    // The first tick stamps the renewals, and the second one ages them.
+    if (stoppedForMs > 0) for (const elapsedMs of [0, stoppedForMs]) this.tick(expirations.tickIndex, elapsedMs, index);
   }
 
   /** The history lacks the lost changes, so every replica must reject watches from before `index`. */

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { Deadlines } from '../../src/expiry/deadlines.js';
 import { expirationsOf } from '../../src/state-machine/state-machine.js';
 import { Store } from './store.js';
 
@@ -21,6 +22,19 @@ describe('a store that takes over from a predecessor', () => {
     await takeOver(store);
     const delays = ['held', 'released', 'other'].map((lock) => delayOf(store, lock, 1000));
     expect([...delays, delayOf(store, 'unknown', 30_000)]).toEqual([hourMs, 10_000, 10_000, 30_000]);
+  });
+
+  it('counts every delay from when the predecessor stopped, even if healing is retried', async () => {
+    const store = new Store();
+    store.grant('held', hourMs);
+    store.index += 1000;
+    for (let attempt = 0; attempt < 2; attempt++)
+      store.machine.recovered(store.index, { hasPredecessor: true, stoppedForMs: 7000 });
+    await store.restart();
+    const expirations = expirationsOf(store.machine);
+    expirations.listener = new Deadlines(expirations, { now: () => 0 } as never);
+    const delays = [delayOf(store, 'held', 1000), delayOf(store, 'other', 1000), delayOf(store, 'unknown', 30_000)];
+    expect(delays).toEqual([hourMs - 7000, 3000, 23_000]);
   });
 
   it('waits less than the default TTL if all locks have had shorter ones', async () => {

@@ -105,7 +105,8 @@ export class Agreement {
     const { formation, at, sequence } = this.#confirmation!;
     const { ephemeral, log, settings, timing } = this.#context;
     const outcome = outcomeOf(self, formation, this.#contacts.responses(sequence));
-    if (outcome === 'found' && votersOf(formation).includes(self.id)) return this.#snapshot.store(formation);
+    if (outcome === 'found' && votersOf(formation).includes(self.id))
+      return this.#snapshot.store(formation, this.#survey.stoppedForMs);
     const timeoutMs = Math.min(settings.removeAfterMs, ephemeral ? timing.goneMs : Number.POSITIVE_INFINITY);
     if (outcome === 'wait' && now - at < timeoutMs && (self.state === 'running' || self.hasLog)) return;
     // A founder that is silent now may have founded the cluster, so it must respond before another one is formed.

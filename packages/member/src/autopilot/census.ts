@@ -69,13 +69,14 @@ export class Census {
         address = configuration.addresses[id] ?? '',
         state = 'running',
         hasDirectory = false,
+        stopsFirst = false,
       } = this.#known(id) ?? {};
       const { hasAnswered = false, contactAt = 0 } = progress.get(id) ?? {};
       const lastContactMs = hasAnswered ? Math.max(0, Math.round(clock.now() - contactAt)) : null;
       const isVoter = configuration.voters.includes(id) || configuration.outgoing.includes(id);
       const role = isVoter ? 'voter' : 'learner';
       const label = this.#members.labelOf(id);
-      const entry = { id, address, label, state, hasDirectory, isAutomatic: this.#members.isAutomatic(id) };
+      const entry = { id, address, label, state, hasDirectory, stopsFirst, isAutomatic: this.#members.isAutomatic(id) };
       return id === self ? { ...entry, role: 'leader', lastContactMs: 0 } : { ...entry, role, lastContactMs };
     });
   }
@@ -130,7 +131,7 @@ export class Census {
     );
   }
 
-  #known(id: NodeId): Pick<Report, 'address' | 'state' | 'hasDirectory'> | undefined {
+  #known(id: NodeId): Pick<Report, 'address' | 'state' | 'hasDirectory' | 'stopsFirst'> | undefined {
     return this.#reporters.get(id)?.report ?? this.#members.get(id);
   }
 

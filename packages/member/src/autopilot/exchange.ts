@@ -18,7 +18,7 @@ export class Exchange {
   }
 
   report(): Report {
-    const { context, handover, lookups, occupants, seeker, standing, survey } = this.#parts;
+    const { context, fence, handover, lookups, occupants, seeker, standing, survey } = this.#parts;
     const { address, control, ephemeral, id, label } = context;
     const { raft } = control;
     const { clusterUuid, hasLog } = seeker;
@@ -41,6 +41,7 @@ export class Exchange {
       discovered: leaderAddress === '' ? survey.shared() : lookups.recent,
       lastIndex: hasLog ? raft.lastIndex : 0,
       lastTerm: hasLog ? (raft.termAt(raft.lastIndex) ?? 0) : 0,
+      stopsFirst: fence.isEnabled,
       removed: occupants.removed,
       roster: null,
     };

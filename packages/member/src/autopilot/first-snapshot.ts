@@ -41,14 +41,16 @@ export class FirstSnapshot {
     return false;
   }
 
-  store(formation: Formation): void {
+  store(formation: Formation, stoppedForMs: number): void {
     const { clusterUuid, commandVersion, founders, index, predecessor } = formation;
     const addresses = founders.filter(({ isVoter }) => isVoter).map(({ id, address }) => [id, address] as const);
     const members = { voters: votersOf(formation), outgoing: [], learners: [], returning: [], stores: {} };
     const versions = commandVersion === 0 ? {} : { commandVersion };
     const configuration = { ...members, addresses: Object.fromEntries(addresses), clusterUuid, ...versions };
+    // Only a healed cluster has a single voter. Several voters would store different times.
+    const recovery = { hasPredecessor: predecessor !== '', ...(formation.heals && { stoppedForMs }) };
     this.#pending = async () => {
-      await this.#context.control.found(index, configuration, { hasPredecessor: predecessor !== '' });
+      await this.#context.control.found(index, configuration, recovery);
       this.#pending = undefined;
     };
     this.retry();

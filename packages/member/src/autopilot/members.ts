@@ -9,6 +9,7 @@ export interface Acquaintance {
   readonly state: RunState;
   readonly isAutomatic: boolean;
   readonly hasDirectory: boolean;
+  readonly stopsFirst: boolean;
   /** When this was learned. */
   readonly at: number;
   /** The source, unless it was the leader's roster. */
@@ -89,11 +90,11 @@ export class Members {
 
   /** Returns false for a report that has been overtaken by a later one. */
   record(report: Report): boolean {
-    const { id, address, label, state, hasDirectory, incarnation, sequence } = report;
+    const { id, address, label, state, hasDirectory, stopsFirst, incarnation, sequence } = report;
     const before = this.#known.get(id)?.report;
     if (before?.incarnation === incarnation && before.sequence >= sequence) return false;
     const at = this.#context.clock.now();
-    this.#known.set(id, { address, label, state, hasDirectory, isAutomatic: true, at, report });
+    this.#known.set(id, { address, label, state, hasDirectory, stopsFirst, isAutomatic: true, at, report });
     return true;
   }
 
@@ -101,11 +102,19 @@ export class Members {
     const { clock, timing } = this.#context;
     const at = clock.now();
     this.latest = { roster, at };
-    for (const { id, address, label, state, isAutomatic, hasDirectory } of roster.members) {
+    for (const { id, address, label, state, isAutomatic, hasDirectory, stopsFirst } of roster.members) {
       const known = this.#known.get(id);
       // The roster may have been sent before the member's own report.
       if (known?.report === undefined || at - known.at > timing.deadMs)
-        this.#known.set(id, { address, label: label || (known?.label ?? ''), state, isAutomatic, hasDirectory, at });
+        this.#known.set(id, {
+          address,
+          label: label || (known?.label ?? ''),
+          state,
+          isAutomatic,
+          hasDirectory,
+          stopsFirst,
+          at,
+        });
     }
   }
 

@@ -35,6 +35,7 @@ export interface Report {
   readonly label: string;
   readonly healedFrom: string[];
   readonly removed: Address[];
+  readonly stopsFirst: boolean;
 }
 
 export interface Formation {
@@ -71,6 +72,7 @@ export interface RosterEntry {
   readonly lastContactMs: number | null;
   readonly hasDirectory: boolean;
   readonly label: string;
+  readonly stopsFirst: boolean;
 }
 
 /** Every roster repeats the labels of all members. */

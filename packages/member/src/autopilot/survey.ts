@@ -7,9 +7,11 @@ import { sharedAddresses } from './formation.js';
 import type { Observation } from './formation.js';
 import { isDiscoveredCaller } from './joining.js';
 import type { Lookups } from './lookups.js';
+import { idsOf } from './members.js';
 import type { Members } from './members.js';
 import { isGoneForGood } from './report.js';
 import type { Report } from './report.js';
+import { stoppedForMs } from './suspension.js';
 
 interface Suspect {
   readonly clusterUuid: string;
@@ -78,6 +80,13 @@ export class Survey {
       return this.#replaced.has(id) || this.#isOmitted(address) || (report !== undefined && isGoneForGood(report));
     };
     return new Set(this.#otherVoters.filter(isGone).map(([id]) => id));
+  }
+
+  /** See {@link stoppedForMs}. */
+  get stoppedForMs(): number {
+    const { control, id: self, timing } = this.#context;
+    const stopFirst = idsOf(control.raft.configuration).every((id) => id === self || this.#members.get(id)?.stopsFirst);
+    return stoppedForMs([...this.absences.values()], stopFirst, timing);
   }
 
   /** An index that no cluster seen so far can have reached, since none appends more than one entry per microsecond. */

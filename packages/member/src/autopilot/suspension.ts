@@ -81,3 +81,19 @@ export interface Absence {
 export function mayBeServing({ state, ms, activeMs }: Absence, timing: Timing): boolean {
   return state === 'omitted' && activeMs >= timing.deadMs && ms < timing.stoppedMs;
 }
+
+/**
+ * For how long the old cluster is known to have granted and renewed nothing. A holder counts its TTL from when it sent a
+ * request that succeeded, so every old lock ends at most one TTL after that time, and the lock delay can count from it.
+ * With voters that vanish at T and the default TTL, locks resume at T + 19 s.
+ *
+ * An address that responds without a leader has not served since it began to do so. An omitted one has stopped after
+ * `stoppedMs`, but only if all members `stopFirst`. Earlier releases do not, so the delay then counts from the healing.
+ */
+export function stoppedForMs(absences: readonly Absence[], stopFirst: boolean, timing: Timing): number {
+  const times = absences.map(({ state, ms }) => {
+    if (state === 'leaderless') return ms;
+    return state === 'omitted' && stopFirst ? Math.max(0, ms - timing.stoppedMs) : 0;
+  });
+  return times.length === 0 ? 0 : Math.floor(Math.min(...times));
+}

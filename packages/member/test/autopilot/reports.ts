@@ -33,6 +33,7 @@ export function report(id: string, rest: Partial<Report> = {}): Report {
     label: '',
     healedFrom: [],
     removed: [],
+    stopsFirst: true,
     ...rest,
   };
 }

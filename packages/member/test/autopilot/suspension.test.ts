@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { trackAbsences } from '../../src/autopilot/absences.js';
 import type { Absences } from '../../src/autopilot/absences.js';
 import type { Report } from '../../src/autopilot/report.js';
-import { lastSafeAt, mayBeServing, mayResume } from '../../src/autopilot/suspension.js';
+import { lastSafeAt, mayBeServing, mayResume, stoppedForMs } from '../../src/autopilot/suspension.js';
 import { timingOf } from '../../src/autopilot/timing.js';
 import { byAddress, report, survivor } from './reports.js';
 
@@ -71,5 +71,42 @@ describe('mayBeServing', () => {
     ['it refused before it left', [silent, { seconds: 1, refused: ['x:1'] }, { seconds: 1 }], false],
   ])('decides if %s', (_, phases, waits) => {
     expect(absencesAfter(...phases).some((absence) => mayBeServing(absence, timing))).toBe(waits);
+  });
+});
+
+describe('stoppedForMs', () => {
+  const omitted = { seconds: 16 };
+  const restarted = (id: string) => [report(id, { address: 'b:1' })];
+
+  it.each<[string, Phase[], number]>([
+    ['the member left discovery', [omitted], 7000],
+    ['a removed instance is still listed', [{ seconds: 16, silent: ['gone:1'] }], 7000],
+    [
+      'a new instance starts late',
+      [
+        { seconds: 15, refused: ['x:1'] },
+        { seconds: 0, responding: [report('x')] },
+      ],
+      7000,
+    ],
+    ['an unknown address left later', [{ seconds: 20, silent: ['x:1'] }, { seconds: 10 }], 1000],
+    ['the member restarted', [omitted, { seconds: 2, responding: restarted('x') }], 2000],
+    [
+      'it restarted twice',
+      [
+        { seconds: 9, responding: restarted('x') },
+        { seconds: 1, responding: restarted('y') },
+      ],
+      1000,
+    ],
+    ['it has a leader', [{ seconds: 16, responding: [survivor('b', 'old', { leaderAddress: 'b:1' })] }], 0],
+    ['it refuses connections', [{ seconds: 16, refused: ['b:1'] }], 0],
+    ['nothing was observed', [], 0],
+  ])('counts from the last sign of the old cluster if %s', (_, phases, ms) => {
+    expect(stoppedForMs(absencesAfter(...phases), true, timing)).toBe(ms);
+  });
+
+  it('does not assume that an earlier release stops', () => {
+    expect(stoppedForMs(absencesAfter(omitted), false, timing)).toBe(0);
   });
 });
