@@ -19,12 +19,13 @@ export class Leader {
   #isBusy = false;
   #retryAt = 0;
 
-  constructor({ context, contacts, fence, lookups, members }: Parts, previousId: NodeId | undefined) {
+  constructor(parts: Parts, previousId: NodeId | undefined) {
+    const { context, contacts, fence, members } = parts;
     this.term = context.control.raft.term;
     this.census = new Census(context, members, fence, previousId);
     this.#context = context;
     this.#admission = new Admission(context, contacts, this.census);
-    this.#patrol = new Patrol(context, contacts, lookups, members, this.#admission);
+    this.#patrol = new Patrol(parts, this.#admission);
   }
 
   /** Returns the roster, with the response to the instance that sent `report`. */

@@ -4,6 +4,8 @@ import type { Contacts } from './contacts.js';
 import type { Context } from './context.js';
 import type { Lookups } from './lookups.js';
 import type { Members } from './members.js';
+import type { Occupants } from './occupants.js';
+import type { Parts } from './parts.js';
 
 /** A leader's search for other clusters and new instances, at the discovered addresses that no live member has. */
 export class Patrol {
@@ -13,13 +15,15 @@ export class Patrol {
   readonly #contacts: Contacts;
   readonly #lookups: Lookups;
   readonly #members: Members;
+  readonly #occupants: Occupants;
   readonly #admission: Admission;
 
-  constructor(context: Context, contacts: Contacts, lookups: Lookups, members: Members, admission: Admission) {
+  constructor({ context, contacts, lookups, members, occupants }: Parts, admission: Admission) {
     this.#context = context;
     this.#contacts = contacts;
     this.#lookups = lookups;
     this.#members = members;
+    this.#occupants = occupants;
     this.#admission = admission;
   }
 
@@ -38,10 +42,11 @@ export class Patrol {
 
   /** Leaves out the addresses of the members that have responded after `since`. */
   #unclaimed(listed: readonly Address[] | undefined, since: number): Address[] {
-    const { address, control } = this.#context;
+    const { address, control, id: self } = this.#context;
     const live = [...control.raft.progress].filter(([, { contactAt }]) => contactAt > since);
     const taken = new Set([address, ...live.map(([id]) => control.raft.configuration.addresses[id])]);
-    return (listed ?? []).filter((other) => !taken.has(other));
+    const ids = new Set([self, ...live.map(([id]) => id)]);
+    return (listed ?? []).filter((other) => !taken.has(other) && !ids.has(this.#occupants.at(other) ?? ''));
   }
 
   /** Whether an instance that may want to join has responded, or is at an address that has just been listed. */

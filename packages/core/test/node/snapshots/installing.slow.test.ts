@@ -244,6 +244,37 @@ test('a query never sees the state that a node carries over to a new cluster bef
   expect(seen).toEqual(['new']);
 });
 
+test.each(['recovered', 'snapshot', 'restore'])(
+  'a survivor keeps its data and can retry healing if %s throws',
+  async (method) => {
+    cluster = testCluster({ options, storage: () => tappedStorage(undefined, { hasIdentity: true }) });
+    await propose(await cluster.elect(), ['a']);
+    await cluster.clock.advance(100);
+    cluster.network.isolate('3');
+    const survivor = cluster.member('3');
+    const { machine, node } = survivor;
+    const working: unknown = Reflect.get(machine, method);
+    Reflect.set(machine, method, () => {
+      throw new Error('broken');
+    });
+    const control = membershipControlOf(node)!;
+    control.expectCluster('new');
+    await cluster.clock.advance(100);
+    const configuration = { ...control.raft.configuration, voters: ['3'], clusterUuid: 'new' };
+    const failure = control.found(1000, configuration, { hasPredecessor: true }).catch(String);
+    await cluster.clock.advance(100);
+    expect(await failure).toContain('broken');
+    const read = watch(node.read('all', { level: 'local' }));
+    await cluster.clock.advance(100);
+    expect(read.end === 'done').toBe(method !== 'restore');
+
+    Reflect.set(machine, method, working);
+    void control.found(1000, configuration, { hasPredecessor: true });
+    await cluster.clock.advance(100);
+    expect([node.status().clusterUuid, texts(survivor)]).toEqual(['new', ['a']]);
+  },
+);
+
 test('a local snapshot in progress is replaced by one from the leader, which its callers get', async () => {
   cluster = testCluster({ options: { ...options, snapshotThresholdEntries: 0 } });
   const leader = await cluster.elect();

@@ -1,0 +1,107 @@
+import { expect, it } from 'vitest';
+import type { Context } from '../../src/autopilot/context.js';
+import { Fence } from '../../src/autopilot/fence.js';
+import { Lookups } from '../../src/autopilot/lookups.js';
+import { Members } from '../../src/autopilot/members.js';
+import { Occupants } from '../../src/autopilot/occupants.js';
+import type { Report } from '../../src/autopilot/report.js';
+import { fakeContext } from './context.js';
+import { report, survivor } from './reports.js';
+
+const [b, c] = [survivor('b', 'own'), survivor('c', 'own')];
+const all = ['a:1', 'b:1', 'c:1'];
+
+function start(rest: Partial<Context> = {}) {
+  const { context, events, time } = fakeContext(rest);
+  const dns = { listed: all as string[] | 'failing', lookups: 0 };
+  const lookups = new Lookups(context, async () => {
+    dns.lookups++;
+    if (dns.listed === 'failing') throw new Error('no response');
+    return dns.listed;
+  });
+  const members = new Members(context);
+  for (const member of [b, c]) members.record(member);
+  const occupants = new Occupants(context, lookups);
+  const contacts = { poll() {}, refusing: () => new Set() } as never;
+  const fence = new Fence({ context, contacts, lookups, members, occupants });
+
+  async function mayLeadAfter(ms: number, responding: Report[], listed: typeof dns.listed): Promise<boolean> {
+    dns.listed = listed;
+    for (const end = time.now + ms; time.now < end; await Promise.resolve()) {
+      time.now += 100;
+      for (const one of responding) fence.receiveResponse(one.address, one, time.now);
+      occupants.step(time.now);
+      fence.step(time.now);
+    }
+    return context.control.suspension === undefined;
+  }
+  return { dns, events, fence, occupants, time, mayLeadAfter };
+}
+
+it.each<[string, string[] | 'failing']>([
+  ['fail', 'failing'],
+  ['are empty', []],
+  ['list only the other side', ['c:1', 'x:1']],
+])('suspends 6 s after a member falls silent if lookups %s, until it returns', async (_, listed) => {
+  const { events, mayLeadAfter } = start();
+  await mayLeadAfter(1000, [b, c], all);
+  expect(await mayLeadAfter(5900, [b], listed)).toBe(true);
+  expect(await mayLeadAfter(100, [b], listed)).toBe(false);
+  expect(events).toEqual([]);
+  expect(await mayLeadAfter(30_000, [b, survivor('c', 'healed')], listed)).toBe(false);
+  expect(await mayLeadAfter(100, [b, c], listed)).toBe(true);
+  expect(events.filter((event) => event !== 'discovery_failed')).toEqual(['cluster_suspended', 'cluster_resumed']);
+});
+
+it.each<[string, Report[], string[] | 'failing', Partial<Context>]>([
+  ['lookups fail but no member is missing', [b, c], 'failing', {}],
+  ['the missing member has restarted', [b, report('x', { address: 'c:1' })], 'failing', {}],
+  ['one reachable member is listed', [b], ['b:1'], {}],
+  ['the only seed is missing', [b], ['c:1'], {}],
+  ['it has a directory', [b], 'failing', { ephemeral: false }],
+  ['bootstrapExpect is 0', [b], 'failing', { settings: { voters: 3, bootstrapExpect: 0, removeAfterMs: 1 } }],
+])('keeps leading if %s', async (_, responding, listed, rest) => {
+  const { events, mayLeadAfter } = start(rest);
+  await mayLeadAfter(1000, [b, c], listed);
+  expect(await mayLeadAfter(30_000, responding, listed)).toBe(true);
+  expect(events).not.toContain('cluster_suspended');
+});
+
+it('recognizes a member that is listed under another address than it advertises', async () => {
+  const { occupants, mayLeadAfter } = start();
+  occupants.receiveResponse('10.0.0.2:1', b);
+  expect(await mayLeadAfter(30_000, [b], ['10.0.0.2:1', '10.0.0.3:1'])).toBe(true);
+  expect(await mayLeadAfter(6000, [b], ['10.0.0.3:1'])).toBe(false);
+});
+
+it('resumes as soon as it is listed again, unless the others have had time to heal', async () => {
+  const { mayLeadAfter } = start();
+  await mayLeadAfter(10_000, [b], 'failing');
+  expect(await mayLeadAfter(700, [b], all)).toBe(true);
+  await mayLeadAfter(15_000, [b], 'failing');
+  expect(await mayLeadAfter(30_000, [b], [...all, 'x:1', 'y:1'])).toBe(false);
+  expect(await mayLeadAfter(100, [b, report('x')], [...all, 'x:1', 'y:1'])).toBe(true);
+});
+
+it('looks for a successor after a long pause', async () => {
+  const { time, mayLeadAfter } = start();
+  await mayLeadAfter(1000, [b, c], all);
+  time.now += 20_000;
+  expect(await mayLeadAfter(3000, [b], all)).toBe(false);
+  expect(await mayLeadAfter(500, [b], all)).toBe(true);
+});
+
+it('lets the leader remove a silent member only after a lookup has listed this side', async () => {
+  const { fence, mayLeadAfter } = start();
+  await mayLeadAfter(1000, [b, c], all);
+  await mayLeadAfter(4000, [b], 'failing');
+  expect(fence.mayForget(1000)).toBe(false);
+  await mayLeadAfter(1000, [b], all);
+  expect(fence.mayForget(1000)).toBe(true);
+});
+
+it('makes no lookups while every member responds and has been listed', async () => {
+  const { dns, mayLeadAfter } = start();
+  await mayLeadAfter(30_000, [b, c], all);
+  expect(dns.lookups).toBe(1);
+});
