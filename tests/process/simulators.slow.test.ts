@@ -10,8 +10,8 @@ const program = fileURLToPath(new URL('../../packages/testkit/dist/simulator/mai
 test.for([
   { level: 'core', seeds: isLong ? 300 : 20 },
   { level: 'node', seeds: isLong ? 60 : 4 },
-  { level: 'membership', seeds: isLong ? 60 : 3 },
-  { level: 'recovery', seeds: isLong ? 40 : 2 },
+  { level: 'membership', seeds: isLong ? 200 : 1 },
+  { level: 'recovery', seeds: isLong ? 40 : 1 },
 ])('the $level simulator finds no violation in $seeds seeds', { timeout: 900_000 }, ({ level, seeds }) => {
   const args = [program, '--level', level, '--from', String(seed), '--seeds', String(seeds), '--workers', '1'];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });

@@ -31,7 +31,7 @@ const allowed: readonly (readonly [folder: RegExp, imports: RegExp])[] = [
     /^packages\/embedded$/,
     /^(packages\/(core|member|monitor|net|service|kv|storage-(common|file|memory)|transport-tcp)|proto)$/,
   ],
-  [/^packages\/testkit$/, /^(packages\/(core|member|service|kv)|proto)$/],
+  [/^packages\/testkit$/, /^(packages\/(core|member|net|service|storage-common|kv)|proto)$/],
   [/^apps\/cluster$/, /^apps\/server$/],
   [/^apps\//, /^(packages\/|proto$)/],
 ];

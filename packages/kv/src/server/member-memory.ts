@@ -1,5 +1,6 @@
-import type { Address, Connector } from '@raft/core';
-import { checkType, realTime } from '@raft/core/internal';
+import { systemClock } from '@raft/core';
+import type { Address, Clock, Connector, Timer } from '@raft/core';
+import { checkType, instrumentsOf, realTime } from '@raft/core/internal';
 import { protoRequest } from '@raft/service/internal';
 import type { KvMemory } from '../state-machine/memory.js';
 import { decodeResponse } from '../wire/response.js';
@@ -21,6 +22,7 @@ export function learnMemory(node: KvNode, connector: Connector, memory: KvMemory
   checkType('node.status', node?.status, 'function');
   checkType('connector.connect', connector?.connect, 'function');
   checkType('memory.others', memory?.others, 'function');
+  const clock = instrumentsOf(node)?.host.clock ?? systemClock();
   const limits = new Map<string, number>();
   /** Addresses with a request in flight. */
   const inFlight = new Set<Address>();
@@ -35,7 +37,7 @@ export function learnMemory(node: KvNode, connector: Connector, memory: KvMemory
     memory.others(limits.set(other, limit));
   };
   const refresh = (): void => {
-    last = { at: realTime.now(), usedBytes: memory.usedBytes };
+    last = { at: clock.now(), usedBytes: memory.usedBytes };
     const { id, membership } = node.status();
     for (const known of limits.keys()) if (!Object.hasOwn(membership.addresses, known)) limits.delete(known);
     memory.others(limits);
@@ -43,11 +45,11 @@ export function learnMemory(node: KvNode, connector: Connector, memory: KvMemory
       if (other !== id && !inFlight.has(address)) void learn(other, address);
     }
   };
-  const timer = realTime.setInterval(refresh, refreshMs, { ref: false });
+  const timer = repeat(clock, refresh);
   const stops = [
     node.on('membership', refresh),
     node.on('applied', () => {
-      if (memory.usedBytes > last.usedBytes + growthBytes && realTime.now() - last.at >= minPauseMs) refresh();
+      if (memory.usedBytes > last.usedBytes + growthBytes && clock.now() - last.at >= minPauseMs) refresh();
     }),
   ];
   refresh();
@@ -56,6 +58,16 @@ export function learnMemory(node: KvNode, connector: Connector, memory: KvMemory
     stopped.abort();
     for (const stop of stops) stop();
   };
+}
+
+function repeat(clock: Clock, task: () => void): Timer {
+  // A timer of the system clock would keep the process alive.
+  if (clock === systemClock()) return realTime.setInterval(task, refreshMs, { ref: false });
+  let timer = clock.setTimer(clock.now() + refreshMs, () => {
+    timer = repeat(clock, task);
+    task();
+  });
+  return { cancel: () => timer.cancel() };
 }
 
 /** Resolves with undefined if the server does not respond or reports no limit. */

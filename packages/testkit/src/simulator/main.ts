@@ -6,7 +6,7 @@ import { checkInteger, MAX_SEED } from './shared/options.js';
 const usage = `pnpm simulate [--level node|core|membership|recovery] [--seeds N] [--from SEED] [--nodes N] [--workers N]
               [--faults 0,1,…|none] [--demand-coverage] [--hashes] [--log] [--brief] [--seed-timeout MS]
 Runs one cluster per seed under simulated faults, and stops at the first failure. The clusters consist of whole nodes,
-or with --level core of bare Raft cores. With --level membership, they form and resize by discovery. With
+or with --level core of bare Raft cores. With --level membership, applications run on a platform. With
 --level recovery, they must serve a steady load again soon after each fault. Without --level, the seeds run at the
 node level and then at the recovery level; --faults, --hashes and --log select only the node level.`;
 

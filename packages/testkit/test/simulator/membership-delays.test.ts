@@ -1,29 +1,16 @@
 import { membershipControlOf } from '@raft/core/internal';
-import { loadAutopilot } from '@raft/member/internal';
 import { describe, expect, it } from 'vitest';
-import type { Instance } from '../../src/simulator/membership/instance.js';
-import { World } from '../../src/simulator/membership/world.js';
-import { Rng } from '../../src/simulator/shared/rng.js';
-import { Trace } from '../../src/simulator/shared/trace.js';
+import type { Instance } from '../../src/simulator/deployment/instance.js';
+import { simulateDeployment } from '../../src/simulator/deployment/simulation.js';
+import type { World } from '../../src/simulator/deployment/world.js';
 
 /** Plays a scenario in virtual time. */
 async function simulate(seed: number, play: (world: World) => Promise<void>): Promise<void> {
-  const deployment = { ephemeral: true, instances: 3, voters: 3, removeAfterMs: 60_000 };
-  const world = new World(deployment, new Rng(seed), new Trace({ log: false }), await loadAutopilot());
-  const run = { hasEnded: false };
-  play(world).then(
-    () => (run.hasEnded = true),
-    (error: unknown) => world.violated(error),
-  );
-  while (!run.hasEnded) {
-    await new Promise((resolve) => setImmediate(resolve));
-    if (world.violation !== undefined) throw world.violation as Error;
-    expect(world.agenda.isDue(60_000)).toBe(true);
-    world.agenda.runNext();
-  }
+  const fixed = { family: 'scripts', storage: 'memory', voters: 3, removeAfterMs: 60_000, roundTripMs: 5 } as const;
+  expect((await simulateDeployment({ seed, nodes: 3 }, fixed, play)).failure).toBeUndefined();
 }
 
-const lockWaitMs = ({ node }: Instance): number => membershipControlOf(node)!.manager!.lockWaitMs();
+const lockWaitMs = ({ node }: Instance): number => membershipControlOf(node!)!.manager!.lockWaitMs();
 
 describe('formation', () => {
   it.each([1, 2, 3])('waits for a stable view, and elects a leader within 1.5 s (seed %i)', (seed) =>
@@ -55,12 +42,12 @@ describe('a ready learner', () => {
   async function start(world: World, role: string): Promise<Instance> {
     await world.growTo(4);
     await world.sleep(1200);
-    return world.voters.find(({ node }) => node.status().role === role)!;
+    return world.voters.find(({ view }) => view.role === role)!;
   }
 
   it.each(['follower', 'leader'])('replaces a crashed %s within 2.5 s', (role) =>
     simulate(1, async (world) => {
-      world.crash(await start(world, role));
+      (await start(world, role)).crash();
       await world.sleep(2500);
       expect([world.voters.length, world.membership?.outgoing]).toEqual([3, []]);
     }),
@@ -68,10 +55,10 @@ describe('a ready learner', () => {
 
   it.each(['follower', 'leader'])('does not replace a %s that is silent for 1.5 s', (role) =>
     simulate(1, async (world) => {
-      world.network.isolated = new Set([(await start(world, role)).address]);
+      const reconnect = world.network.isolate([await start(world, role)]);
       const { voters } = world.membership!;
       await world.sleep(1500);
-      world.network.isolated = new Set();
+      reconnect();
       await world.sleep(1500);
       expect(world.membership?.voters).toEqual(voters);
     }),

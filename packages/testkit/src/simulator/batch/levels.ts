@@ -1,14 +1,14 @@
 import { CoreCoverage } from '../core/coverage.js';
 import { drawProfile as drawCoreProfile } from '../core/profile.js';
 import { simulateCore } from '../core/simulation.js';
-import { drawMembershipProfile, membershipCoverage, simulateMembership } from '../membership/simulation.js';
+import { drawDeployment } from '../deployment/profile.js';
+import type { Choices } from '../deployment/profile.js';
+import { deploymentCoverage, simulateDeployment } from '../deployment/simulation.js';
 import { Coverage } from '../node/coverage.js';
 import { faultNames } from '../node/faults/faults.js';
 import type { SimulationOptions } from '../node/options.js';
 import { drawProfile } from '../node/profile.js';
 import { simulate } from '../node/simulation.js';
-import { drawRecoveryProfile } from '../recovery/profile.js';
-import { recoveryCoverage, simulateRecovery } from '../recovery/simulation.js';
 import type { SituationCounter } from '../shared/coverage.js';
 import type { DrawProfile, RunResult } from '../shared/options.js';
 
@@ -24,11 +24,17 @@ interface Level {
   readonly coverage: (isKvStore: boolean) => SituationCounter;
 }
 
+const deployment = (fixed: Choices): Level => ({
+  simulate: (options) => simulateDeployment(options, fixed),
+  drawProfile: (rng, nodes) => drawDeployment(rng, nodes, fixed),
+  coverage: () => deploymentCoverage(fixed),
+});
+
 export const levels: Readonly<Record<Run['level'], Level>> = {
   node: { simulate, drawProfile, coverage: (isKvStore) => new Coverage(faultNames, { isKvStore }) },
   core: { simulate: simulateCore, drawProfile: drawCoreProfile, coverage: () => new CoreCoverage() },
-  membership: { simulate: simulateMembership, drawProfile: drawMembershipProfile, coverage: membershipCoverage },
-  recovery: { simulate: simulateRecovery, drawProfile: drawRecoveryProfile, coverage: recoveryCoverage },
+  membership: deployment({}),
+  recovery: deployment({ family: 'outages' }),
 };
 
 export const execute = async (run: Run): Promise<RunResult> => levels[run.level].simulate(run);

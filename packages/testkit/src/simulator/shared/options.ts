@@ -32,7 +32,7 @@ export interface RunResult {
   readonly counts: Readonly<Record<string, number>>;
   readonly history?: readonly Operation[];
   readonly operations?: number;
-  /** At the recovery level, the longest time that a client needed to recover from a fault. */
+  /** At the membership and recovery levels, the longest time that a client needed to recover from a fault. */
   readonly recoveryMs?: number;
 }
 

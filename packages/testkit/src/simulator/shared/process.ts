@@ -96,6 +96,11 @@ export class Process implements Clock {
     };
   }
 
+  /** Never resolves if the process exits first. */
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => void this.setTimer(this.now() + ms, resolve));
+  }
+
   defer(task: () => void): void {
     this.#agenda.after(this.#rng.within(this.#profile.turnDelayMs), () => this.run('deferred', task));
   }

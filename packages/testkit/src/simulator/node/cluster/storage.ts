@@ -53,6 +53,7 @@ export class SimulatedStorage implements Storage {
   }
 
   async open(identity: StorageIdentity): Promise<Restored> {
+    if (this.#state === 'closed') this.#state = 'new';
     await this.#wait('open');
     if (this.#disk.owner !== undefined)
       throw new StorageError('RAFT_STORAGE_IN_USE', 'the disk is locked by another process');

@@ -1,6 +1,6 @@
-import { tcpTimeouts } from './network.js';
-import type { RecoveryProfile } from './profile.js';
-import { backoffMs } from './transport.js';
+import { tcpTimeouts } from '../platform/network.js';
+import type { DeploymentProfile } from '../profile.js';
+import { MAX_BACKOFF_MS } from '../platform/transport.js';
 
 /** The times that a run demands, in milliseconds. None of them depends on the timeout of a call. */
 export interface Bounds {
@@ -14,11 +14,19 @@ export interface Bounds {
   readonly silentServerMs: number;
   /** From the start or the end of a fault until the cluster has a lasting leader. It allows for split votes. */
   readonly electionMs: number;
+  /** For a read or write during a planned change. */
+  readonly plannedMs: number;
+  /** From the start of an instance until it is ready. */
+  readonly joinMs: number;
+  /** From the end of an incident until all instances serve as one cluster. */
+  readonly healMs: number;
+  /** For the TTL of a lock's dead holder, or the lock delay of a new cluster, to end. */
+  readonly lockMs: number;
 }
 
-export function boundsOf({ roundTripMs, electionTimeoutMs }: RecoveryProfile): Bounds {
+export function boundsOf({ roundTripMs, cacheMs, timing: { electionTimeoutMs } }: DeploymentProfile): Bounds {
   const reconnectMs = 200 + 4 * roundTripMs;
-  const recoveryMs = backoffMs.max + reconnectMs;
+  const recoveryMs = MAX_BACKOFF_MS + reconnectMs;
   return {
     // A follower confirms its leader, waits for its previous message, forwards the write, and learns of the commit.
     callMs: 250 + 6 * roundTripMs,
@@ -27,5 +35,9 @@ export function boundsOf({ roundTripMs, electionTimeoutMs }: RecoveryProfile): B
     recoveryMs,
     silentServerMs: tcpTimeouts.clientSilenceMs + tcpTimeouts.handshakeMs + recoveryMs,
     electionMs: recoveryMs + 6 * electionTimeoutMs.max,
+    plannedMs: 1000,
+    joinMs: 20_000 + cacheMs,
+    healMs: 30_000 + cacheMs,
+    lockMs: 12_000,
   };
 }

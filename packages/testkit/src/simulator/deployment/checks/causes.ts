@@ -8,9 +8,11 @@ export interface Facts {
   readonly knewLeader: boolean;
   /** The client had to be served, because it had had the time to recover from all faults. */
   readonly wasHealthy: boolean;
+  /** No cluster has been healed or replaced so far. */
+  readonly hadOneHistory: boolean;
 }
 
-/** No fault of these runs expires a session, fills a disk or changes the history, so any other code is false. */
+/** No fault of these runs expires a session or fills a disk, so any other code is false. */
 const possibleCodes: ReadonlySet<string> = new Set(['RAFT_TIMEOUT', 'RAFT_UNKNOWN_OUTCOME', 'RAFT_LEASE_LOST']);
 
 /** A timeout has one code for all causes, and names the cause in its message. Each claim has the fact that refutes it. */
@@ -24,6 +26,7 @@ const claims: readonly (readonly [claim: RegExp, refutedBy: keyof Facts, truth: 
 
 /** Returns the truth if the error names a false cause. */
 export function refute(error: unknown, facts: Facts): string | undefined {
+  if (error instanceof RaftError && error.code.startsWith('RAFT_HISTORY_') && !facts.hadOneHistory) return undefined;
   if (!(error instanceof RaftError && possibleCodes.has(error.code))) return 'no fault explains this error';
   return claims.find(([claim, fact]) => facts[fact] && claim.test(error.message))?.[2];
 }

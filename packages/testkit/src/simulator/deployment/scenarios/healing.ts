@@ -1,10 +1,9 @@
-import type { Rng } from '../shared/rng.js';
-import { must } from '../shared/violation.js';
-import { discoveryFaults } from './discovery.js';
-import type { Instance } from './instance.js';
-import { addressesOf, restrict } from './openings.js';
-import type { Scenario } from './openings.js';
-import type { World } from './world.js';
+import type { Rng } from '../../shared/rng.js';
+import { must } from '../../shared/violation.js';
+import type { Instance } from '../instance.js';
+import { discoveryFaults } from '../platform/discovery.js';
+import type { Scenario, World } from '../world.js';
+import { blockingVoters, except, restrict } from './groups.js';
 
 // Failures that cost a cluster its majority, or look as if they had. Each begins with a settled cluster.
 
@@ -15,14 +14,13 @@ const OMITTED_MS = 24_000;
 /** Long enough for a cluster to heal by mistake. */
 const TEMPTATION_MS = 22_000;
 
-/** The fewest voters whose loss leaves no majority. */
-export function blockingVoters(world: World, rng: Rng): Instance[] {
-  const voters = rng.shuffled(world.voters);
-  return voters.slice(0, Math.ceil(voters.length / 2));
+/** Crashes `victims` right after a write, which the followers do not know to be committed. One cluster may then form. */
+async function loseMajority(world: World, victims: readonly Instance[]): Promise<void> {
+  await world.leader!.client!.write();
+  for (const victim of victims) victim.crash();
+  world.clusters.allowed++;
+  await world.sleep(100);
 }
-
-const except = (all: readonly Instance[], some: readonly Instance[]): Instance[] =>
-  all.filter((instance) => !some.includes(instance));
 
 /** With directories, these scenarios check that the cluster waits for its voters instead. */
 const ephemeralOnly =
@@ -34,7 +32,7 @@ const ephemeralOnly =
 async function waitsForDirectories(world: World, rng: Rng): Promise<void> {
   await world.growTo(3);
   const victims = blockingVoters(world, rng);
-  for (const victim of victims) world.crash(victim);
+  for (const victim of victims) victim.crash();
   const survivors = world.running;
   await world.until('the loss to be logged', 15_000, () =>
     survivors.every(({ events }) => events.has('majority_lost')),
@@ -52,7 +50,7 @@ async function waitsForDirectories(world: World, rng: Rng): Promise<void> {
 
 async function healed(world: World, timeoutMs: number, witnesses: readonly Instance[]): Promise<void> {
   await world.serving(timeoutMs);
-  const silent = witnesses.find(({ node }) => node.status().autopilot?.dataLosses === undefined);
+  const silent = witnesses.find(({ status }) => status!.autopilot?.dataLosses === undefined);
   must(silent === undefined, () => `${silent?.id} does not report that writes may be missing`);
 }
 
@@ -63,10 +61,11 @@ export const healings: Readonly<Record<string, Scenario>> = {
     const victims = blockingVoters(world, rng);
     const survivors = except(world.running, victims);
     // One survivor falls behind, and must not be the one from which the cluster continues.
-    if (survivors.length > 1) world.network.isolated = new Set([rng.pick(except(survivors, [world.leader!])).address]);
+    const lagging = survivors.length > 1 ? [rng.pick(except(survivors, [world.leader!]))] : [];
+    const reconnect = world.network.isolate(lagging);
     await world.sleep(400);
-    await world.loseMajority(victims);
-    world.network.isolated = new Set();
+    await loseMajority(world, victims);
+    reconnect();
     world.clockOffsetMs = rng.pick([0, -3_600_000]);
     if (rng.chance(0.3)) world.discovery.limit = world.running.length;
     if (rng.chance(0.3)) world.listRefusing(world.newAddress());
@@ -83,6 +82,16 @@ export const healings: Readonly<Record<string, Scenario>> = {
     world.discovery.clear();
   }),
 
+  /** The old voters have been gone for longer than a TTL by the time the cluster heals, so locks resume with writes. */
+  locksResume: ephemeralOnly(async (world, rng) => {
+    await world.growTo(3);
+    const victims = blockingVoters(world, rng);
+    await loseMajority(world, victims);
+    world.startMany(victims.length);
+    await world.sleep(world.profile.ttlMs);
+    await world.until('locks to resume', 22_000 - world.profile.ttlMs, () => world.jobs.holders.length === 1);
+  }),
+
   /** The majority is only cut off. Whatever the others see, they must wait for it. */
   async majoritiesCutOff(world, rng) {
     await world.growTo(3);
@@ -91,12 +100,12 @@ export const healings: Readonly<Record<string, Scenario>> = {
     const majority = voters.slice(0, Math.floor(voters.length / 2) + 1);
     const newcomers = world.startMany(majority.length + 1);
     const others = except(world.running, majority);
-    world.network.isolated = new Set(addressesOf(others));
+    const reconnect = world.network.isolate(others);
     world.network.refusesAcross = rng.chance(0.6);
     await world.sleep(1500);
     const sight = rng.pick(['all', 'all', 'nothing', 'failure', 'brieflyOwnSide', 'oneOmitsMajority'] as const);
     if (sight === 'nothing') restrict(world, others, []);
-    if (sight === 'failure') for (const { address } of others) world.discovery.overrides.set(address, 'fail');
+    if (sight === 'failure') restrict(world, others, 'fail');
     if (sight === 'brieflyOwnSide') restrict(world, others, others);
     if (sight === 'oneOmitsMajority') restrict(world, except(others, newcomers.slice(0, 1)), others);
     await world.sleep(sight === 'brieflyOwnSide' ? 11_000 : TEMPTATION_MS);
@@ -104,24 +113,24 @@ export const healings: Readonly<Record<string, Scenario>> = {
     if (sight === 'nothing' || sight === 'failure') restrict(world, others, others);
     await world.sleep(3000);
     world.discovery.clear();
-    world.network.isolated = new Set();
-    world.network.refusesAcross = false;
+    reconnect();
   },
 
   /** A survivor that is silent may have the most data, and one that was given up joins the healed cluster. */
   survivorsReturn: ephemeralOnly(async (world, rng) => {
-    await world.growTo(world.deployment.voters + 2);
+    await world.growTo(world.profile.voters + 2);
     const victims = blockingVoters(world, rng);
     const late = rng.pick(except(world.running, victims));
-    await world.loseMajority(victims, [late]);
-    world.network.isolated = new Set([late.address]);
+    await loseMajority(world, victims);
+    world.clusters.givenUp = [late];
+    const reconnect = world.network.isolate([late]);
     for (const victim of victims) world.restart(victim, victim.address);
     await world.sleep(REPLACED_MS);
     must(world.leader === undefined, () => `the cluster healed although ${late.id} is discovered and silent`);
     world.discovery.omitted.add(late.address);
     await world.serving(OMITTED_MS, except(world.running, [late]));
     world.discovery.clear();
-    world.network.isolated = new Set();
+    reconnect();
     await healed(world, REPLACED_MS, [late]);
   }),
 
@@ -130,12 +139,12 @@ export const healings: Readonly<Record<string, Scenario>> = {
     await world.growTo(3);
     const [survivor, ...victims] = rng.shuffled(world.running) as [Instance, ...Instance[]];
     const keepsAddresses = rng.chance(0.5);
-    await world.loseMajority(victims, keepsAddresses ? [] : [survivor]);
+    await loseMajority(world, victims);
     if (keepsAddresses) for (const { address } of victims) world.listRefusing(address);
     await world.sleep(rng.between(0, 5000));
     if (!keepsAddresses) world.startMany(victims.length + 1);
     await world.sleep(600);
-    const stopped = world.stop([survivor], { leave: true });
+    const stopped = world.stop([survivor]);
     await world.sleep(rng.between(0, 6000));
     if (keepsAddresses) for (const victim of victims) world.restart(victim, victim.address);
     await stopped;
@@ -144,44 +153,43 @@ export const healings: Readonly<Record<string, Scenario>> = {
     await world.growTo(3);
   }),
 
-  /** Instances keep crashing, also while they heal the cluster. Any data may be lost, but nothing may go backward. */
+  /** Instances keep crashing, also while they heal the cluster. */
   crashLoops: ephemeralOnly(async (world, rng) => {
     await world.growTo(3);
-    world.expectChaos();
+    world.clusters.allowed = Infinity;
     const endsAt = world.agenda.now + 20_000;
     const crash = async (victim: Instance): Promise<void> => {
-      world.crash(victim);
+      victim.crash();
       world.listRefusing(victim.address);
       await world.sleep(rng.spread(100, 4000));
       world.discovery.extra.delete(victim.address);
       world.restart(victim, rng.chance(0.8) ? victim.address : world.newAddress());
     };
     const restarts: Promise<void>[] = [];
-    world.onForming = (instance) => {
-      if (!rng.chance(0.2)) return;
+    world.onLogged = (event, instance) => {
+      if (event !== 'cluster_forming' || !rng.chance(0.2)) return;
       world.agenda.after(rng.spread(1, 300), () => instance.state === 'down' || restarts.push(crash(instance)));
     };
     while (world.agenda.now < endsAt) {
       restarts.push(...rng.some(world.running, 0.5).map(crash));
       await world.sleep(rng.between(500, 8000));
     }
-    world.onForming = undefined;
+    world.onLogged = undefined;
     await world.sleep(300);
     await Promise.all(restarts);
     await world.serving(2 * OMITTED_MS);
-    world.endChaos();
   }),
 
   /** The second of two instances crashes and stays in discovery. */
   secondInstancesCrash: ephemeralOnly(async (world, rng) => {
-    while (world.running.length > 1) await world.stop([rng.pick(world.running)], { leave: true });
+    while (world.running.length > 1) await world.stop([rng.pick(world.running)]);
     const [first] = world.running as [Instance];
     const second = world.start();
     await world.ready([second]);
     await world.sleep(rng.between(0, 1000));
-    world.crash(second);
+    second.crash();
     world.listRefusing(second.address);
-    await first.node.propose(Uint8Array.of(1), { timeoutMs: 1500 });
+    await first.client!.write(1500);
     world.discovery.clear();
     await world.growTo(3);
   }),

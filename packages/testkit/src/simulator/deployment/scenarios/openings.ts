@@ -1,27 +1,19 @@
-import type { Address } from '@raft/core';
-import type { Rng } from '../shared/rng.js';
-import { must } from '../shared/violation.js';
-import { discoveryFaults } from './discovery.js';
-import type { Instance } from './instance.js';
-import type { World } from './world.js';
+import { nodeIds } from '../../shared/profile.js';
+import { must } from '../../shared/violation.js';
+import type { Instance } from '../instance.js';
+import { discoveryFaults } from '../platform/discovery.js';
+import type { Scenario, World } from '../world.js';
+import { restrict } from './groups.js';
 
 // The ways in which a run gets its first cluster.
 
-export type Scenario = (world: World, rng: Rng) => Promise<void>;
-
-export const addressesOf = (instances: readonly Instance[]): Address[] => instances.map(({ address }) => address);
-
-/** Resolves with the first instance that confirms a formation, which is the one that proposed it. */
-function proposer(world: World): Promise<Instance> {
-  return new Promise((resolve) => (world.onForming = resolve));
+/** Resolves with the next instance that logs the event. The first to log `cluster_forming` has proposed the formation. */
+function nextToLog(world: World, wanted: string): Promise<Instance> {
+  return new Promise((resolve) => (world.onLogged = (event, instance) => event === wanted && resolve(instance)));
 }
 
-export function restrict(world: World, instances: readonly Instance[], visible: readonly Instance[]): void {
-  for (const { address } of instances) world.discovery.overrides.set(address, addressesOf(visible));
-}
-
-async function startFixed(world: World): Promise<Instance[]> {
-  const peers = Object.fromEntries(['a', 'b', 'c'].map((id) => [id, world.newAddress()]));
+async function startFixed(world: World, count = 3): Promise<Instance[]> {
+  const peers = Object.fromEntries(nodeIds(count).map((id) => [id, world.newAddress()]));
   const fixed = Object.entries(peers).map(([id, address]) => world.start({ id, address, peers }));
   await world.ready(fixed);
   return fixed;
@@ -36,75 +28,76 @@ async function switchOver(world: World, instance: Instance): Promise<Instance> {
 }
 
 export const openings: Readonly<Record<string, Scenario>> = {
+  async simultaneousStarts(world) {
+    const { platform, instances } = world.profile;
+    await (platform === 'peers' ? startFixed(world, instances) : world.ready(world.startMany(instances)));
+  },
+
   async staggeredStarts(world, rng) {
     world.discovery.disturb(rng.pick(discoveryFaults), rng.between(0, 8000));
-    world.network.lossRate = rng.pick([0, 0.05]);
-    for (let started = 0; started < world.deployment.instances; started++) {
+    world.network.resetRate = rng.pick([0, 0.02]);
+    for (let started = 0; started < world.profile.instances; started++) {
       world.start();
       await world.sleep(rng.pick([0, rng.between(0, 2000)]));
     }
     // A lost request restarts the formation, so only safety can be expected until the losses end.
-    if (world.network.lossRate > 0) await world.sleep(rng.between(0, 8000));
-    world.network.lossRate = 0;
+    if (world.network.resetRate > 0) await world.sleep(rng.between(0, 8000));
+    world.network.resetRate = 0;
   },
 
   async crashesWhileForming(world, rng) {
-    const instances = world.startMany(Math.max(3, world.deployment.instances));
-    const first = await proposer(world);
+    const instances = world.startMany(world.profile.instances);
+    const first = await nextToLog(world, 'cluster_forming');
     await world.sleep(rng.spread(1, 300));
     const victim = rng.chance(0.7) ? first : rng.pick(instances);
-    world.crash(victim);
+    victim.crash();
     await world.sleep(rng.spread(10, 5000));
     world.restart(victim, rng.pick([victim.address, world.newAddress()]));
   },
 
   /** Two groups have one instance in common, which sees first the one and then the other. */
   async competingFormations(world, rng) {
-    const settings = { ...world.deployment, bootstrapExpect: 3 };
-    const [common, ...rest] = Array.from({ length: 5 }, () => world.start({ settings })) as [Instance, ...Instance[]];
+    const [common, ...rest] = world.startMany(5) as [Instance, ...Instance[]];
     const [one, other] = [rest.slice(0, 2), rest.slice(2)];
     restrict(world, [common, ...one], [common, ...one]);
     restrict(world, other, [common, ...other]);
-    await proposer(world);
+    await nextToLog(world, 'cluster_forming');
     await world.sleep(rng.spread(1, 300));
     restrict(world, [common], [common, ...other]);
-    world.network.isolated = new Set(addressesOf(one));
-    await world.sleep(rng.between(2000, world.deployment.removeAfterMs - 1000));
-    world.network.isolated = new Set();
+    const reconnect = world.network.isolate(one);
+    await world.sleep(rng.between(2000, world.profile.removeAfterMs - 1000));
+    reconnect();
     await world.sleep(2000);
     world.discovery.overrides.clear();
   },
 
   /** Groups that cannot discover each other do form two clusters. Both must report it, and neither may change. */
   async separateClusters(world) {
-    const count = world.deployment.instances;
-    const [one, other] = [world.startMany(count), world.startMany(count)];
+    const count = world.profile.instances;
+    const [one, other] = [world.startMany(count), world.startMany(count, { isForeign: true })];
     for (const group of [one, other]) restrict(world, group, group);
-    world.allowedClusters++;
-    world.isWriting = false;
     await world.ready(world.running);
     world.discovery.overrides.clear();
     await world.until('every instance to report the other cluster', 10_000, () =>
-      world.running.every(({ node }) => node.status().autopilot?.otherClusters === 1),
+      world.running.every(({ status }) => status!.autopilot?.otherClusters === 1),
     );
     for (const group of [one, other]) {
       must(
         group.some(({ events }) => events.has('other_cluster')),
         () => 'a cluster did not log the other one',
       );
-      const members = group.flatMap(({ node }) => Object.keys(node.status().membership.addresses));
+      const members = group.flatMap(({ status }) => Object.keys(status!.membership.addresses));
       must(
         members.every((id) => group.some((instance) => instance.id === id)),
         () => 'the clusters have merged',
       );
     }
-    await world.stop(other, { leave: true });
-    world.isWriting = true;
+    await world.stop(other);
   },
 
   /** Discovery lists instances that never listen. Without directories, a majority goes ahead without them. */
   async refusingAddresses(world, rng) {
-    const count = world.deployment.instances;
+    const count = world.profile.instances;
     const refusing = Array.from({ length: count }, () => world.newAddress());
     for (const address of refusing) world.listRefusing(address);
     const instances = world.startMany(count);
@@ -120,15 +113,14 @@ export const openings: Readonly<Record<string, Scenario>> = {
   /** A firewall refuses the connections between two groups, or between new instances and a cluster they have seen. */
   async firewalls(world, rng) {
     const hasCluster = rng.chance(0.5);
-    const one = world.startMany(Math.max(3, world.deployment.instances));
+    const one = world.startMany(world.profile.instances);
     if (hasCluster) await world.ready(one);
     const other = world.startMany(one.length + (hasCluster ? 1 : rng.whole(0, 1)));
-    if (hasCluster) await new Promise<void>((resolve) => (world.onJoining = resolve));
-    world.network.isolated = new Set(addressesOf(other));
+    if (hasCluster) await nextToLog(world, 'cluster_joining');
+    const reconnect = world.network.isolate(other);
     world.network.refusesAcross = true;
     await world.sleep(20_000);
-    world.network.isolated = new Set();
-    world.network.refusesAcross = false;
+    reconnect();
   },
 
   /** Each instance's lookups return only some of the instances: always the same ones, as from a cache, or random ones. */
@@ -144,11 +136,9 @@ export const openings: Readonly<Record<string, Scenario>> = {
 
   /** A stale record leads to another deployment, before or after this one has formed its cluster. */
   async staleRecords(world, rng) {
-    const count = Math.max(3, world.deployment.instances);
-    const foreign = world.startMany(count);
+    const count = world.profile.instances;
+    const foreign = world.startMany(count, { isForeign: true });
     restrict(world, foreign, foreign);
-    world.allowedClusters++;
-    world.isWriting = false;
     if (rng.chance(0.7)) await world.ready(foreign);
     const own = [world.start()];
     // The first instance discovers only itself and the stale record.
@@ -165,21 +155,20 @@ export const openings: Readonly<Record<string, Scenario>> = {
     await showStaleRecord(rng.chance(0.5) ? own : []);
     own.push(world.start());
     await showStaleRecord(own.slice(-1));
-    const clusters = new Set(foreign.map(({ node }) => node.status().clusterUuid));
-    const stray = own.find(({ node }) => clusters.has(node.status().clusterUuid));
+    const clusters = new Set(foreign.map(({ status }) => status!.clusterUuid));
+    const stray = own.find(({ status }) => clusters.has(status!.clusterUuid));
     must(stray === undefined, () => `${stray?.id} has joined the cluster of another deployment`);
-    await world.stop(foreign, { leave: true });
+    await world.stop(foreign);
     world.discovery.clear();
-    world.isWriting = true;
   },
 
   /** Instances advertise addresses that nobody can reach, until their hosts correct them. */
   async guessedAddresses(world, rng) {
-    const instances = world.startMany(Math.max(3, world.deployment.instances));
+    const instances = world.startMany(world.profile.instances);
     const guessing = rng.shuffled(instances).slice(0, rng.whole(1, instances.length));
     for (const instance of guessing) instance.advertised = `guess-${instance.address}`;
     await world.sleep(6000);
-    const stored = instances.flatMap(({ node }) => Object.values(node.status().membership.addresses));
+    const stored = instances.flatMap(({ status }) => Object.values(status!.membership.addresses));
     must(!stored.some((address) => address.startsWith('guess')), () => 'an address was stored before it was reached');
     for (const instance of guessing) instance.advertised = instance.address;
   },
@@ -189,9 +178,9 @@ export const openings: Readonly<Record<string, Scenario>> = {
     if (world.ephemeral) return openings['staggeredStarts']!(world, rng);
     const [last, ...others] = rng.shuffled(await startFixed(world)) as [Instance, ...Instance[]];
     for (const instance of others) await switchOver(world, instance);
-    world.crash(last);
+    last.crash();
     await world.ready([world.start()]);
-    await world.sleep(world.deployment.removeAfterMs + 2000);
+    await world.sleep(world.profile.removeAfterMs + 2000);
     must(world.membership?.voters.includes(last.id) === true, () => `${last.id} has fixed peers, but lost its vote`);
     world.restart(last, last.address);
   },
@@ -204,7 +193,7 @@ export const openings: Readonly<Record<string, Scenario>> = {
     const others: Instance[] = [];
     for (const instance of fixed.filter((one) => one !== last)) others.push(await switchOver(world, instance));
     await switchOver(world, last);
-    for (const instance of others) await world.stop([instance], { leave: true });
+    for (const instance of others) await world.stop([instance]);
     world.startMany(2);
   },
 };

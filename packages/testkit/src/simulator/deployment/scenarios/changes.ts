@@ -1,15 +1,15 @@
-import { must } from '../shared/violation.js';
-import type { Rng } from '../shared/rng.js';
-import { discoveryFaults } from './discovery.js';
-import { blockingVoters, healings } from './healing.js';
-import type { Instance } from './instance.js';
-import { addressesOf } from './openings.js';
-import type { Scenario } from './openings.js';
-import type { World } from './world.js';
+import type { Rng } from '../../shared/rng.js';
+import { must } from '../../shared/violation.js';
+import type { Instance } from '../instance.js';
+import { discoveryFaults } from '../platform/discovery.js';
+import type { Scenario, World } from '../world.js';
+import { blockingVoters } from './groups.js';
 
 // Deploys and failures. Each begins with a settled cluster, and keeps a majority alive unless it says otherwise.
 
-const leave = { leave: true };
+/** The instances whose transport would warn that it cannot reach this peer. */
+const missing = ({ running }: World, { id }: Instance): Instance[] =>
+  running.filter(({ transport }) => transport?.wanted?.has(id) === true && !transport.wanted.isAbsent(id));
 
 function disturbDiscovery(world: World, rng: Rng): void {
   if (rng.chance(0.7)) world.discovery.disturb(rng.pick(discoveryFaults), rng.between(0, 4000));
@@ -17,16 +17,19 @@ function disturbDiscovery(world: World, rng: Rng): void {
 
 const planned =
   (change: Scenario): Scenario =>
-  (world, rng) => {
+  async (world, rng) => {
     disturbDiscovery(world, rng);
-    return world.routinely(() => change(world, rng));
+    world.isPlanned = true;
+    await change(world, rng);
+    await world.settle();
+    world.isPlanned = false;
   };
 
 export const changes: Readonly<Record<string, Scenario>> = {
   rollingDeploys: planned(async (world, rng) => {
     for (const old of rng.shuffled(world.running).slice(0, 4)) {
       await world.ready([world.start()]);
-      await world.stop([old], leave);
+      await world.stop([old]);
     }
   }),
 
@@ -35,7 +38,7 @@ export const changes: Readonly<Record<string, Scenario>> = {
     for (const old of rng.shuffled(world.running).slice(0, 4)) {
       await world.stop([old], { leave: false });
       if (rng.chance(0.25)) await world.sleep(4000);
-      must(world.missing(old).length === 0, () => `a member does not know that ${old.id} has stopped`);
+      must(missing(world, old).length === 0, () => `a member does not know that ${old.id} has stopped`);
       await world.ready([world.restart(old, rng.pick([old.address, world.newAddress()]))]);
     }
   }),
@@ -43,7 +46,7 @@ export const changes: Readonly<Record<string, Scenario>> = {
   blueGreenDeploys: planned(async (world) => {
     const blue = world.running;
     await world.ready(world.startMany(Math.min(5, blue.length)));
-    await world.stop(blue, leave);
+    await world.stop(blue);
   }),
 
   /** Seven of ten instances stop at the same moment, including all voters. */
@@ -51,11 +54,11 @@ export const changes: Readonly<Record<string, Scenario>> = {
     await world.growTo(10);
     const { voters } = world;
     const learners = rng.shuffled(world.running.filter((instance) => !voters.includes(instance)));
-    await world.stop([...voters, ...learners.slice(3)], leave);
+    await world.stop([...voters, ...learners.slice(3)]);
   }),
 
   scalesToOne: planned(async (world, rng) => {
-    while (world.running.length > 1) await world.stop([rng.pick(world.running)], leave);
+    while (world.running.length > 1) await world.stop([rng.pick(world.running)]);
     await world.growTo(3);
   }),
 
@@ -65,7 +68,7 @@ export const changes: Readonly<Record<string, Scenario>> = {
     disturbDiscovery(world, rng);
     for (let crashes = 0; crashes < 3; crashes++) {
       const victim = rng.pick(world.voters);
-      world.crash(victim);
+      victim.crash();
       await world.sleep(rng.spread(10, 6000));
       await world.ready([world.start(rng.chance(0.5) ? { address: victim.address } : {})], 12_000);
       must(world.membership?.voters.includes(victim.id) === false, () => `ready, but ${victim.id} is still a voter`);
@@ -73,28 +76,28 @@ export const changes: Readonly<Record<string, Scenario>> = {
   },
 
   async deadVotersReplaced(world, rng) {
-    await world.growTo(world.deployment.voters + 1);
+    await world.growTo(world.profile.voters + 1);
     const victim = rng.pick(world.voters);
-    world.crash(victim);
+    victim.crash();
     // A follower that was cut off a moment ago may not know yet that the victim was alive.
-    const isHasty = world.missing(victim).some((one) => one === world.leader);
+    const isHasty = missing(world, victim).some((one) => one === world.leader);
     must(!isHasty, () => `the leader reports ${victim.id} before it could have restarted`);
-    await world.until('a learner to take over', 8000, () => world.voters.length === world.deployment.voters);
-    await world.until('the dead member to be reported', 4000, () => world.missing(victim).length > 0);
+    await world.until('a learner to take over', 8000, () => world.voters.length === world.profile.voters);
+    await world.until('the dead member to be reported', 4000, () => missing(world, victim).length > 0);
     await world.until(
       'the dead member to be removed',
-      world.deployment.removeAfterMs + 3000,
+      world.profile.removeAfterMs + 3000,
       () => world.membership?.learners.includes(victim.id) === false,
     );
     world.restart(victim, world.newAddress());
   },
 
   async crashesDuringHandover(world, rng) {
-    await world.growTo(world.deployment.voters + 2);
+    await world.growTo(world.profile.voters + 2);
     const [leaver, victim] = rng.shuffled(world.voters) as [Instance, Instance];
-    const stopped = world.stop([leaver], leave);
+    const stopped = world.stop([leaver]);
     await world.sleep(rng.spread(1, 500));
-    world.crash(victim);
+    victim.crash();
     await stopped;
   },
 
@@ -104,22 +107,22 @@ export const changes: Readonly<Record<string, Scenario>> = {
     disturbDiscovery(world, rng);
     const { voters } = world;
     const learners = world.running.filter((instance) => !voters.includes(instance));
-    world.network.isolated = new Set(addressesOf([...blockingVoters(world, rng).slice(1), ...rng.some(learners, 0.5)]));
-    await world.sleep(rng.between(0, 2 * world.deployment.removeAfterMs));
-    world.network.isolated = new Set();
+    const reconnect = world.network.isolate([...blockingVoters(world, rng).slice(1), ...rng.some(learners, 0.5)]);
+    await world.sleep(rng.between(0, 2 * world.profile.removeAfterMs));
+    reconnect();
   },
 
   /** New instances discover the cluster but get no response from it, or discover nothing. */
   async blindNewcomers(world, rng) {
     const newcomers = world.startMany(3);
-    world.network.isolated = new Set(addressesOf(newcomers));
-    const loner = world.start({ settings: { ...world.deployment, bootstrapExpect: 1 } });
+    const reconnect = world.network.isolate(newcomers);
+    const loner = world.start({ bootstrapExpect: 1 });
     world.discovery.overrides.set(loner.address, rng.pick([[], 'fail' as const]));
     await world.sleep(6000);
-    world.network.isolated = new Set();
+    reconnect();
     world.discovery.overrides.clear();
     await world.settle();
-    await world.stop([...newcomers, loner], leave);
+    await world.stop([...newcomers, loner]);
   },
 
   /** All instances stop, and start again at new addresses. Without directories, they form a new cluster. */
@@ -130,7 +133,7 @@ export const changes: Readonly<Record<string, Scenario>> = {
     else for (const instance of old) await world.stop([instance], { leave: false });
     const tookMs = world.agenda.now - startedAt;
     must(tookMs < 2000 * old.length + 1000, () => `stopping all instances took ${Math.round(tookMs)} ms`);
-    if (world.ephemeral) world.expectNewCluster();
+    if (world.ephemeral) world.clusters.allowed++;
     world.hasLostRoster = true;
     disturbDiscovery(world, rng);
     for (const instance of old) world.restart(instance, world.newAddress());
@@ -142,13 +145,13 @@ export const changes: Readonly<Record<string, Scenario>> = {
     await world.growTo(3);
     const old = world.running;
     const hasSuccessors = !world.ephemeral || rng.chance(0.5);
-    if (hasSuccessors) await world.ready(world.startMany(world.deployment.voters));
+    if (hasSuccessors) await world.ready(world.startMany(world.profile.voters));
     const draining = hasSuccessors ? old : rng.shuffled(old).slice(1);
-    for (const instance of draining) instance.drain();
+    for (const instance of draining) await instance.drain();
     await world.sleep(4000);
     // The jobs can still write.
-    await rng.pick(draining).node.propose(Uint8Array.of(1), { timeoutMs: 500 });
-    for (const instance of draining) world.crash(instance);
+    await rng.pick(draining).client!.write(500);
+    for (const instance of draining) instance.crash();
     await world.serving(2000);
     await world.growTo(3);
   },
@@ -157,23 +160,23 @@ export const changes: Readonly<Record<string, Scenario>> = {
   async drainsInTurn(world, rng) {
     const [last, ...others] = rng.shuffled(world.running) as [Instance, ...Instance[]];
     for (const instance of [...others, last]) {
-      instance.drain();
+      await instance.drain();
       await world.sleep(rng.spread(1, 1000));
     }
-    await world.stop(others, leave);
-    await last.node.propose(Uint8Array.of(1), { timeoutMs: 2000 });
+    await world.stop(others);
+    await last.client!.write(2000);
     await world.ready(world.startMany(3));
-    await world.stop([last], leave);
+    await world.stop([last]);
   },
 
   /** The only instance is stopped while its successor is listed, but not listening yet. */
   async successorsStartLate(world, rng) {
-    while (world.running.length > 1) await world.stop([rng.pick(world.running)], leave);
+    while (world.running.length > 1) await world.stop([rng.pick(world.running)]);
     const address = world.newAddress();
     world.discovery.clear();
     await world.sleep(6000);
     world.listRefusing(address);
-    const stopped = world.stop(world.running, leave);
+    const stopped = world.stop(world.running);
     await world.sleep(rng.between(0, 5000));
     world.start({ address });
     await stopped;
@@ -185,18 +188,13 @@ export const changes: Readonly<Record<string, Scenario>> = {
   async stopsAfterOutage(world, rng) {
     await world.growTo(3);
     const stopping = rng.pick(world.voters.filter((voter) => voter !== world.leader));
-    // A write in progress would delay the handover.
-    world.isWriting = false;
-    world.network.isolated = new Set([stopping.address]);
+    const reconnect = world.network.isolate([stopping]);
     await world.sleep(rng.between(4500, 6000));
-    const stopped = world.stop([stopping], leave);
+    const stopped = world.stop([stopping]);
     await world.sleep(rng.between(0, 500));
-    world.network.isolated = new Set();
+    reconnect();
     await stopped;
-    world.isWriting = true;
     must(world.membership?.addresses[stopping.id] === undefined, () => `${stopping.id} stopped without leaving`);
     await world.growTo(3);
   },
-
-  ...healings,
 };

@@ -1,0 +1,81 @@
+import type { LogIndex, Membership, NodeId } from '@raft/core';
+import type { Instance } from '../instance.js';
+import type { World } from '../world.js';
+
+/** The minimum time as a learner before a promotion, in milliseconds. */
+const MIN_LEARNING_MS = 1000;
+
+/** Checks every new cluster, and every membership change of a leader. */
+export class Clusters {
+  /** How many more clusters may form. None may while an earlier one has a majority. */
+  allowed = 1;
+  /** Whether the manual allows two working clusters in the current situation. */
+  maySplit = false;
+  /** Instances that count as gone although they are running, because they are unreachable and not listed. */
+  givenUp: readonly Instance[] = [];
+  /** The time and the first index of the latest cluster. */
+  latest: { at: number; index: LogIndex; isFirst: boolean } = { at: 0, index: 0, isFirst: true };
+  readonly #world: World;
+  /** The last membership that each cluster had under a leader, or when it was founded. */
+  readonly #clusters = new Map<string, Membership>();
+  readonly #memberships = new Map<Instance, Membership>();
+  readonly #learnerSince = new Map<NodeId, number>();
+
+  constructor(world: World) {
+    this.#world = world;
+  }
+
+  membershipChanged(instance: Instance, next: Membership): void {
+    if (instance.options.isForeign === true) return;
+    const before = this.#memberships.get(instance);
+    this.#memberships.set(instance, next);
+    const { clusterUuid = '', role } = instance.status!;
+    const isNew = clusterUuid !== '' && !this.#clusters.has(clusterUuid);
+    if (isNew) this.#checkFormation(instance, next);
+    else if (role === 'leader' && before !== undefined) this.#checkChange(before, next);
+    if (isNew || (role === 'leader' && clusterUuid !== '')) this.#clusters.set(clusterUuid, next);
+  }
+
+  /** Declares the leader's cluster to be the only one. With fixed peers, no membership event has shown its UUID. */
+  expectNoMore(): void {
+    const { clusterUuid = '', membership } = this.#world.leader!.status!;
+    this.#clusters.set(clusterUuid, membership);
+    this.allowed = 0;
+    this.givenUp = [];
+  }
+
+  #checkFormation({ id }: Instance, { index }: Membership): void {
+    const world = this.#world;
+    const survivors = world.running.filter((one) => !this.givenUp.includes(one));
+    const hasRival = [...this.#clusters].some(([uuid, last]) => couldWork(survivors, uuid, last));
+    world.check(this.allowed-- > 0 && !hasRival, () => `${id} has formed a second cluster`);
+    world.data.continueFrom(survivors);
+    this.latest = { at: world.agenda.now, index, isFirst: this.#clusters.size === 0 };
+  }
+
+  #checkChange(before: Membership, next: Membership): void {
+    const world = this.#world;
+    const { now } = world.agenda;
+    for (const id of next.learners) if (before.addresses[id] === undefined) this.#learnerSince.set(id, now);
+    for (const id of next.voters.filter((voter) => !before.voters.includes(voter))) {
+      const hasLog = world.instances.some((one) => one.id === id && one.options.disk.durable.lastIndex > 0);
+      const isStable = before.learners.includes(id) && now - (this.#learnerSince.get(id) ?? 0) >= MIN_LEARNING_MS;
+      world.check(hasLog && isStable, () => `${id} was promoted before it had caught up and was stable`);
+    }
+    const retired = before.voters.filter((id) => !next.voters.includes(id));
+    const hasShrunk = next.voters.length < Math.min(before.voters.length, world.profile.voters);
+    const isWanted = world.instances.some(({ id, leaves }) => leaves && retired.includes(id));
+    const continuesAlone = world.ephemeral && before.voters.length === 2;
+    world.check(!hasShrunk || isWanted || continuesAlone, () => `${retired.join()} lost its vote without a successor`);
+  }
+}
+
+/** Whether a majority of the cluster's voters is running, according to every instance that may know them best. */
+function couldWork(running: readonly Instance[], clusterUuid: string, last: Membership): boolean {
+  const statuses = running.flatMap(({ status }) => (status?.clusterUuid === clusterUuid ? status : []));
+  const lastIndex = Math.max(...statuses.map((status) => status.lastIndex));
+  const known = [last, ...statuses.filter((one) => one.lastIndex === lastIndex).map(({ membership }) => membership)];
+  const isAlive = (voters: readonly NodeId[]): boolean =>
+    voters.length === 0 || 2 * statuses.filter(({ id }) => voters.includes(id)).length > voters.length;
+  return known.every(({ voters, outgoing }) => isAlive(voters) && isAlive(outgoing));
+}

@@ -1,0 +1,149 @@
+import type { JobContext, LogIndex } from '@raft/core';
+import { KvClient } from '@raft/kv';
+import { startCron } from '@raft/kv/internal';
+import type { Process } from '../shared/process.js';
+import type { Rng } from '../shared/rng.js';
+import { Progress } from './checks/progress.js';
+import type { PendingCall } from './checks/progress.js';
+import type { Instance } from './instance.js';
+import { embeddedConnector, remoteConnector } from './platform/connectors.js';
+import type { World } from './world.js';
+
+const DEFAULT_TIMEOUT_MS = 5000;
+
+/** The application's use of the store: calls, a watch, cron jobs, and a lock for which all clients compete. */
+export class Client {
+  readonly name: string;
+  readonly process: Process;
+  /** The instance in which the client is embedded. Undefined for a remote client. */
+  readonly home: Instance | undefined;
+  readonly progress: Progress;
+  readonly kv: KvClient;
+  readonly #rng: Rng;
+  readonly #world: World;
+  readonly #revisions: LogIndex[] = [];
+  #calls = 0;
+
+  constructor(home: Instance | undefined, rng: Rng, world: World) {
+    const process = home?.process ?? world.createProcess();
+    this.name = `client ${world.allClients.push(this)} (${home?.id ?? 'remote'})`;
+    this.process = process;
+    this.home = home;
+    this.progress = new Progress(this.name, home, world);
+    this.#rng = rng;
+    this.#world = world;
+    this.kv = new KvClient({
+      ...(home === undefined
+        ? {
+            peers: rng.shuffled(world.running).map(({ address }) => address),
+            connector: remoteConnector({ address: 'remote', process }, world.network),
+          }
+        : {
+            peers: { [home.id]: 'local' },
+            connector: embeddedConnector(home.transport!.onCall, process),
+            refreshMs: 0,
+          }),
+      owner: this.name,
+      clock: process,
+      random: rng.fork().random,
+      logger: (level, message) => world.note(`${this.name} ${level}: ${message}`),
+    });
+    this.kv.whileLeader('shared', (context) => this.#hold(context), { ttlMs: world.profile.ttlMs });
+    if (world.profile.family === 'outages') this.#startTimedCron();
+    else this.#startCron('shared', 10_000, (time) => world.jobs.started(`the cron run for ${time}`, this));
+    if (rng.chance(0.3)) void this.#watch();
+  }
+
+  get isActive(): boolean {
+    return this.process.isAlive && this.home?.state !== 'stopping';
+  }
+
+  /** Starts one call, whether or not earlier ones have finished. */
+  call(): void {
+    const { bounds, jobs, agenda, profile } = this.#world;
+    const { callMs } = bounds;
+    // The shortest timeout often expires even in a healthy cluster, which must not harm the other calls.
+    const shortMs = Math.ceil(this.#rng.between(0.05, 1) * callMs);
+    const timeoutMs = this.#rng.chance(0.7) ? undefined : this.#rng.pick([shortMs, 2 * callMs, 30_000]);
+    const options = { timeoutMs, ttlMs: profile.ttlMs };
+    const track = (name: PendingCall['name'], boundMs: number, result: Promise<unknown>): void => {
+      const call = this.progress.start(name, boundMs, timeoutMs ?? DEFAULT_TIMEOUT_MS);
+      result.then(
+        () => this.isActive && this.progress.succeed(call),
+        (error: unknown) => this.isActive && this.progress.fail(call, error),
+      );
+    };
+    const kind = this.#rng.random();
+    if (kind < 0.75) return track('write', callMs, this.write(timeoutMs));
+    if (kind < 0.9) return track('read', callMs, this.kv.get('key', { timeoutMs }));
+    if (kind < 0.95) {
+      const mayBeDelayed = agenda.now < this.progress.locksDueFrom;
+      const checked = this.kv
+        .tryWithLock(`${this.name}/${++this.#calls}`, () => {}, options)
+        .then(({ acquired }) => this.#world.check(acquired || mayBeDelayed, () => 'a free lock was refused'));
+      return track('lock', 2 * callMs, checked);
+    }
+    // This call has no time bound, because it may have to wait for another client.
+    const name = `once ${Math.floor(agenda.now / 20_000)}`;
+    const job = (): void => jobs.started(name, this);
+    track('once', Infinity, this.kv.once(name, job, { ...options, ifInterrupted: 'skip' }));
+  }
+
+  async write(timeoutMs?: number): Promise<void> {
+    const key = `data/${this.name}/${++this.#calls}.`;
+    const acknowledge = this.#world.data.begin(key);
+    const { revision } = await this.kv.set(key, '', { timeoutMs });
+    this.#revisions.push(revision);
+    acknowledge(revision);
+  }
+
+  async close(): Promise<void> {
+    await this.kv.drain({ graceMs: 5000 });
+    await this.kv[Symbol.asyncDispose]();
+  }
+
+  async #hold(context: JobContext): Promise<void> {
+    const release = this.#world.jobs.acquired(context, this);
+    await new Promise((resolve) => context.signal.addEventListener('abort', resolve));
+    release();
+  }
+
+  /** Watches this client's own writes, and starts over after an error. */
+  async #watch(): Promise<void> {
+    for (; this.isActive; await this.process.sleep(1000)) {
+      const call = this.progress.start('watch', Infinity, 0);
+      let last: LogIndex | undefined;
+      try {
+        for await (const { revision } of this.kv.watch({ prefix: `data/${this.name}/` })) {
+          const before = last ?? revision - 1;
+          const isNext = revision > before && !this.#revisions.some((one) => one > before && one < revision);
+          this.#world.check(isNext, () => `the watch of ${this.name} went from revision ${before} to ${revision}`);
+          last = revision;
+        }
+      } catch (error) {
+        if (this.isActive) this.progress.fail(call, error);
+      }
+    }
+  }
+
+  /** No other client has this job, so the wait for its next run counts as a call. */
+  #startTimedCron(): void {
+    const awaitRun = (): PendingCall => this.progress.start('cron run', 1000 + 3 * this.#world.bounds.callMs, Infinity);
+    let waiting = awaitRun();
+    this.#startCron(this.name, 1000, () => {
+      this.progress.succeed(waiting);
+      waiting = awaitRun();
+    });
+  }
+
+  #startCron(name: string, periodMs: number, run: (scheduledAt: number) => void): void {
+    const next = (time: number): number => (Math.floor(time / periodMs) + 1) * periodMs;
+    startCron(this.kv, {
+      name,
+      schedule: (timezone) => ({ pattern: `every ${periodMs} ms`, timezone, next }),
+      job: ({ scheduledAt }) => run(Number(scheduledAt)),
+      graceMs: 0,
+      options: name === 'shared' ? { ifInterrupted: 'skip', retries: 0 } : {},
+    });
+  }
+}

@@ -1,0 +1,17 @@
+import type { Rng } from '../../shared/rng.js';
+import type { Instance } from '../instance.js';
+import type { World } from '../world.js';
+
+export const except = (all: readonly Instance[], some: readonly Instance[]): Instance[] =>
+  all.filter((instance) => !some.includes(instance));
+
+/** The fewest voters whose loss leaves no majority. */
+export function blockingVoters({ voters }: World, rng: Rng): Instance[] {
+  return rng.shuffled(voters).slice(0, Math.ceil(voters.length / 2));
+}
+
+/** Makes the lookups of `instances` return only `visible`, or fail. */
+export function restrict(world: World, instances: readonly Instance[], visible: Instance[] | 'fail' | 'hang'): void {
+  const result = typeof visible === 'string' ? visible : visible.map(({ address }) => address);
+  for (const { address } of instances) world.discovery.overrides.set(address, result);
+}

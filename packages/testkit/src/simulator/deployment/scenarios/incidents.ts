@@ -1,0 +1,133 @@
+import type { Rng } from '../../shared/rng.js';
+import type { Instance } from '../instance.js';
+import type { Scenario, World } from '../world.js';
+import { blockingVoters, restrict } from './groups.js';
+
+// What happens to any deployment, whatever its platform and size. The checks work out what may be lost.
+
+function someInstances(world: World, rng: Rng): Instance[] {
+  const { running, voters, leader } = world;
+  const random = rng.shuffled(running).slice(0, rng.whole(1, running.length));
+  return rng.pick([random, voters, [leader!], blockingVoters(world, rng), blockingVoters(world, rng)]);
+}
+
+const isSeed = ({ discovery }: World, { address }: Instance): boolean => discovery.seeds?.includes(address) === true;
+
+/** Starts the next process of each instance after a while, in place or on another machine. */
+async function bringBack(world: World, rng: Rng, instances: readonly Instance[]): Promise<void> {
+  const [inPlace, maxDelayMs] = [rng.pick([0, 0.5, 1, 1]), rng.pick([200, 5000])];
+  const restart = async (old: Instance): Promise<void> => {
+    const staysPut = isSeed(world, old) || rng.chance(inPlace);
+    if (staysPut && world.profile.platform !== 'healthChecked') world.listRefusing(old.address);
+    await world.sleep(rng.spread(50, maxDelayMs));
+    world.discovery.extra.delete(old.address);
+    world.restart(old, staysPut ? old.address : world.newAddress());
+  };
+  await Promise.all(instances.map(restart));
+}
+
+/** Sometimes scales the deployment up just before the incident, and down again after it. */
+const incident =
+  (happen: (world: World, rng: Rng, victims: Instance[]) => Promise<void>): Scenario =>
+  async (world, rng) => {
+    const { app, instances } = world.profile;
+    if (instances <= 3 && rng.chance(0.3)) await world.growTo(2 * instances);
+    world.canSnapshot = app !== 'unsnapshottable';
+    if (world.ephemeral) world.clusters.allowed = Infinity;
+    await happen(world, rng, someInstances(world, rng));
+    // Healing needs a snapshot. Until one succeeds, the survivors must keep running and keep their data.
+    if (!world.canSnapshot) await world.sleep(rng.between(5000, 25_000));
+    world.canSnapshot = true;
+    await world.serving(world.bounds.healMs);
+    world.discovery.clear();
+    await world.settle();
+    const removable = rng.shuffled(world.running.filter((one) => !isSeed(world, one)));
+    await world.stop(removable.slice(0, world.running.length - instances));
+  };
+
+async function crash(world: World, rng: Rng, victims: readonly Instance[]): Promise<void> {
+  for (const victim of victims) victim.crash();
+  await bringBack(world, rng, victims);
+}
+
+export const incidents: Readonly<Record<string, Scenario>> = {
+  crashes: incident(crash),
+
+  restarts: incident(async (world, rng, victims) => {
+    if (victims.length < world.running.length) world.clusters.allowed = 0;
+    await world.stop(victims, { leave: false });
+    await bringBack(world, rng, victims);
+  }),
+
+  rollouts: incident(async (world, _rng, victims) => {
+    world.clusters.allowed = 0;
+    for (const old of victims.slice(0, 3)) {
+      await world.ready([world.start()]);
+      await world.stop([old]);
+      if (isSeed(world, old)) await world.ready([world.start({ address: old.address })]);
+    }
+  }),
+
+  pauses: incident(async (world, rng, victims) => {
+    world.clusters.allowed = 0;
+    for (const { process } of victims) process.pause();
+    await world.sleep(rng.spread(500, 25_000));
+    for (const { process } of victims) process.resume();
+    await world.sleep(2000);
+  }),
+
+  /** A cluster that misses no one keeps serving without DNS. */
+  dnsOutages: incident(async (world, rng) => {
+    world.clusters.allowed = 0;
+    const isComplete = Object.keys(world.membership!.addresses).length === world.running.length;
+    if (isComplete) world.excuse(world.bounds.recoveryMs);
+    restrict(world, world.running, rng.pick(['fail', 'hang', []]));
+    await world.sleep(rng.between(5000, 25_000));
+    world.discovery.clear();
+    world.excuse(Infinity);
+  }),
+
+  /** A machine dies and stays in DNS. After the cluster has removed its instance, other instances crash. */
+  deadMachines: incident(async (world, rng) => {
+    await world.growTo(Math.max(4, world.running.length + 1));
+    const dead = rng.pick(world.running.filter((one) => !isSeed(world, one)));
+    world.network.isolate([dead]);
+    dead.crash();
+    if (world.profile.platform !== 'healthChecked') world.discovery.extra.add(dead.address);
+    if (world.running.length < world.profile.voters) world.start();
+    const isRemoved = (): boolean => world.running.every(({ status }) => !status?.membership.addresses[dead.id]);
+    await world.until('the dead member to be removed', world.profile.removeAfterMs + world.bounds.joinMs, isRemoved);
+    await world.settle();
+    await crash(world, rng, blockingVoters(world, rng));
+  }),
+
+  /** Machines lose their network. The platform may drop their instances from DNS, and replace them. */
+  isolations: incident(async (world, rng, victims) => {
+    const { clusters, discovery, profile } = world;
+    const isEveryone = victims.length === world.running.length;
+    const reconnect = world.network.isolate(victims);
+    const sight = rng.pick([
+      'fail',
+      'hang',
+      'platform',
+      profile.platform === 'healthChecked' ? 'own' : 'fail',
+    ] as const);
+    if (sight !== 'platform') restrict(world, victims, sight === 'own' ? victims : sight);
+    const evicts = profile.platform === 'healthChecked' || (profile.platform !== 'seeds' && rng.chance(0.7));
+    world.note(`-- isolate ${victims.map(({ id }) => id).join()}; their lookups: ${sight}; evicted: ${evicts}`);
+    await world.sleep(rng.spread(100, 8000));
+    if (evicts && (world.ephemeral || !isEveryone)) {
+      for (const { address } of victims) discovery.omitted.add(address);
+      clusters.givenUp = victims;
+      clusters.maySplit = world.ephemeral && (isEveryone || sight === 'own');
+      world.startMany(Math.min(3, victims.length));
+    }
+    await world.sleep(rng.pick([rng.between(0, 20_000), 32_000 + profile.cacheMs]));
+    // The replacements have never met the old cluster, so theirs is unrelated to it, and an operator must stop one.
+    if (clusters.maySplit && isEveryone) for (const victim of victims) victim.crash();
+    world.note('-- reconnect');
+    reconnect();
+    discovery.clear();
+    world.startMany(Math.max(0, profile.instances - world.running.length));
+  }),
+};

@@ -1,0 +1,15 @@
+import { families } from '../../src/simulator/deployment/profile.js';
+import type { Choices } from '../../src/simulator/deployment/profile.js';
+import { openings } from '../../src/simulator/deployment/scenarios/openings.js';
+import { simulateDeployment } from '../../src/simulator/deployment/simulation.js';
+
+export const scenarioNames: string[] = [openings, ...Object.values(families)].flatMap(Object.keys);
+
+/** Plays one named scenario, and resolves with the end of the log if it fails. The seed draws what `fixed` leaves open. */
+export async function failureOf(name: string, seed: number, fixed: Choices = {}): Promise<string | undefined> {
+  const family = (['incidents', 'outages'] as const).find((each) => name in families[each]) ?? 'scripts';
+  const plan =
+    name in openings ? { opening: name, scenarios: [] } : { opening: 'simultaneousStarts', scenarios: [name] };
+  const { failure, log } = await simulateDeployment({ seed, log: true }, { family, ...plan, ...fixed });
+  return failure && [log[0], ...log.slice(-40)].join('\n');
+}
