@@ -129,9 +129,12 @@ async function checkSteadyState(world: World): Promise<void> {
   const isUnused = (id: NodeId): boolean =>
     running.every((one) => one === world.leader || !one.transport?.wanted?.has(id));
   await world.until('followers to disconnect from learners', 6000, allLearners(isUnused));
-  const before = network.requests;
-  await world.sleep(3000);
-  // Each member may also ask each other one for its memory limit.
-  const perSecond = (network.requests - before - running.length * (running.length - 1)) / 3;
-  must(perSecond <= 2 * running.length, () => `${running.length} idle members send ${perSecond} requests per second`);
+  // The leader keeps calling an address for 10 s after discovery has dropped it.
+  let perSecond = Infinity;
+  for (let attempts = 0; perSecond > 2 * running.length; attempts++) {
+    must(attempts < 7, () => `${running.length} idle members send ${perSecond} requests per second`);
+    const before = network.requests;
+    await world.sleep(3000);
+    perSecond = (network.requests - before) / 3;
+  }
 }

@@ -1,7 +1,7 @@
 import type { Rng } from '../../shared/rng.js';
 import type { Instance } from '../instance.js';
 import type { Scenario, World } from '../world.js';
-import { blockingVoters, restrict } from './groups.js';
+import { blockingVoters, except, restrict } from './groups.js';
 
 // What happens to any deployment, whatever its platform and size. The checks work out what may be lost.
 
@@ -105,6 +105,7 @@ export const incidents: Readonly<Record<string, Scenario>> = {
   isolations: incident(async (world, rng, victims) => {
     const { clusters, discovery, profile } = world;
     const isEveryone = victims.length === world.running.length;
+    const canLead = 2 * except(world.voters, victims).length <= world.voters.length;
     const reconnect = world.network.isolate(victims);
     const sight = rng.pick([
       'fail',
@@ -119,7 +120,7 @@ export const incidents: Readonly<Record<string, Scenario>> = {
     if (evicts && (world.ephemeral || !isEveryone)) {
       for (const { address } of victims) discovery.omitted.add(address);
       clusters.givenUp = victims;
-      clusters.maySplit = world.ephemeral && (isEveryone || sight === 'own');
+      clusters.maySplit = world.ephemeral && (isEveryone || (sight === 'own' && canLead));
       world.startMany(Math.min(3, victims.length));
     }
     await world.sleep(rng.pick([rng.between(0, 20_000), 32_000 + profile.cacheMs]));
