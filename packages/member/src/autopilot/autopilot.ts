@@ -49,7 +49,7 @@ class Pilot implements Autopilot, MembershipManager {
     const fence = new Fence({ context, contacts, lookups, members, occupants });
     const survey = new Survey(context, contacts, lookups, members);
     const seeker = new Seeker(context, contacts, survey);
-    const standing = new Standing(context, members, (last) => new Leader(this.#parts, last));
+    const standing = new Standing(context, members, (last) => new Leader(this.#parts, fence, last));
     const handover = new Handover(context, contacts, lookups, members, seeker);
     const alarms = new Alarms(context);
     this.#parts = { context, alarms, contacts, fence, handover, lookups, members, occupants, seeker, standing, survey };

@@ -1,17 +1,15 @@
 import type { Address, NodeId } from '@raft/core';
 import { idsOf } from './members.js';
-import type { Parts } from './parts.js';
 import type { Report, Roster } from './report.js';
+import type { Sources } from './sources.js';
 import { lastSafeAt, mayResume } from './suspension.js';
 
 const never = Number.NEGATIVE_INFINITY;
 
-type FenceParts = Pick<Parts, 'context' | 'contacts' | 'lookups' | 'members' | 'occupants'>;
-
 /** Keeps an ephemeral instance from leading while others may be healing its cluster. `suspension.ts` has the argument. */
 export class Fence {
   readonly isEnabled: boolean;
-  readonly #parts: FenceParts;
+  readonly #sources: Sources;
   /** When each address last responded, to this instance or its leader, with no cluster other than this one. */
   readonly #heardAt = new Map<Address, number>();
   /** The members that discovery has listed. */
@@ -22,22 +20,22 @@ export class Fence {
   #suspendedAt: number | undefined;
   #hasLogged = false;
 
-  constructor(parts: FenceParts) {
-    const { clock, ephemeral, settings } = parts.context;
-    this.#parts = parts;
+  constructor(sources: Sources) {
+    const { clock, ephemeral, settings } = sources.context;
+    this.#sources = sources;
     this.isEnabled = ephemeral && settings.bootstrapExpect > 0;
     this.#safeAt = clock.now();
   }
 
   /** Whether a member that has been silent since `contactAt` may be removed. A short `removeAfterMs` must not lift the fence. */
   mayForget(contactAt: number): boolean {
-    return !this.isEnabled || this.#safeAt > contactAt + this.#parts.context.timing.idleMs;
+    return !this.isEnabled || this.#safeAt > contactAt + this.#sources.context.timing.idleMs;
   }
 
   /** A new instance at a member's address counts too, because that member has ended. */
   receiveResponse(address: Address, report: Report, askedAt: number): void {
     const { clusterUuid } = report.formation ?? report;
-    if (clusterUuid === '' || clusterUuid === this.#parts.context.control.raft.clusterUuid)
+    if (clusterUuid === '' || clusterUuid === this.#sources.context.control.raft.clusterUuid)
       this.#hear(address, askedAt);
   }
 
@@ -51,12 +49,12 @@ export class Fence {
     this.#safeAt = now;
     this.#overdueAt = this.#suspendedAt = undefined;
     this.#hasLogged = false;
-    this.#parts.context.control.forbidLeading(undefined);
+    this.#sources.context.control.forbidLeading(undefined);
   }
 
   step(now: number): void {
     if (!this.isEnabled) return;
-    const { context, lookups, members, occupants } = this.#parts;
+    const { context, lookups, members, occupants } = this.#sources;
     const { control, settings, timing } = context;
     for (const [address, at] of this.#heardAt) if (now - at > timing.goneMs) this.#heardAt.delete(address);
     if (control.raft.lastIndex === 0) return this.reset(now);
@@ -97,7 +95,7 @@ export class Fence {
 
   /** A follower makes no lookups once it has seen every member listed, until a member is missing. */
   #inquire(missing: readonly Address[], hasUnlisted: boolean): void {
-    const { context, contacts, lookups, occupants } = this.#parts;
+    const { context, contacts, lookups, occupants } = this.#sources;
     const { idleMs, patrolMs, searchMs } = context.timing;
     if (missing.length === 0 && !hasUnlisted) return;
     lookups.start(missing.length > 0 ? searchMs : patrolMs);
@@ -107,13 +105,13 @@ export class Fence {
 
   /** See `Comeback.unknown`. */
   #unknown(now: number): Address[] {
-    const { contacts, lookups, occupants } = this.#parts;
+    const { contacts, lookups, occupants } = this.#sources;
     const vacant = new Set([...contacts.refusing(), ...occupants.removed]);
     return lookups.recent.filter((address) => this.#isSilent(address, now) && !vacant.has(address));
   }
 
   #suspend(silent: string, now: number): void {
-    const { control, log, timing } = this.#parts.context;
+    const { control, log, timing } = this.#sources.context;
     const reason = `the cluster is suspended, because other instances may heal it: no response from ${silent}`;
     control.forbidLeading(reason);
     this.#suspendedAt ??= now;
@@ -125,7 +123,7 @@ export class Fence {
   }
 
   #addressOf(id: NodeId): Address {
-    const { address, control, id: self } = this.#parts.context;
+    const { address, control, id: self } = this.#sources.context;
     return id === self ? address : (control.raft.configuration.addresses[id] ?? '');
   }
 
@@ -134,12 +132,12 @@ export class Fence {
   }
 
   #lastHeard(address: Address, now: number): number {
-    const { context, occupants } = this.#parts;
+    const { context, occupants } = this.#sources;
     const aliases = [address, this.#addressOf(occupants.at(address) ?? '')];
     return Math.max(...aliases.map((one) => (one === context.address ? now : (this.#heardAt.get(one) ?? never))));
   }
 
   #isSilent(address: Address, now: number): boolean {
-    return now - this.#lastHeard(address, now) >= this.#parts.context.timing.deadMs;
+    return now - this.#lastHeard(address, now) >= this.#sources.context.timing.deadMs;
   }
 }

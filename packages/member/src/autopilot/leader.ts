@@ -3,11 +3,12 @@ import { Admission } from './admission.js';
 import { Census, staysForNow } from './census.js';
 import { messageOf } from './context.js';
 import type { Context } from './context.js';
-import type { Parts } from './parts.js';
+import type { Fence } from './fence.js';
 import { Patrol } from './patrol.js';
 import { hasJoined, mayStop, planOf, successorOf, withCaretakers } from './plan.js';
 import type { Member, Plan, Situation } from './plan.js';
 import type { Report, Roster } from './report.js';
+import type { Sources } from './sources.js';
 
 /** Carries out the decisions of `plan.ts` during one term of leadership. */
 export class Leader {
@@ -19,13 +20,13 @@ export class Leader {
   #isBusy = false;
   #retryAt = 0;
 
-  constructor(parts: Parts, previousId: NodeId | undefined) {
-    const { context, contacts, fence, members } = parts;
+  constructor(sources: Sources, fence: Fence, previousId: NodeId | undefined) {
+    const { context, contacts, members } = sources;
     this.term = context.control.raft.term;
     this.census = new Census(context, members, fence, previousId);
     this.#context = context;
     this.#admission = new Admission(context, contacts, this.census);
-    this.#patrol = new Patrol(parts, this.#admission);
+    this.#patrol = new Patrol(sources, this.#admission);
   }
 
   /** Returns the roster, with the response to the instance that sent `report`. */

@@ -5,7 +5,7 @@ import type { Context } from './context.js';
 import type { Lookups } from './lookups.js';
 import type { Members } from './members.js';
 import type { Occupants } from './occupants.js';
-import type { Parts } from './parts.js';
+import type { Sources } from './sources.js';
 
 /** A leader's search for other clusters and new instances, at the discovered addresses that no live member has. */
 export class Patrol {
@@ -18,7 +18,7 @@ export class Patrol {
   readonly #occupants: Occupants;
   readonly #admission: Admission;
 
-  constructor({ context, contacts, lookups, members, occupants }: Parts, admission: Admission) {
+  constructor({ context, contacts, lookups, members, occupants }: Sources, admission: Admission) {
     this.#context = context;
     this.#contacts = contacts;
     this.#lookups = lookups;
