@@ -14,6 +14,8 @@ export class Fence {
   readonly #heardAt = new Map<Address, number>();
   /** The members that discovery has listed. */
   #listed = new Set<NodeId>();
+  /** When that last included every member. */
+  #allListedAt: number;
   #safeAt: number;
   /** The last time at which the evidence was old enough for the others to have healed, until this instance resumes. */
   #overdueAt: number | undefined;
@@ -24,7 +26,7 @@ export class Fence {
     const { clock, ephemeral, settings } = sources.context;
     this.#sources = sources;
     this.isEnabled = ephemeral && settings.bootstrapExpect > 0;
-    this.#safeAt = clock.now();
+    this.#allListedAt = this.#safeAt = clock.now();
   }
 
   /** Whether a member that has been silent since `contactAt` may be removed. A short `removeAfterMs` must not lift the fence. */
@@ -69,7 +71,8 @@ export class Fence {
       .filter((id) => members.isAutomatic(id) && !members.hasStopped(id) && !members.get(id)?.hasDirectory)
       .map((id) => this.#addressOf(id));
     const missing = healers.filter((address) => this.#isSilent(address, now));
-    this.#inquire(missing, this.#listed.size < ids.length);
+    if (this.#listed.size === ids.length) this.#allListedAt = now;
+    if (missing.length > 0 || this.#listed.size < ids.length) this.#inquire(missing, now);
 
     // Check this before taking new evidence, which says nothing about what happened during a pause.
     if (now - this.#safeAt >= timing.goneMs) this.#overdueAt = now;
@@ -94,11 +97,11 @@ export class Fence {
   }
 
   /** A follower makes no lookups once it has seen every member listed, until a member is missing. */
-  #inquire(missing: readonly Address[], hasUnlisted: boolean): void {
+  #inquire(missing: readonly Address[], now: number): void {
     const { context, contacts, lookups, occupants } = this.#sources;
     const { idleMs, patrolMs, searchMs } = context.timing;
-    if (missing.length === 0 && !hasUnlisted) return;
-    lookups.start(missing.length > 0 ? searchMs : patrolMs);
+    // A new member is usually listed within seconds, or never.
+    lookups.start(missing.length > 0 || now - this.#allListedAt < patrolMs ? searchMs : patrolMs);
     const unidentified = (lookups.latest ?? []).filter((address) => occupants.at(address) === undefined);
     for (const address of [...missing, ...unidentified]) contacts.poll(address, idleMs);
   }

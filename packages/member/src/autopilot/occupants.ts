@@ -49,9 +49,10 @@ export class Occupants {
     for (const [id, address] of Object.entries(control.raft.configuration.addresses)) this.#set(address, id);
     for (const [address, occupant] of this.#occupants) {
       if (ids.includes(occupant.id) || latest.includes(address)) occupant.at = now;
-      else if (latest.length > 0 && now - occupant.at > timing.doubtMs) this.#occupants.delete(address);
+      else if (latest.length > 0 && now - occupant.at > timing.forgetMs) this.#occupants.delete(address);
     }
-    for (const address of this.removed.slice(maxRemoved)) this.#occupants.delete(address);
+    const latestFirst = this.removed.toSorted((a, b) => this.#occupants.get(b)!.at - this.#occupants.get(a)!.at);
+    for (const address of latestFirst.slice(maxRemoved)) this.#occupants.delete(address);
   }
 
   get #ids(): NodeId[] {

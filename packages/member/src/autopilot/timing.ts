@@ -32,6 +32,8 @@ export interface Timing {
   readonly goneMs: number;
   /** How long an instance waits before it joins a cluster that may belong to another deployment. */
   readonly doubtMs: number;
+  /** How long lookups must omit the address of a removed member before it is forgotten. They may be partial. */
+  readonly forgetMs: number;
 }
 
 export function timingOf({ min, max }: { readonly min: number; readonly max: number }): Timing {
@@ -51,5 +53,6 @@ export function timingOf({ min, max }: { readonly min: number; readonly max: num
     alarmMs: 10 * max,
     goneMs: 15 * max,
     doubtMs: 30 * max,
+    forgetMs: 120 * max,
   };
 }

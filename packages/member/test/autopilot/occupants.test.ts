@@ -23,9 +23,12 @@ it('knows each address of a removed member until another instance responds there
   expect(occupants.removed).toEqual(['alias:1']);
 });
 
-it('forgets an address only when successful lookups omit it', () => {
+it('forgets an address only when successful lookups keep omitting it', () => {
   const { lookups, occupants } = afterRemoval();
+  lookups.latest = ['a:1'];
   occupants.step(100_000);
+  lookups.latest = undefined;
+  occupants.step(150_000);
   lookups.latest = ['alias:1'];
   occupants.step(200_000);
   expect(occupants.removed).toEqual(['alias:1']);
