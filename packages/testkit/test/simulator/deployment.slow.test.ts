@@ -4,6 +4,30 @@ import { simulateDeployment } from '../../src/simulator/deployment/simulation.js
 import { failureOf, scenarioNames } from './deployment-cases.js';
 
 describe('a deployment keeps its guarantees', () => {
+  // A change to the order of the draws gives these seeds other runs, so check them with `pnpm simulate --log` afterward.
+  test.each([
+    ['the state of a survivor cannot be snapshotted', 32],
+    ['the seeds restart while other instances have the data', 319],
+    ['all listed instances crash before DNS has caught up', 2539],
+    ['the leader of two is isolated', 613],
+    ['two voters of three are isolated', 342],
+    ['a cluster meets its successor', 3295],
+    ['a removed instance stays in DNS', 572],
+  ])('when %s (seed %i)', async (_, seed) => {
+    expect((await simulateDeployment({ seed })).failure).toBeUndefined();
+  });
+
+  test.each([
+    ['crashes', { instances: 1, platform: 'seeds', storage: 'memory' }],
+    ['crashes', { instances: 7, platform: 'partial', storage: 'memory' }],
+    ['rollouts', { instances: 2, platform: 'cached', storage: 'directory' }],
+    ['locksResume', { instances: 5, advertisesNames: true, app: 'plain', storage: 'memory' }],
+    ['majoritiesReplaced', { instances: 3, storage: 'directory' }],
+    ['refusingAddresses', { instances: 3, storage: 'directory' }],
+  ] as const)('in %s with %j', async (name, fixed) => {
+    expect(await failureOf(name, 2, fixed)).toBeUndefined();
+  });
+
   test.each(scenarioNames)('in %s', async (name) => {
     const hasDirectories =
       name in outages || ['switchesToDiscovery', 'leavesAfterSwitch', 'rollingRestarts', 'fullRestarts'].includes(name);

@@ -7,6 +7,7 @@ import type { RunOptions, RunResult } from '../shared/options.js';
 import { Rng } from '../shared/rng.js';
 import { Trace } from '../shared/trace.js';
 import { must } from '../shared/violation.js';
+import { hasTrueStatus } from './checks/status.js';
 import { Client } from './client.js';
 import { discoveryFaults } from './platform/discovery.js';
 import { drawDeployment, families } from './profile.js';
@@ -104,6 +105,7 @@ async function play(world: World, rng: Rng, { onlyFaults }: RunOptions): Promise
   await world.demandProgress(1000 + 3 * bounds.callMs);
   if (profile.family === 'scripts') await checkSteadyState(world);
   await world.settle();
+  await world.until('every status to be true', 3000, () => world.running.every((one) => hasTrueStatus(world, one)));
 }
 
 /** After a scenario, there must be one cluster that has the data, serves all clients and grants the lock. */

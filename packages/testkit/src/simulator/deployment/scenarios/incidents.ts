@@ -51,7 +51,14 @@ async function crash(world: World, rng: Rng, victims: readonly Instance[]): Prom
 }
 
 export const incidents: Readonly<Record<string, Scenario>> = {
-  crashes: incident(crash),
+  /** More instances may crash while the cluster recovers. */
+  crashes: incident(async (world, rng, victims) => {
+    await crash(world, rng, victims);
+    while (rng.chance(0.35)) {
+      await world.sleep(rng.between(0, rng.pick([3000, 20_000])));
+      await crash(world, rng, rng.some(world.running, 0.4));
+    }
+  }),
 
   restarts: incident(async (world, rng, victims) => {
     if (victims.length < world.running.length) world.clusters.allowed = 0;
@@ -90,6 +97,8 @@ export const incidents: Readonly<Record<string, Scenario>> = {
   /** A machine dies and stays in DNS. After the cluster has removed its instance, other instances crash. */
   deadMachines: incident(async (world, rng) => {
     await world.growTo(Math.max(4, world.running.length + 1));
+    // A name can be matched to its listed IP address only while the instance responds there.
+    if (world.profile.advertisesNames) await world.sleep(world.profile.cacheMs + 6000);
     const dead = rng.pick(world.running.filter((one) => !isSeed(world, one)));
     world.network.isolate([dead]);
     dead.crash();
