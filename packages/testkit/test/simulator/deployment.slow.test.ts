@@ -3,6 +3,8 @@ import { outages } from '../../src/simulator/deployment/scenarios/outages.js';
 import { simulateDeployment } from '../../src/simulator/deployment/simulation.js';
 import { failureOf, scenarioNames } from './deployment-cases.js';
 
+const withDirectories = new Set(['switchesToDiscovery', 'leavesAfterSwitch', 'rollingRestarts', 'fullRestarts']);
+
 describe('a deployment keeps its guarantees', () => {
   // A change to the order of the draws gives these seeds other runs, so check them with `pnpm simulate --log` afterward.
   test.each([
@@ -29,11 +31,9 @@ describe('a deployment keeps its guarantees', () => {
   });
 
   test.each(scenarioNames)('in %s', async (name) => {
-    const hasDirectories =
-      name in outages || ['switchesToDiscovery', 'leavesAfterSwitch', 'rollingRestarts', 'fullRestarts'].includes(name);
-    expect(
-      await failureOf(name, 1, { instances: 3, voters: 3, storage: hasDirectories ? 'directory' : 'memory' }),
-    ).toBeUndefined();
+    const storage = withDirectories.has(name) ? 'directory' : 'memory';
+    const fixed = name in outages ? { gapMs: 50 } : ({ storage } as const);
+    expect(await failureOf(name, 1, { instances: 3, voters: 3, ...fixed })).toBeUndefined();
   });
 });
 

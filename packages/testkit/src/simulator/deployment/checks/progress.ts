@@ -109,7 +109,9 @@ export class Progress {
   #checkTime(call: PendingCall): void {
     const { now } = this.#world.agenda;
     this.#world.check(now <= Math.max(call.startedAt, this.#dueFrom(call)) + call.boundMs, () => {
-      const since = `${Math.round(now - this.#faultEndedAt)} ms after the last fault`;
+      const since = call.isPlanned
+        ? 'during a planned change'
+        : `${Math.round(now - this.#faultEndedAt)} ms after the last fault`;
       return `recovery: ${this.#describe(call)} has not succeeded after ${Math.round(now - call.startedAt)} ms, ${since}`;
     });
   }
