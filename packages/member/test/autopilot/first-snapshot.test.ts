@@ -32,5 +32,5 @@ it.each([true, false])('stores until it succeeds, with the stop time only if it 
   snapshot.retry();
   await settle();
   expect(snapshot.isStoring).toBe(false);
-  expect(found.mock.calls[1][2]).toEqual({ hasPredecessor: true, stoppedForMs: heals ? 7000 : undefined });
+  expect(found.mock.lastCall?.[2]).toEqual({ hasPredecessor: true, stoppedForMs: heals ? 7000 : undefined });
 });
