@@ -1,7 +1,8 @@
 import { startNode } from '@raft/core';
 import type { Address, Logger, LogLevel } from '@raft/core';
 import { kvService, KvStateMachine } from '@raft/kv';
-import { generateNodeId, loadAutopilot } from '@raft/member/internal';
+import { generateNodeId } from '../../packages/member/src/autopilot/api.js';
+import { startAutopilot } from '../../packages/member/src/autopilot/autopilot.js';
 import { memoryStorage } from '@raft/storage-memory';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -28,7 +29,6 @@ function group() {
       clusterToken: secret,
       logger,
     });
-    const startAutopilot = await loadAutopilot();
     const node = await startNode({
       id,
       transport,

@@ -1,7 +1,5 @@
 /** @internal What raft-server and @raft/embedded share. Not covered by compatibility guarantees. */
-export { generateNodeId, resolveAutopilotSettings } from './autopilot/api.js';
-export type { Autopilot, AutopilotSettings, StartAutopilot } from './autopilot/api.js';
-export { loadAutopilot } from './autopilot/load.js';
+export { resolveAutopilotSettings } from './autopilot/api.js';
 export type { HandoverOptions } from './handover.js';
 export { loadDiscovery, startMember } from './member.js';
 export type { Member } from './member.js';

@@ -1,5 +1,5 @@
-import { families } from '../../src/simulator/deployment/profile.js';
-import type { Choices } from '../../src/simulator/deployment/profile.js';
+import { families } from '../../src/simulator/deployment/draw.js';
+import type { Choices } from '../../src/simulator/deployment/draw.js';
 import { openings } from '../../src/simulator/deployment/scenarios/openings.js';
 import { simulateDeployment } from '../../src/simulator/deployment/simulation.js';
 

@@ -1,8 +1,8 @@
 import { CoreCoverage } from '../core/coverage.js';
 import { drawProfile as drawCoreProfile } from '../core/profile.js';
 import { simulateCore } from '../core/simulation.js';
-import { drawDeployment } from '../deployment/profile.js';
-import type { Choices } from '../deployment/profile.js';
+import { drawDeployment } from '../deployment/draw.js';
+import type { Choices } from '../deployment/draw.js';
 import { deploymentCoverage, simulateDeployment } from '../deployment/simulation.js';
 import { Coverage } from '../node/coverage.js';
 import { faultNames } from '../node/faults/faults.js';

@@ -3,11 +3,19 @@ import { KvClient } from '@raft/kv';
 import { startCron } from '@raft/kv/internal';
 import type { Process } from '../shared/process.js';
 import type { Rng } from '../shared/rng.js';
+import type { Jobs } from './checks/jobs.js';
 import { Progress } from './checks/progress.js';
 import type { PendingCall } from './checks/progress.js';
-import type { Instance } from './instance.js';
 import { embeddedConnector, remoteConnector } from './platform/connectors.js';
-import type { World } from './world.js';
+import type { Network } from './platform/network.js';
+import type { Replica, Scene } from './scene.js';
+
+export interface ClientScene extends Scene {
+  readonly allClients: Client[];
+  readonly jobs: Jobs;
+  readonly network: Network;
+  createProcess(): Process;
+}
 
 const DEFAULT_TIMEOUT_MS = 5000;
 
@@ -16,27 +24,27 @@ export class Client {
   readonly name: string;
   readonly process: Process;
   /** The instance in which the client is embedded. Undefined for a remote client. */
-  readonly home: Instance | undefined;
+  readonly home: Replica | undefined;
   readonly progress: Progress;
   readonly kv: KvClient;
   readonly #rng: Rng;
-  readonly #world: World;
+  readonly #scene: ClientScene;
   readonly #revisions: LogIndex[] = [];
   #calls = 0;
 
-  constructor(home: Instance | undefined, rng: Rng, world: World) {
-    const process = home?.process ?? world.createProcess();
-    this.name = `client ${world.allClients.push(this)} (${home?.id ?? 'remote'})`;
+  constructor(home: Replica | undefined, rng: Rng, scene: ClientScene) {
+    const process = home?.process ?? scene.createProcess();
+    this.name = `client ${scene.allClients.push(this)} (${home?.id ?? 'remote'})`;
     this.process = process;
     this.home = home;
-    this.progress = new Progress(this.name, home, world);
+    this.progress = new Progress(this.name, home, scene);
     this.#rng = rng;
-    this.#world = world;
+    this.#scene = scene;
     this.kv = new KvClient({
       ...(home === undefined
         ? {
-            peers: rng.shuffled(world.running).map(({ address }) => address),
-            connector: remoteConnector({ address: 'remote', process }, world.network),
+            peers: rng.shuffled(scene.running).map(({ address }) => address),
+            connector: remoteConnector({ address: 'remote', process }, scene.network),
           }
         : {
             peers: { [home.id]: 'local' },
@@ -46,11 +54,11 @@ export class Client {
       owner: this.name,
       clock: process,
       random: rng.fork().random,
-      logger: (level, message) => world.note(`${this.name} ${level}: ${message}`),
+      logger: (level, message) => scene.note(`${this.name} ${level}: ${message}`),
     });
-    this.kv.whileLeader('shared', (context) => this.#hold(context), { ttlMs: world.profile.ttlMs });
-    if (world.profile.family === 'outages') this.#startTimedCron();
-    else this.#startCron('shared', 10_000, (time) => world.jobs.started(`the cron run for ${time}`, this));
+    this.kv.whileLeader('shared', (context) => this.#hold(context), { ttlMs: scene.profile.ttlMs });
+    if (scene.profile.family === 'outages') this.#startTimedCron();
+    else this.#startCron('shared', 10_000, (time) => scene.jobs.started(`the cron run for ${time}`, this));
     if (rng.chance(0.3)) void this.#watch();
   }
 
@@ -60,7 +68,7 @@ export class Client {
 
   /** Starts one call, whether or not earlier ones have finished. */
   call(): void {
-    const { bounds, jobs, agenda, profile } = this.#world;
+    const { bounds, jobs, agenda, profile } = this.#scene;
     const { callMs } = bounds;
     // The shortest timeout often expires even in a healthy cluster, which must not harm the other calls.
     const shortMs = Math.ceil(this.#rng.between(0.05, 1) * callMs);
@@ -80,7 +88,7 @@ export class Client {
       const mayBeDelayed = agenda.now < this.progress.locksDueFrom;
       const checked = this.kv
         .tryWithLock(`${this.name}/${++this.#calls}`, () => {}, options)
-        .then(({ acquired }) => this.#world.check(acquired || mayBeDelayed, () => 'a free lock was refused'));
+        .then(({ acquired }) => this.#scene.check(acquired || mayBeDelayed, () => 'a free lock was refused'));
       return track('lock', 2 * callMs, checked);
     }
     // This call has no time bound, because it may have to wait for another client.
@@ -91,7 +99,7 @@ export class Client {
 
   async write(timeoutMs?: number): Promise<void> {
     const key = `data/${this.name}/${++this.#calls}.`;
-    const acknowledge = this.#world.data.begin(key);
+    const acknowledge = this.#scene.data.begin(key);
     const { revision } = await this.kv.set(key, '', { timeoutMs });
     this.#revisions.push(revision);
     acknowledge(revision);
@@ -103,7 +111,7 @@ export class Client {
   }
 
   async #hold(context: JobContext): Promise<void> {
-    const release = this.#world.jobs.acquired(context, this);
+    const release = this.#scene.jobs.acquired(context, this);
     await new Promise((resolve) => context.signal.addEventListener('abort', resolve));
     release();
   }
@@ -117,7 +125,7 @@ export class Client {
         for await (const { revision } of this.kv.watch({ prefix: `data/${this.name}/` })) {
           const before = last ?? revision - 1;
           const isNext = revision > before && !this.#revisions.some((one) => one > before && one < revision);
-          this.#world.check(isNext, () => `the watch of ${this.name} went from revision ${before} to ${revision}`);
+          this.#scene.check(isNext, () => `the watch of ${this.name} went from revision ${before} to ${revision}`);
           last = revision;
         }
       } catch (error) {
@@ -128,7 +136,7 @@ export class Client {
 
   /** No other client has this job, so the wait for its next run counts as a call. */
   #startTimedCron(): void {
-    const awaitRun = (): PendingCall => this.progress.start('cron run', 1000 + 3 * this.#world.bounds.callMs, Infinity);
+    const awaitRun = (): PendingCall => this.progress.start('cron run', 1000 + 3 * this.#scene.bounds.callMs, Infinity);
     let waiting = awaitRun();
     this.#startCron(this.name, 1000, () => {
       this.progress.succeed(waiting);

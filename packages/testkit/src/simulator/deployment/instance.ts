@@ -1,4 +1,4 @@
-import type { Address, LogIndex, NodeId, NodeStatus } from '@raft/core';
+import type { Address, LogIndex, LogLevel, NodeId, NodeStatus } from '@raft/core';
 import { kvService } from '@raft/kv';
 import type { KvStateMachine } from '@raft/kv';
 import { startMember } from '@raft/member/internal';
@@ -9,10 +9,19 @@ import { SimulatedStorage } from '../node/cluster/storage.js';
 import type { Process } from '../shared/process.js';
 import type { Rng } from '../shared/rng.js';
 import { withApp } from './app-machine.js';
-import { Client } from './client.js';
+import type { Clusters } from './checks/clusters.js';
+import { Client, type ClientScene } from './client.js';
+import type { Discovery } from './platform/discovery.js';
 import { nameOf } from './platform/network.js';
 import { SimulatedTransport } from './platform/transport.js';
-import type { World } from './world.js';
+
+interface InstanceScene extends ClientScene {
+  readonly canSnapshot: boolean;
+  readonly clusters: Clusters;
+  readonly discovery: Discovery;
+  logged(instance: Instance, level: LogLevel, event: unknown, message: string): void;
+  violated(error: unknown): void;
+}
 
 export interface InstanceOptions {
   readonly address: Address;
@@ -49,18 +58,18 @@ export class Instance {
   store: KvStateMachine | undefined;
   transport: SimulatedTransport | undefined;
   client: Client | undefined;
-  readonly #world: World;
+  readonly #scene: InstanceScene;
   readonly #member: Promise<Member>;
 
-  constructor(options: InstanceOptions, rng: Rng, world: World) {
+  constructor(options: InstanceOptions, rng: Rng, scene: InstanceScene) {
     this.id = options.id ?? '';
     this.address = options.address;
-    this.advertised = world.profile.advertisesNames ? nameOf(this.address) : this.address;
+    this.advertised = scene.profile.advertisesNames ? nameOf(this.address) : this.address;
     this.options = options;
-    this.process = world.createProcess();
-    this.#world = world;
+    this.process = scene.createProcess();
+    this.#scene = scene;
     this.#member = startMember(this.#memberOptions(rng));
-    this.#run(rng.fork()).catch((error: unknown) => this.state === 'starting' && world.violated(error));
+    this.#run(rng.fork()).catch((error: unknown) => this.state === 'starting' && scene.violated(error));
   }
 
   get status(): NodeStatus | undefined {
@@ -70,7 +79,7 @@ export class Instance {
   /** Begins to stop, while the application's jobs are still running. */
   async drain(leave = false): Promise<void> {
     this.state = 'stopping';
-    this.leaves = leave || this.#world.ephemeral;
+    this.leaves = leave || this.#scene.ephemeral;
     (await this.#member).handover.begin(leave);
   }
 
@@ -85,26 +94,26 @@ export class Instance {
 
   crash(): void {
     if (this.state === 'down') return;
-    this.#world.note(`-- ${this.id} at ${this.address} exits`);
+    this.#scene.note(`-- ${this.id} at ${this.address} exits`);
     this.state = 'down';
     this.process.kill();
     this.options.disk.crash();
-    this.#world.network.closeSockets(this);
-    this.#world.leadership.update();
+    this.#scene.network.closeSockets(this);
+    this.#scene.leadership.update();
   }
 
   async #run(rng: Rng): Promise<void> {
     const member = await this.#member;
-    this.#world.note(`-- ${this.id} at ${this.address} has started`);
-    if (this.options.isForeign !== true) this.client = new Client(this, rng, this.#world);
+    this.#scene.note(`-- ${this.id} at ${this.address} has started`);
+    if (this.options.isForeign !== true) this.client = new Client(this, rng, this.#scene);
     await member.ready({ timeoutMs: 600_000 });
     if (this.state === 'starting') this.state = 'ready';
   }
 
   #memberOptions({ random }: Rng): MemberOptions {
-    const world = this.#world;
-    const { app, timing } = world.profile;
-    const storage = new SimulatedStorage(this.options.disk, this.process, world.agenda);
+    const scene = this.#scene;
+    const { app, timing } = scene.profile;
+    const storage = new SimulatedStorage(this.options.disk, this.process, scene.agenda);
     const open = storage.open.bind(storage);
     storage.open = async (wanted) => {
       checkIdentity('data', { ...wanted, nodeId: (this.id ||= wanted.nodeId) }, wanted);
@@ -115,16 +124,16 @@ export class Instance {
       members: this.#members(),
       label: this.address,
       storage,
-      directory: world.ephemeral ? undefined : 'data',
-      createTransport: (context) => (this.transport = new SimulatedTransport(context, this, world.network)),
-      logger: (level, message, fields) => world.logged(this, level, fields?.['event'], message),
+      directory: scene.ephemeral ? undefined : 'data',
+      createTransport: (context) => (this.transport = new SimulatedTransport(context, this, scene.network)),
+      logger: (level, message, fields) => scene.logged(this, level, fields?.['event'], message),
       tuning: { ...timing, clock: this.process, random },
       commandVersion: undefined,
       maxMemoryBytes: 2 ** 28,
       serviceOptions: () => ({}),
       extend: (store) => {
         this.store = store;
-        const stateMachine = app === 'none' ? store : withApp(store, this.appState, () => world.canSnapshot);
+        const stateMachine = app === 'none' ? store : withApp(store, this.appState, () => scene.canSnapshot);
         return { stateMachine, serve: kvService };
       },
       beforeStart: async ({ node }) => this.#observe(node),
@@ -136,7 +145,7 @@ export class Instance {
   #members(): MemberOptions['members'] {
     const { address: listen, peers, bootstrapExpect } = this.options;
     if (peers !== undefined) return { id: this.id, listen, advertise: this.advertised, peers, join: false };
-    const { discovery, profile } = this.#world;
+    const { discovery, profile } = this.#scene;
     const own = { address: listen, correct: async () => {} };
     Object.defineProperty(own, 'address', { get: () => this.advertised });
     return {
@@ -150,15 +159,15 @@ export class Instance {
   }
 
   #observe(node: Member['node']): void {
-    const world = this.#world;
+    const scene = this.#scene;
     this.node = node;
-    node.on('fatal', ({ error }) => world.violated(error));
-    node.on('membership', (membership) => world.clusters.membershipChanged(this, membership));
+    node.on('fatal', ({ error }) => scene.violated(error));
+    node.on('membership', (membership) => scene.clusters.membershipChanged(this, membership));
     node.on('role', (view) => {
       this.view = view;
       this.knowsLeaderSince =
-        view.leaderId === undefined ? Infinity : Math.min(this.knowsLeaderSince, world.agenda.now);
-      world.leadership.update();
+        view.leaderId === undefined ? Infinity : Math.min(this.knowsLeaderSince, scene.agenda.now);
+      scene.leadership.update();
     });
   }
 }

@@ -10,8 +10,8 @@ import { must } from '../shared/violation.js';
 import { hasTrueStatus } from './checks/status.js';
 import { Client } from './client.js';
 import { discoveryFaults } from './platform/discovery.js';
-import { drawDeployment, families } from './profile.js';
-import type { Choices } from './profile.js';
+import { drawDeployment, families } from './draw.js';
+import type { Choices } from './draw.js';
 import { openings } from './scenarios/openings.js';
 import { World } from './world.js';
 import type { Scenario } from './world.js';
@@ -111,7 +111,7 @@ async function play(world: World, rng: Rng, { onlyFaults }: RunOptions): Promise
 /** After a scenario, there must be one cluster that has the data, serves all clients and grants the lock. */
 async function recover(world: World): Promise<void> {
   await world.settle();
-  world.clusters.expectNoMore();
+  world.clusters.expectNoMore(world.leader!);
   world.excuse(world.bounds.recoveryMs);
   await world.demandProgress();
   world.clusters.maySplit = false;

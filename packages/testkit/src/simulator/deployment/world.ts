@@ -75,7 +75,7 @@ export class World {
   }
 
   get leader(): Instance | undefined {
-    return this.leadership.leader;
+    return this.instances.find((one) => one === this.leadership.leader);
   }
 
   get membership(): Membership | undefined {
@@ -157,7 +157,7 @@ export class World {
   }
 
   /** Stops instances at the same moment. */
-  async stop(instances: readonly Instance[], { leave } = { leave: true }): Promise<void> {
+  async stop(instances: readonly Instance[], { leave }: { leave: boolean } = { leave: true }): Promise<void> {
     this.note(`-- stop ${instances.map(({ id }) => id).join()}`);
     for (const instance of instances) instance.stop(leave).catch((error: unknown) => this.violated(error));
     await this.until('the instances to stop', 20_000, () => instances.every(({ state }) => state === 'down'));
@@ -208,7 +208,8 @@ export class World {
       const hasTarget = voters.length <= target && this.voters.length === Math.min(target, running.length);
       return hasTarget && outgoing.length === 0 && running.every(({ id, advertised }) => addresses[id] === advertised);
     });
-    await this.data.verify(this.#rng.pick(this.running));
+    const { client, appState } = this.#rng.pick(this.running);
+    await this.data.verify(client!.kv, appState);
   }
 
   #isServing(instance: Instance): boolean {

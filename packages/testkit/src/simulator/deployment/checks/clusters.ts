@@ -1,6 +1,5 @@
 import type { LogIndex, Membership, NodeId } from '@raft/core';
-import type { Instance } from '../instance.js';
-import type { World } from '../world.js';
+import type { Replica, Scene } from '../scene.js';
 
 /** The minimum time as a learner before a promotion, in milliseconds. */
 const MIN_LEARNING_MS = 1000;
@@ -12,20 +11,20 @@ export class Clusters {
   /** Whether the manual allows two working clusters in the current situation. */
   maySplit = false;
   /** Instances that count as gone although they are running, because they are unreachable and not listed. */
-  givenUp: readonly Instance[] = [];
+  givenUp: readonly Replica[] = [];
   /** The time and the first index of the latest cluster. */
   latest: { at: number; index: LogIndex; isFirst: boolean } = { at: 0, index: 0, isFirst: true };
-  readonly #world: World;
+  readonly #scene: Scene;
   /** The last membership that each cluster had under a leader, or when it was founded. */
   readonly #clusters = new Map<string, Membership>();
-  readonly #memberships = new Map<Instance, Membership>();
+  readonly #memberships = new Map<Replica, Membership>();
   readonly #learnerSince = new Map<NodeId, number>();
 
-  constructor(world: World) {
-    this.#world = world;
+  constructor(scene: Scene) {
+    this.#scene = scene;
   }
 
-  membershipChanged(instance: Instance, next: Membership): void {
+  membershipChanged(instance: Replica, next: Membership): void {
     if (instance.options.isForeign === true) return;
     const before = this.#memberships.get(instance);
     this.#memberships.set(instance, next);
@@ -37,41 +36,41 @@ export class Clusters {
   }
 
   /** Declares the leader's cluster to be the only one. With fixed peers, no membership event has shown its UUID. */
-  expectNoMore(): void {
-    const { clusterUuid = '', membership } = this.#world.leader!.status!;
+  expectNoMore(leader: Replica): void {
+    const { clusterUuid = '', membership } = leader.status!;
     this.#clusters.set(clusterUuid, membership);
     this.allowed = 0;
     this.givenUp = [];
   }
 
-  #checkFormation({ id }: Instance, { index }: Membership): void {
-    const world = this.#world;
-    const survivors = world.running.filter((one) => !this.givenUp.includes(one));
+  #checkFormation({ id }: Replica, { index }: Membership): void {
+    const scene = this.#scene;
+    const survivors = scene.running.filter((one) => !this.givenUp.includes(one));
     const hasRival = [...this.#clusters].some(([uuid, last]) => couldWork(survivors, uuid, last));
-    world.check(this.allowed-- > 0 && !hasRival, () => `${id} has formed a second cluster`);
-    world.data.continueFrom(survivors);
-    this.latest = { at: world.agenda.now, index, isFirst: this.#clusters.size === 0 };
+    scene.check(this.allowed-- > 0 && !hasRival, () => `${id} has formed a second cluster`);
+    scene.data.continueFrom(survivors);
+    this.latest = { at: scene.agenda.now, index, isFirst: this.#clusters.size === 0 };
   }
 
   #checkChange(before: Membership, next: Membership): void {
-    const world = this.#world;
-    const { now } = world.agenda;
+    const scene = this.#scene;
+    const { now } = scene.agenda;
     for (const id of next.learners) if (before.addresses[id] === undefined) this.#learnerSince.set(id, now);
     for (const id of next.voters.filter((voter) => !before.voters.includes(voter))) {
-      const hasLog = world.instances.some((one) => one.id === id && one.options.disk.durable.lastIndex > 0);
+      const hasLog = scene.instances.some((one) => one.id === id && one.options.disk.durable.lastIndex > 0);
       const isStable = before.learners.includes(id) && now - (this.#learnerSince.get(id) ?? 0) >= MIN_LEARNING_MS;
-      world.check(hasLog && isStable, () => `${id} was promoted before it had caught up and was stable`);
+      scene.check(hasLog && isStable, () => `${id} was promoted before it had caught up and was stable`);
     }
     const retired = before.voters.filter((id) => !next.voters.includes(id));
-    const hasShrunk = next.voters.length < Math.min(before.voters.length, world.profile.voters);
-    const isWanted = world.instances.some(({ id, leaves }) => leaves && retired.includes(id));
-    const continuesAlone = world.ephemeral && before.voters.length === 2;
-    world.check(!hasShrunk || isWanted || continuesAlone, () => `${retired.join()} lost its vote without a successor`);
+    const hasShrunk = next.voters.length < Math.min(before.voters.length, scene.profile.voters);
+    const isWanted = scene.instances.some(({ id, leaves }) => leaves && retired.includes(id));
+    const continuesAlone = scene.ephemeral && before.voters.length === 2;
+    scene.check(!hasShrunk || isWanted || continuesAlone, () => `${retired.join()} lost its vote without a successor`);
   }
 }
 
 /** Whether a majority of the cluster's voters is running, according to every instance that may know them best. */
-function couldWork(running: readonly Instance[], clusterUuid: string, last: Membership): boolean {
+function couldWork(running: readonly Replica[], clusterUuid: string, last: Membership): boolean {
   const statuses = running.flatMap(({ status }) => (status?.clusterUuid === clusterUuid ? status : []));
   const lastIndex = Math.max(...statuses.map((status) => status.lastIndex));
   const known = [last, ...statuses.filter((one) => one.lastIndex === lastIndex).map(({ membership }) => membership)];

@@ -1,6 +1,5 @@
 import { messageOf } from '../../shared/violation.js';
-import type { Instance } from '../instance.js';
-import type { World } from '../world.js';
+import type { Replica, Scene } from '../scene.js';
 import { refute } from './causes.js';
 
 export interface PendingCall {
@@ -18,32 +17,32 @@ export class Progress {
   /** The longest time from the end of a fault until the last call that it delayed or failed had ended. */
   longestRecoveryMs = 0;
   succeeded = 0;
-  readonly #world: World;
+  readonly #scene: Scene;
   readonly #name: string;
-  readonly #home: Instance | undefined;
+  readonly #home: Replica | undefined;
   readonly #pending = new Set<PendingCall>();
   /** When the last fault stopped affecting this client, and when its time to recover ends. */
   #faultEndedAt = Infinity;
   #excusedUntil: number;
 
   /** `home` is the member of an embedded client. */
-  constructor(name: string, home: Instance | undefined, world: World) {
+  constructor(name: string, home: Replica | undefined, scene: Scene) {
     this.#name = name;
     this.#home = home;
-    this.#world = world;
-    this.#excusedUntil = Math.max(world.leadership.disruptedUntil, world.agenda.now + world.bounds.recoveryMs);
+    this.#scene = scene;
+    this.#excusedUntil = Math.max(scene.leadership.disruptedUntil, scene.agenda.now + scene.bounds.recoveryMs);
   }
 
   /** From when calls must succeed. Infinite while a fault cuts the client off, or while there is no leader. */
   get dueFrom(): number {
-    const { leadership, bounds } = this.#world;
+    const { leadership, bounds } = this.#scene;
     return Math.max(this.#excusedUntil, leadership.electedAt + bounds.recoveryMs);
   }
 
   /** The same for calls that take a lock, which a cluster with a predecessor delays. */
   get locksDueFrom(): number {
-    const { at, isFirst } = this.#world.clusters.latest;
-    return Math.max(this.dueFrom, isFirst ? 0 : at + this.#world.bounds.lockMs);
+    const { at, isFirst } = this.#scene.clusters.latest;
+    return Math.max(this.dueFrom, isFirst ? 0 : at + this.#scene.bounds.lockMs);
   }
 
   get isCutOff(): boolean {
@@ -52,13 +51,13 @@ export class Progress {
 
   /** Reports a fault that the client has `ms` to recover from. Infinity lasts until the next call. */
   excuse(ms: number): void {
-    const { now } = this.#world.agenda;
+    const { now } = this.#scene.agenda;
     this.#faultEndedAt = ms === Infinity ? Infinity : now;
     this.#excusedUntil = this.isCutOff ? now + ms : Math.max(this.#excusedUntil, now + ms);
   }
 
   start(name: PendingCall['name'], boundMs: number, timeoutMs: number): PendingCall {
-    const { agenda, bounds, isPlanned: isChanging } = this.#world;
+    const { agenda, bounds, isPlanned: isChanging } = this.#scene;
     const isPlanned = isChanging && this.#home?.state === 'ready' && boundMs === bounds.callMs;
     const call = { name, startedAt: agenda.now, boundMs: isPlanned ? bounds.plannedMs : boundMs, timeoutMs, isPlanned };
     this.#pending.add(call);
@@ -71,19 +70,19 @@ export class Progress {
   }
 
   fail(call: PendingCall, error: unknown): void {
-    const { clusters, leadership, running } = this.#world;
+    const { clusters, leadership, running } = this.#scene;
     const { startedAt, timeoutMs, boundMs } = call;
     const failure = (): string => `${this.#describe(call)} fails with "${messageOf(error)}"`;
-    this.#world.note(failure());
+    this.#scene.note(failure());
     const wasHealthy = startedAt >= this.#dueFrom(call);
-    this.#world.check(!wasHealthy || timeoutMs < boundMs, () => `recovery: ${failure()} in a healthy cluster`);
+    this.#scene.check(!wasHealthy || timeoutMs < boundMs, () => `recovery: ${failure()} in a healthy cluster`);
     const truth = refute(error, {
       wasHealthy: startedAt >= this.dueFrom,
       hadOneHistory: clusters.latest.isFirst,
       hadQuorum: startedAt >= Math.max(leadership.electedAt, leadership.disruptedUntil),
       knewLeader: (this.#home ? [this.#home] : running).every((member) => startedAt >= member.knowsLeaderSince),
     });
-    this.#world.check(truth === undefined, () => `false cause: ${failure()}, but ${truth}`);
+    this.#scene.check(truth === undefined, () => `false cause: ${failure()}, but ${truth}`);
     this.#end(call);
   }
 
@@ -97,18 +96,17 @@ export class Progress {
   }
 
   #end(call: PendingCall): void {
-    const { now } = this.#world.agenda;
+    const { now } = this.#scene.agenda;
     this.#checkTime(call);
     this.#pending.delete(call);
-    this.#world.trace.fact(now * 1000);
     const wasAffected = call.startedAt <= this.#faultEndedAt || now - call.startedAt > call.boundMs;
     if (wasAffected && call.boundMs < Infinity)
       this.longestRecoveryMs = Math.max(this.longestRecoveryMs, now - this.#faultEndedAt);
   }
 
   #checkTime(call: PendingCall): void {
-    const { now } = this.#world.agenda;
-    this.#world.check(now <= Math.max(call.startedAt, this.#dueFrom(call)) + call.boundMs, () => {
+    const { now } = this.#scene.agenda;
+    this.#scene.check(now <= Math.max(call.startedAt, this.#dueFrom(call)) + call.boundMs, () => {
       const since = call.isPlanned
         ? 'during a planned change'
         : `${Math.round(now - this.#faultEndedAt)} ms after the last fault`;

@@ -1,6 +1,6 @@
 import type { Address } from '@raft/core';
 import type { Rng } from '../../shared/rng.js';
-import type { World } from '../world.js';
+import type { Scene } from '../scene.js';
 import type { Host } from './network.js';
 
 export const discoveryFaults = [
@@ -24,21 +24,21 @@ export class Discovery {
   readonly seeds: readonly Address[] | undefined;
   /** A lookup returns at most this many addresses, chosen at random. */
   limit: number = Infinity;
-  readonly #world: World;
+  readonly #scene: Scene;
   readonly #rng: Rng;
   #cache = { addresses: [] as Address[], until: 0 };
   #fault: { readonly name: DiscoveryFault; readonly until: number; readonly stale: readonly Address[] } | undefined;
 
-  constructor(world: World, rng: Rng) {
-    const { platform, instances } = world.profile;
-    this.#world = world;
+  constructor(scene: Scene, rng: Rng) {
+    const { platform, instances } = scene.profile;
+    this.#scene = scene;
     this.#rng = rng;
     this.seeds = platform === 'seeds' ? [1, 2, 3].slice(0, instances).map((host) => `10.0.0.${host}:7001`) : undefined;
   }
 
   /** Makes most lookups go wrong for a while. */
   disturb(name: DiscoveryFault, lastsMs: number): void {
-    this.#fault = { name, until: this.#world.agenda.now + lastsMs, stale: this.#list() };
+    this.#fault = { name, until: this.#scene.agenda.now + lastsMs, stale: this.#list() };
   }
 
   /** Ends all faults and overrides. */
@@ -56,7 +56,7 @@ export class Discovery {
   }
 
   #list(): Address[] {
-    const { agenda, profile, running } = this.#world;
+    const { agenda, profile, running } = this.#scene;
     if (agenda.now < this.#cache.until) return this.#cache.addresses;
     const all = new Set([...running.map(({ address }) => address), ...this.extra]);
     const addresses = [...all].filter((address) => !this.omitted.has(address));
@@ -65,12 +65,12 @@ export class Discovery {
   }
 
   #result(): LookupResult {
-    const { agenda, profile } = this.#world;
+    const { agenda, profile } = this.#scene;
     const [fault, all] = [this.#fault, this.#list()];
     const limit = profile.platform === 'partial' ? Math.max(3, all.length / 2 + 1) : this.limit;
     if (fault === undefined || agenda.now >= fault.until || this.#rng.chance(0.2))
       return this.#rng.shuffled(all).slice(0, limit);
-    this.#world.count(fault.name);
+    this.#scene.count(fault.name);
     const wrong = { staleLookups: fault.stale, partialLookups: this.#rng.some(all, 0.5), emptyLookups: [] };
     return ({ ...wrong, failedLookups: 'fail', hungLookups: 'hang' } as const)[fault.name];
   }

@@ -1,8 +1,7 @@
-import type { Address } from '@raft/core';
+import type { Address, CallHandler } from '@raft/core';
 import type { EventQueue, ScheduledEvent } from '../../shared/event-queue.js';
 import type { Process } from '../../shared/process.js';
 import type { Rng } from '../../shared/rng.js';
-import type { SimulatedTransport } from './transport.js';
 
 /** The default timeouts of the TCP transport, in milliseconds. */
 export const tcpTimeouts = { handshakeMs: 3000, peerSilenceMs: 3000, clientSilenceMs: 5000 } as const;
@@ -16,10 +15,12 @@ export interface Host {
   readonly process: Process;
 }
 
+export type Listener = { readonly host: Host; readonly onCall: CallHandler };
+
 interface ConnectionOptions {
   readonly silenceMs: number;
   /** Decides on the handshake at the server. Returns a listener for the end of the connection, or false to reject it. */
-  accept(server: SimulatedTransport): (() => void) | false;
+  accept(server: Listener): (() => void) | false;
   opened(): void;
   /** Called once at the client, also if the connection never opened. */
   closed(): void;
@@ -31,7 +32,7 @@ type InFlight = { readonly at: number; readonly arrive: () => void }[];
 export class Connection {
   readonly client: Host;
   readonly to: Address;
-  server: SimulatedTransport | undefined;
+  server: Listener | undefined;
   /** As the client sees it, which learns of a reset only after a delay. */
   state: 'connecting' | 'refused' | 'open' = 'connecting';
   readonly #network: Network;
@@ -131,7 +132,7 @@ export class Network {
   readonly agenda: EventQueue;
   readonly rng: Rng;
   readonly connections: Set<Connection> = new Set();
-  readonly listeners: Map<Address, SimulatedTransport> = new Map();
+  readonly listeners: Map<Address, Listener> = new Map();
   /** Hosts that are up, and so refuse connections whenever nothing listens. Others may also ignore them. */
   readonly hosts: Set<Address> = new Set();
   /** Whether connections over a blocked path are refused, as by a firewall, instead of ignored. */

@@ -52,13 +52,13 @@ export class SimulatedTransport extends NetworkTransport {
     const flush = (done?: () => void): void => {
       for (let next = queue.all.next(); next !== undefined; next = queue.all.next()) {
         const envelope = Buffer.from(next);
-        connection.toServer(() => connection.server!.receive(hello.nodeId, envelope));
+        connection.toServer(() => (connection.server as SimulatedTransport).receive(hello.nodeId, envelope));
       }
       done?.();
     };
     const connection: Connection = new Connection(this.#network, this.host, address, {
       silenceMs: tcpTimeouts.peerSilenceMs,
-      accept: (server) => server.#accept(hello),
+      accept: (server) => (server as SimulatedTransport).#accept(hello),
       opened: () => events.opened({ unsentBytes: 0, wake: flush, flush, drain: flush, stop() {} }),
       closed: () => events.closed({ reason: 'closed', opened: connection.state === 'open', refused: false }),
     });
