@@ -47,6 +47,19 @@ export class Census {
     return progress.storeId !== storeId && clock.now() - progress.contactAt < timing.responsiveMs;
   }
 
+  /**
+   * Whether the member has restarted at an address that is not in the configuration yet. Until it is, the other voters
+   * may be waiting for a connection to the old one, so a deploy that stopped the leader now would pause writes. The time
+   * is limited because the configuration keeps an old address that still works.
+   */
+  isMoving({ id, address }: Report): boolean {
+    const { clock, control, timing } = this.#context;
+    const stored = control.raft.configuration.addresses[id];
+    const { firstAt = this.#since } = this.#reporters.get(id) ?? {};
+    const current = control.reachedAt(id) ?? (id === this.#context.id ? stored : address);
+    return current !== stored && clock.now() - firstAt < timing.alarmMs;
+  }
+
   record(report: Report): void {
     const { clock, control, wake } = this.#context;
     const at = clock.now();

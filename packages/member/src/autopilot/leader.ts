@@ -37,11 +37,12 @@ export class Leader {
     // A change in progress may be based on what the instance reported earlier, and may not be committed.
     const isSettled = !this.#isBusy && control.canChange;
     const isDone = member === undefined || mayStop(situation, member);
+    const isInPlace = !this.census.isImpostor(report) && !this.census.isMoving(report);
     const mustWait = report.id === self && this.census.hasWaitingMembers();
     return {
       index: control.raft.configurationIndex,
       members: this.census.entries(),
-      hasJoined: isSettled && member !== undefined && !this.census.isImpostor(report) && hasJoined(situation, member),
+      hasJoined: isSettled && member !== undefined && isInPlace && hasJoined(situation, member),
       mayStop: isSettled && !staysForNow(report) && isDone && !mustWait,
       refusal:
         (member === undefined || this.census.isImpostor(report) ? this.#admission.refusalOf(report) : undefined) ?? '',
