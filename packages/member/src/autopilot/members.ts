@@ -12,6 +12,8 @@ export interface Acquaintance {
   readonly stopsFirst: boolean;
   /** When this was learned. */
   readonly at: number;
+  /** When it was first seen running again after a stop. */
+  readonly restartedAt?: number | undefined;
   /** The source, unless it was the leader's roster. */
   readonly report?: Report;
 }
@@ -94,7 +96,7 @@ export class Members {
     const before = this.#known.get(id)?.report;
     if (before?.incarnation === incarnation && before.sequence >= sequence) return false;
     const at = this.#context.clock.now();
-    this.#known.set(id, { address, label, state, hasDirectory, stopsFirst, isAutomatic: true, at, report });
+    this.#update(id, { address, label, state, hasDirectory, stopsFirst, isAutomatic: true, at, report });
     return true;
   }
 
@@ -106,7 +108,7 @@ export class Members {
       const known = this.#known.get(id);
       // The roster may have been sent before the member's own report.
       if (known?.report === undefined || at - known.at > timing.deadMs)
-        this.#known.set(id, {
+        this.#update(id, {
           address,
           label: label || (known?.label ?? ''),
           state,
@@ -116,6 +118,11 @@ export class Members {
           at,
         });
     }
+  }
+
+  #update(id: NodeId, next: Acquaintance): void {
+    const { state = 'running', restartedAt } = this.#known.get(id) ?? {};
+    this.#known.set(id, { ...next, restartedAt: state === 'running' ? restartedAt : next.at });
   }
 
   /** Called for a member that responds to the leader but sends no reports, so it has restarted with fixed peers. */

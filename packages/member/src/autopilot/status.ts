@@ -49,6 +49,8 @@ export function isAbsent(parts: Parts, id: NodeId): boolean {
   if (handover.state !== 'running' || !standing.isMember) return true;
   const member = memberStatuses(parts).find((status) => status.id === id);
   if (member === undefined || members.hasLeft(id) || (members.get(id)?.state ?? 'running') !== 'running') return true;
+  // A connection attempt from before the member's restart may still time out.
+  if (context.clock.now() - (members.get(id)?.restartedAt ?? -Infinity) < context.timing.deadMs) return true;
   // A member that moves to another worker process announces nothing, so a brief silence is routine too.
   return (member.lastContactMs ?? standing.unchangedMs(context.clock.now())) < context.timing.deadMs;
 }

@@ -25,6 +25,7 @@ describe('a deployment keeps its guarantees', () => {
     ['rollouts', { instances: 2, platform: 'cached', storage: 'directory' }],
     ['locksResume', { instances: 5, advertisesNames: true, app: 'plain', storage: 'memory' }],
     ['majoritiesReplaced', { instances: 3, storage: 'directory' }],
+    ['rollingRestarts', { instances: 3, voters: 3, storage: 'directory' }],
     ['refusingAddresses', { instances: 3, storage: 'directory' }],
   ] as const)('in %s with %j', async (name, fixed) => {
     expect(await failureOf(name, 2, fixed)).toBeUndefined();
