@@ -40,17 +40,14 @@ export class Client {
     this.progress = new Progress(this.name, home, scene);
     this.#rng = rng;
     this.#scene = scene;
+    const peers = home ? { [home.id]: 'local' } : rng.shuffled(scene.running).map(({ address }) => address);
+    const connector = home
+      ? embeddedConnector(home.transport!.onCall, process)
+      : remoteConnector({ address: 'remote', process }, scene.network);
     this.kv = new KvClient({
-      ...(home === undefined
-        ? {
-            peers: rng.shuffled(scene.running).map(({ address }) => address),
-            connector: remoteConnector({ address: 'remote', process }, scene.network),
-          }
-        : {
-            peers: { [home.id]: 'local' },
-            connector: embeddedConnector(home.transport!.onCall, process),
-            refreshMs: 0,
-          }),
+      peers,
+      connector,
+      ...(home && { refreshMs: 0 }),
       owner: this.name,
       clock: process,
       random: rng.fork().random,
@@ -103,11 +100,6 @@ export class Client {
     const { revision } = await this.kv.set(key, '', { timeoutMs });
     this.#revisions.push(revision);
     acknowledge(revision);
-  }
-
-  async close(): Promise<void> {
-    await this.kv.drain({ graceMs: 5000 });
-    await this.kv[Symbol.asyncDispose]();
   }
 
   async #hold(context: JobContext): Promise<void> {

@@ -85,7 +85,8 @@ export class Instance {
 
   async stop(leave: boolean): Promise<void> {
     await this.drain(leave);
-    await this.client?.close();
+    await this.client?.kv.drain({ graceMs: 5000 });
+    await this.client?.kv[Symbol.asyncDispose]();
     const { handover, node } = await this.#member;
     await handover.finish({ leave });
     await node.stop();

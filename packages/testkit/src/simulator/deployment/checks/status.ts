@@ -2,10 +2,8 @@ import type { Instance } from '../instance.js';
 import type { World } from '../world.js';
 
 /** Whether the status of a member of a settled cluster tells an operator the truth. */
-export function hasTrueStatus(
-  { clusters, leader, profile, running, voters }: World,
-  { status, events }: Instance,
-): boolean {
+export function hasTrueStatus(world: World, { status, events }: Instance): boolean {
+  const { clusters, leader, profile, running, voters } = world;
   if (status?.autopilot === undefined) return profile.platform === 'peers';
   const { members, dataLosses, targetVoters } = status.autopilot;
   const isShown = (other: Instance): boolean => {

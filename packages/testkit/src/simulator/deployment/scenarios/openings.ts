@@ -82,15 +82,11 @@ export const openings: Readonly<Record<string, Scenario>> = {
       world.running.every(({ status }) => status!.autopilot?.otherClusters === 1),
     );
     for (const group of [one, other]) {
-      must(
-        group.some(({ events }) => events.has('other_cluster')),
-        () => 'a cluster did not log the other one',
-      );
+      const hasLogged = group.some(({ events }) => events.has('other_cluster'));
+      must(hasLogged, () => 'a cluster did not log the other one');
       const members = group.flatMap(({ status }) => Object.keys(status!.membership.addresses));
-      must(
-        members.every((id) => group.some((instance) => instance.id === id)),
-        () => 'the clusters have merged',
-      );
+      const isApart = members.every((id) => group.some((instance) => instance.id === id));
+      must(isApart, () => 'the clusters have merged');
     }
     await world.stop(other);
   },
