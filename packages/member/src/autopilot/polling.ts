@@ -14,7 +14,12 @@ export function reportToLeader(parts: Parts, leaderAddress: Address): void {
   const isIdle = (isManual || standing.isMember) && handover.state === 'running';
   contacts.poll(leaderAddress, isIdle ? timing.idleMs : timing.busyMs);
   // If the voters have crashed and restart immediately, they must hear of this instance's data within `stableMs`.
-  if (ephemeral && clock.now() - control.raft.leaderContactAt > timing.responsiveMs)
+  // They find a listed instance without help, and more calls would add to an overload that has delayed the leader.
+  if (
+    ephemeral &&
+    clock.now() - control.raft.leaderContactAt > timing.responsiveMs &&
+    !lookups.recent.includes(context.address)
+  )
     for (const address of lookups.recent) contacts.poll(address, timing.searchMs / 2);
 }
 
