@@ -1,5 +1,5 @@
 import type { Address, NodeId } from '@raft/core';
-import { bestSurvivor } from './healing.js';
+import { bestSurvivor, removedAddresses } from './healing.js';
 import type { Formation, Report } from './report.js';
 
 // The decisions that form a new cluster, as pure functions of what an instance has observed.
@@ -62,7 +62,8 @@ export function viewOf(observation: Observation, bootstrapExpect: number): View 
   const isIgnored = (address: Address): boolean =>
     isEphemeral && refusing.has(address) && (suspects.get(address) ?? best?.clusterUuid) === best?.clusterUuid;
   // A dead machine can stay in DNS long after the cluster has removed its instance.
-  const expected = addresses.filter((address) => best?.removed.includes(address) !== true);
+  const removed = removedAddresses(found);
+  const expected = addresses.filter((address) => !removed.includes(address));
   const missing = [...new Set([...expected, ...suspects.keys()])].filter((address) => !responses.has(address));
   const silent = missing.filter((address) => !isIgnored(address));
   if (silent.length > 0) return { obstacle: `a response from ${silent.join(', ')}, which may have a cluster` };

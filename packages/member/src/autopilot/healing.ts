@@ -1,4 +1,4 @@
-import type { Configuration, NodeId } from '@raft/core';
+import type { Address, Configuration, NodeId } from '@raft/core';
 import type { Report } from './report.js';
 
 // The decisions that heal an ephemeral cluster, as pure functions.
@@ -15,6 +15,17 @@ export function bestSurvivor(instances: readonly Report[]): Report | undefined {
   return survivors
     .filter(({ clusterUuid }) => clusterUuid === furthest?.clusterUuid)
     .toSorted((a, b) => b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex)[0];
+}
+
+/**
+ * The addresses of removed members, according to every survivor that has the best log. One that joined after a member
+ * died may not know where discovery lists that member. One that is behind may not know that an address is in use again.
+ */
+export function removedAddresses(instances: readonly Report[]): Address[] {
+  const best = bestSurvivor(instances);
+  const hasBestLog = ({ clusterUuid, lastIndex, lastTerm }: Report): boolean =>
+    clusterUuid === best?.clusterUuid && lastIndex === best.lastIndex && lastTerm === best.lastTerm;
+  return instances.filter(hasBestLog).flatMap(({ removed }) => removed);
 }
 
 /**

@@ -51,6 +51,17 @@ describe('viewOf', () => {
     expect(view({ ...observed, responses: byAddress(a, best, better) })).toHaveProperty('obstacle');
   });
 
+  it('takes the removed addresses from every survivor that has the best log', () => {
+    const best = survivor('b', 'old');
+    const discovered = ['a:1', 'b:1', 'c:1', 'd:1'];
+    const equal = survivor('c', 'old', { removed: ['d:1'] });
+    expect(view({ discovered, responses: byAddress(a, best, equal) })).toEqual({ instances: [a, best, equal] });
+    for (const difference of [{ lastIndex: best.lastIndex - 1 }, { clusterUuid: 'other' }]) {
+      const responses = byAddress(a, best, { ...equal, ...difference });
+      expect(view({ discovered, responses })).toEqual({ obstacle: 'a response from d:1, which may have a cluster' });
+    }
+  });
+
   it('does not count an address that refuses connections toward bootstrapExpect', () => {
     expect(view(withRefusing('d:1'), 4)).toEqual({
       obstacle: '4 instances to form a cluster (bootstrapExpect); found 3, and nothing is listening on d:1',
