@@ -252,7 +252,11 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       this.#jobs.close(new NodeStoppedError(`node ${this.id} is stopping`));
     }
     if (this.#handover !== undefined) await this.#handover;
-    return this.#close().finally(this.#closeTransport);
+    try {
+      await this.#close();
+    } finally {
+      await this.#closeTransport?.();
+    }
   }
 
   /** The node keeps running until its jobs have returned, so that its lease keeps a successor out in the meantime. */
