@@ -31,6 +31,7 @@ it.each([false, true])('serves a cluster in a thread, with shared: %s', async (s
   expect(output).toBe('/ 200\n/status 200\n/metrics 200\n/healthz 200\n/readyz 200\nclosed 503\n');
 });
 
+// With `shared` or `thread`, a member loads the inspector at startup, because an upgrade may replace its files later.
 it('is not loaded by an application that does not call it', async () => {
   const hook = `export function resolve(specifier, context, next) {
     if (specifier.startsWith('@raft/monitor')) throw new Error('loaded ' + specifier);
@@ -40,7 +41,7 @@ it('is not loaded by an application that does not call it', async () => {
     import { register } from 'node:module';
     register(${JSON.stringify(`data:text/javascript,${encodeURIComponent(hook)}`)});
     const { joinCluster } = await import('@raft/embedded');
-    const cluster = await joinCluster({ directory, shared: true, logger() {} });
+    const cluster = await joinCluster({ directory, logger() {} });
     console.log(await cluster.kv.withLock('report', () => 'sent'));
     await cluster.close();`);
   expect(output).toBe('sent\n');
