@@ -1,6 +1,7 @@
 // The cases of thread.slow.test.ts, each in its own process:   node thread-cases.mjs TITLE FIXTURES-JSON
 // A worker cannot load the TypeScript sources, so they use the built package. The process must exit by itself.
 import assert from 'node:assert/strict';
+import { closeSync, openSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { StorageError } from '@raft/core';
 import { joinCluster } from '../dist/index.js';
@@ -96,6 +97,16 @@ const cases = {
     assert.equal(String(failures), "NodeStoppedError: the member's thread stopped: a bug in the state machine");
     assert.deepEqual([lock.signal.aborted, runs.at(-1).signal.aborted], [true, true]);
     await lock.release();
+  },
+
+  async 'closes no file descriptor of the application when it stops'() {
+    const { kv, close } = await start({ directory });
+    await kv.set('key', 'value');
+    await kv.snapshot('1', { timeoutMs: 30_000 });
+    // These reuse the numbers of the files that the member has closed.
+    const descriptors = Array.from({ length: 50 }, () => openSync(stateMachine));
+    await close();
+    for (const fd of descriptors) closeSync(fd);
   },
 
   async 'rejects with the error of the member, and its class'() {

@@ -15,6 +15,7 @@ describe('thread: true', () => {
     'gives up locks and jobs after maxBlockedMs, knows it before any message, and starts the jobs again',
     'reports a thread that dies as a fatal error, and ends the locks and jobs',
     'forms a cluster with a discover function, TLS and a state machine, and hands it over',
+    'closes no file descriptor of the application when it stops',
     ...(isLong
       ? [
           'keeps a lock through a block with shared',

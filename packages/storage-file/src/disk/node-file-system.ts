@@ -70,7 +70,7 @@ export function createNodeFileSystem(startThread: () => Promise<IoThread>): File
   async function open(path: string, mode: OpenMode, lane?: Lane): Promise<NodeFile> {
     const calls = await systemOf(lane);
     const fd = await retryWhileOutOfDescriptors(() => calls.call('open', path, flags[mode], 0o600));
-    return new NodeFile(await system(), background, path, fd, mode);
+    return new NodeFile(await system(), background, path, fd, mode, calls);
   }
 
   return {

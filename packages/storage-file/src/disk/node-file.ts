@@ -21,6 +21,7 @@ const shortWriteBytes = 512;
 export class NodeFile implements File {
   readonly #system: SystemCalls;
   readonly #background: () => Promise<SystemCalls>;
+  readonly #closer: SystemCalls;
   readonly #path: string;
   #fd: number | undefined;
   readonly #mode: OpenMode;
@@ -29,7 +30,17 @@ export class NodeFile implements File {
   #idle: (() => void) | undefined;
 
   /** `background` provides the system calls for the background lane, which must accept the descriptors of `system`. */
-  constructor(system: SystemCalls, background: () => Promise<SystemCalls>, path: string, fd: number, mode: OpenMode) {
+  constructor(
+    system: SystemCalls,
+    background: () => Promise<SystemCalls>,
+    path: string,
+    fd: number,
+    mode: OpenMode,
+    opener: SystemCalls,
+  ) {
+    // A thread that a worker starts tracks its descriptors despite `trackUnmanagedFds: false`. When it exits, it closes each
+    // one that it has not closed itself, and by then the number may belong to a file or socket of the application.
+    this.#closer = isMainThread ? system : opener;
     this.#background = background;
     this.#system = system;
     this.#path = path;
@@ -69,7 +80,7 @@ export class NodeFile implements File {
     const fd = this.#openFd();
     this.#fd = undefined;
     if (this.#inFlight > 0) await new Promise<void>((resolve) => (this.#idle = resolve));
-    await closeDescriptor(this.#system, fd, this.#mode);
+    await closeDescriptor(this.#closer, fd, this.#mode);
   }
 
   #openFd(): number {
