@@ -101,7 +101,8 @@ const cases = {
 
   async 'closes no file descriptor of the application when it stops'() {
     const { kv, close } = await start({ directory });
-    await kv.set('key', 'value');
+    // The background thread creates the next segments and the snapshot.
+    for (let key = 0; key < 12; key++) await kv.set(`${key}`, new Uint8Array(1e6), { timeoutMs: 30_000 });
     await kv.snapshot('1', { timeoutMs: 30_000 });
     // These reuse the numbers of the files that the member has closed.
     const descriptors = Array.from({ length: 50 }, () => openSync(stateMachine));
