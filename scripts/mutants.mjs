@@ -11,7 +11,7 @@
 //   --by     run only the killers whose name starts with this text
 //
 // --sample instead negates N randomly drawn conditions of the sources in --in. Only the merge gate's tests can kill them:
-// those of each --tests in turn, or by default those of the package.
+// the tests in each --tests path in turn, or by default the tests of the package.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
