@@ -20,8 +20,8 @@ export type OwnCall = (request: PreparedRequest, options: { readonly timeoutMs: 
 export class SessionKeeper {
   /** Undefined while no session is open. */
   current: SessionWindow | undefined;
-  /** Why the last attempt to open a session failed. */
-  lastError = '';
+  /** Why the last attempt to open a session failed, and when. */
+  #failure: { readonly reason: string; readonly at: number } | undefined;
   readonly #options: SessionKeeperOptions;
   readonly #call: OwnCall;
   #isOpening = false;
@@ -34,12 +34,18 @@ export class SessionKeeper {
     this.#call = call;
   }
 
+  /** Why opening a session has failed since `time`, if it has. The cause of an earlier failure may have ended. */
+  failureSince(time: number): string | undefined {
+    return this.#failure !== undefined && this.#failure.at >= time ? this.#failure.reason : undefined;
+  }
+
   /** Starts to open a session, unless that is already in progress. Calls `done` with the error if it fails. */
   open(done: (error?: unknown) => void): void {
     if (this.#isOpening || this.#isClosed) return;
     this.#isOpening = true;
     const encode = protoRequest({ openSession: {} });
-    const onRetry = (error: RaftError): void => void (this.lastError = reasonOf(error));
+    const onRetry = (error: RaftError): void =>
+      void (this.#failure = { reason: reasonOf(error), at: this.#options.clock.now() });
     this.#call({ type: 'openSession', encode, kind: 'read', onRetry }, { timeoutMs: this.#options.timeoutMs }).then(
       (answer) => {
         this.#isOpening = false;
@@ -81,7 +87,7 @@ export class SessionKeeper {
 
   #start(id: LogIndex): void {
     this.current = new SessionWindow(id, this.#options.fillsGaps);
-    this.lastError = '';
+    this.#failure = undefined;
     this.used();
     this.#scheduleKeepAlive(this.current);
   }

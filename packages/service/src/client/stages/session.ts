@@ -185,12 +185,12 @@ export class SessionStage implements Stage {
     });
   }
 
-  #timeoutError({ limits: { timeoutMs }, session: { slot } }: ClientCall): TimeoutError {
+  #timeoutError({ limits: { deadline, timeoutMs }, session: { slot } }: ClientCall): TimeoutError {
     const keeper = this.#keeper;
     let reason = 'earlier writes of this client have not completed';
     if (keeper !== undefined && slot === undefined) {
       if (keeper.current === undefined) {
-        reason = ['could not open a session', keeper.lastError].filter(Boolean).join(': ');
+        reason = ['could not open a session', keeper.failureSince(deadline - timeoutMs)].filter(Boolean).join(': ');
       } else if (keeper.current.freeSlots < maxSlots / 2) {
         reason = `the session is at its limit of ${maxSlots} commands, and the oldest has not completed`;
       }
