@@ -113,7 +113,9 @@ export class Handover {
 
   #log(isVoter: boolean, hasLeader: boolean, obstacle: string | undefined): void {
     const { control, ephemeral, id, log } = this.#context;
-    const isLast = isVoter && control.raft.configuration.voters.every((one) => one === id);
+    const { voters, learners } = control.raft.configuration;
+    // Learners that were not promoted in time heal the cluster.
+    const isLast = isVoter && voters.every((one) => one === id) && (obstacle === undefined || learners.length === 0);
     const lost = "the cluster's data is lost";
     if (ephemeral && isLast)
       log('warn', 'last_member_stopped', `stopping the last member of an ephemeral cluster; ${lost}`);

@@ -38,12 +38,12 @@ export function chooseCluster({ self, discovered, responses, failed }: Candidate
   if (second !== undefined && sizeOf(second) === sizeOf(first)) return undefined;
   const theirs = new Set(chosen.flatMap((report) => report.discovered));
   const common = discovered.filter((address) => theirs.has(address)).length;
-  // One stale record explains either of these, because an ephemeral instance also finds the clusters that call it.
+  // One stale record explains either of these, because an instance also finds the clusters that call it.
   const listsSelf = [...theirs].some(isOwn);
   const isListed = sizeOf(first) > 0;
   // A cluster's lookups may not list this instance yet. They still return mostly the same addresses.
   const isSimilar = 2 * common > discovered.length || ((hasMajority || listsSelf) && 2 * common > theirs.size);
-  const isMutual = isSimilar || (listsSelf && (isListed || self.hasDirectory));
+  const isMutual = isSimilar || (listsSelf && isListed);
   // Earlier releases report neither their last index nor their addresses.
   if (isMutual || member.lastIndex === 0) return { member, isCertain: true };
   return isListed || listsSelf ? { member, isCertain: false } : undefined;

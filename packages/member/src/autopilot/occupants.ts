@@ -7,7 +7,7 @@ import type { Report } from './report.js';
 const maxRemoved = 100;
 
 /**
- * Which current or removed member of an ephemeral cluster is at each address. Discovery may list another address than
+ * Which current or removed member is at each address. Discovery may list another address than
  * the one that a member advertises, so responses count as well as the configuration.
  */
 export class Occupants {
@@ -60,6 +60,6 @@ export class Occupants {
   }
 
   #set(address: Address, id: NodeId): void {
-    if (this.#context.ephemeral) this.#occupants.set(address, { id, at: this.#context.clock.now() });
+    this.#occupants.set(address, { id, at: this.#context.clock.now() });
   }
 }

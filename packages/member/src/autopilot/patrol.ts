@@ -28,16 +28,12 @@ export class Patrol {
   }
 
   step(now: number): void {
-    const { ephemeral, timing } = this.#context;
-    const isLeaving = this.leavingSince !== undefined;
+    const { timing } = this.#context;
     if (this.leavingSince === undefined) this.#lookups.start(timing.patrolMs);
     else this.#lookups.start(this.#lookups.hasResultSince(this.leavingSince) ? timing.searchMs : 0);
-    // New ephemeral instances may not discover this cluster. They form an empty one unless it calls within `stableMs`.
-    const addresses = ephemeral
-      ? this.#unclaimed(this.#lookups.recent, now - timing.responsiveMs)
-      : this.#unclaimed(this.#lookups.latest, now - timing.deadMs);
-    for (const address of addresses)
-      this.#contacts.poll(address, isLeaving || ephemeral ? timing.searchMs : timing.deadMs);
+    // New instances may not discover this cluster. They form an empty one unless it calls within `stableMs`.
+    for (const address of this.#unclaimed(this.#lookups.recent, now - timing.responsiveMs))
+      this.#contacts.poll(address, timing.searchMs);
   }
 
   /** Leaves out the addresses of the members that have responded after `since`. */

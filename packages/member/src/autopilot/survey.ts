@@ -121,9 +121,9 @@ export class Survey {
 
   /** Takes note of a request. A caller with data blocks a formation from now on, even if it cannot be called back. */
   receiveCall(caller: Report, self: Report): void {
-    const { clock, ephemeral } = this.#context;
+    const { clock } = this.#context;
     const responses = this.#contacts.responses();
-    if (!ephemeral || !isDiscoveredCaller(caller, { self, responses, discovered: this.discovered(responses) })) return;
+    if (!isDiscoveredCaller(caller, { self, responses, discovered: this.discovered(responses) })) return;
     this.#calledAt.set(caller.address, clock.now());
     this.#omittedMs.delete(caller.address);
     if (caller.hasLog) this.#suspect(caller.address, caller);
@@ -212,7 +212,9 @@ export class Survey {
   }
 
   #suspect(address: Address, { id, clusterUuid, formation }: Report): void {
-    if (this.#stoppedAt.has(id)) return;
+    // A leader announces its stop while this instance still follows it, so `receive` does not see that report.
+    const last = this.#members.get(id)?.report;
+    if (this.#stoppedAt.has(id) || (last !== undefined && isGoneForGood(last))) return;
     const seenAt = this.#context.clock.now();
     this.#suspects.set(address, { clusterUuid: formation?.clusterUuid ?? clusterUuid, seenAt, isCertain: true });
   }

@@ -15,6 +15,9 @@ describe('a deployment keeps its guarantees', () => {
     ['two voters of three are isolated', 342],
     ['a cluster meets its successor', 3295],
     ['a removed instance stays in DNS', 572],
+    ['the only voter stops before its learners are promoted', 849],
+    ['the only seed is replaced by an empty directory', 1930],
+    ['a call times out just after the first election', 1347],
   ])('when %s (seed %i)', async (_, seed) => {
     expect((await simulateDeployment({ seed })).failure).toBeUndefined();
   });

@@ -204,7 +204,9 @@ export class World {
       const { voters, outgoing, addresses } = this.membership!;
       // With fewer instances than the target, a dead voter has no successor and keeps its vote.
       const hasTarget = voters.length <= target && this.voters.length === Math.min(target, running.length);
-      return hasTarget && outgoing.length === 0 && running.every(({ id, advertised }) => addresses[id] === advertised);
+      // An address is stored only after another instance has reached it.
+      const hasAddresses = running.length === 1 || running.every(({ id, advertised }) => addresses[id] === advertised);
+      return hasTarget && outgoing.length === 0 && hasAddresses;
     });
     const { client, appState } = this.#rng.pick(this.running);
     await this.data.verify(client!.kv, appState);

@@ -148,6 +148,8 @@ export const healings: Readonly<Record<string, Scenario>> = {
     await world.sleep(rng.between(0, 6000));
     if (keepsAddresses) for (const victim of victims) world.restart(victim, victim.address);
     await stopped;
+    // If its time ran out just after it had healed the cluster, it was still the only voter.
+    if (survivor.events.has('cluster_healed') && survivor.events.has('handover_failed')) world.clusters.allowed++;
     world.discovery.clear();
     await healed(world, 6000, keepsAddresses ? [] : world.running.filter(({ events }) => events.has('cluster_formed')));
     await world.growTo(3);
