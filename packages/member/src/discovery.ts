@@ -30,7 +30,8 @@ export async function prepareDiscovery(options: MemberOptions, members: Discover
         connector,
         random: options.tuning.random,
         label: options.label ?? hostname(),
-        ephemeral: options.directory === undefined,
+        ephemeral: options.directory === undefined || options.scratch !== undefined,
+        scratch: options.scratch,
         get address(): Address {
           return own.address;
         },

@@ -3,7 +3,7 @@ import type { StateMachine, Storage, Transport } from '@raft/core';
 import type { KvAnswer, KvNode, KvQuery, KvResult, KvServiceOptions, KvStateMachine } from '@raft/kv';
 import type { Discover, TlsConfig } from '@raft/net';
 import type { createDiscovery, findOwnAddress } from '@raft/net/internal';
-import type { AutopilotSettings } from './autopilot/api.js';
+import type { AutopilotSettings, Scratch } from './autopilot/api.js';
 import type { CommandStyle } from './suggestions.js';
 
 export type MemberNode = RaftNode<Uint8Array, KvResult, KvQuery, KvAnswer>;
@@ -74,6 +74,8 @@ export interface MemberOptions {
   readonly storage: Storage;
   /** Where `storage` keeps its data. Undefined if the data ends with the process. */
   readonly directory: string | undefined;
+  /** Set if the instance is ephemeral although it has a directory. */
+  readonly scratch?: Scratch | undefined;
   /** Creates the transport, which the member starts and closes. */
   readonly createTransport: (context: TransportContext) => Transport | Promise<Transport>;
   readonly logger: Logger;

@@ -10,6 +10,12 @@ export interface AutopilotSettings {
   readonly removeAfterMs?: number | undefined;
 }
 
+/** The directory of an ephemeral instance. */
+export interface Scratch {
+  /** Durably marks the data as obsolete, so that the next process starts with empty storage and a new id. */
+  discard(): Promise<void>;
+}
+
 export interface AutopilotOptions extends AutopilotSettings {
   /**
    * A running node from `createNode` or `startNode`, without `bootstrap`. Its transport must serve a service for this
@@ -27,8 +33,10 @@ export interface AutopilotOptions extends AutopilotSettings {
   readonly connector: Connector;
   /** Returns the addresses of the instances, with or without this one. It may fail, hang or be out of date. */
   readonly discover: () => Promise<readonly Address[]>;
-  /** The data ends with the process, so this instance always gives up its membership when it stops. */
+  /** The data may end with the process, so this instance always gives up its membership when it stops. */
   readonly ephemeral: boolean;
+  /** Set if an ephemeral instance keeps its data when it restarts on the same disk. */
+  readonly scratch?: Scratch | undefined;
   /** A name that dashboards show next to the id, such as the host name. Truncated to 64 characters. Default: none. */
   readonly label?: string | undefined;
   /** Default: the node's logger. */
