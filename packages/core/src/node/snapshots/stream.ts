@@ -57,8 +57,13 @@ export class SnapshotStream {
   #furthest = 0;
   #respondedAt = 0;
   #advancedAt = 0;
-  /** Milliseconds between the last two advances. The timeout is at least twice this, to accommodate slow links. */
+  /** Milliseconds between two consecutive advances. The timeout is at least twice this, to accommodate slow links. */
   #stepMs = 0;
+  /**
+   * Whether a response since the last advance acknowledged nothing new. The time until the next advance then measures
+   * loss recovery, not the link. It may include a timeout, so using it as `#stepMs` would double the timeout each time.
+   */
+  #isRecovering = false;
   #end: StreamEnd | undefined;
   #wake: () => void = () => {};
 
@@ -88,6 +93,7 @@ export class SnapshotStream {
     const { clock, reader } = this.#options;
     if (offset > reader.size) return;
     this.#respondedAt = clock.now();
+    if (offset <= this.acked) this.#isRecovering = true;
     if (outcome !== 'continue') this.#finish(outcome);
     else if (offset > this.acked) this.#advance(offset);
     else if (offset < this.acked) this.#rewind(offset);
@@ -107,7 +113,8 @@ export class SnapshotStream {
 
   #advance(offset: number): void {
     const now = this.#options.clock.now();
-    this.#stepMs = now - this.#advancedAt;
+    if (!this.#isRecovering) this.#stepMs = now - this.#advancedAt;
+    this.#isRecovering = false;
     this.#advancedAt = now;
     // Count only a new highest offset as progress, so that the stream ends if the follower keeps restarting and losing
     // its partial snapshot.

@@ -7,8 +7,14 @@ import type { SnapshotReader } from '../../../src/storage.js';
 const chunkBytes = 10;
 const size = 400;
 
-/** Sends a snapshot over a simulated link that takes `chunkMs` per chunk, and returns the total bytes sent. */
-async function sentOver(chunkMs: number): Promise<number> {
+/**
+ * Sends a snapshot over a simulated link that takes `chunkMs` per chunk. Returns the total bytes sent and the longest
+ * time that the link was idle.
+ */
+async function transfer(
+  chunkMs: number,
+  isLost: (chunk: StreamChunk) => boolean = () => false,
+): Promise<{ sent: number; idleMs: number }> {
   let now = 1000;
   let timers: { readonly at: number; readonly task: () => void }[] = [];
   const setTimer = (at: number, task: () => void) => {
@@ -24,6 +30,7 @@ async function sentOver(chunkMs: number): Promise<number> {
     },
   } as unknown as SnapshotReader;
   let sent = 0;
+  let idleMs = 0;
   let freeAt = now;
   let wanted = 0;
   const arrive = ({ offset, data, done }: StreamChunk): void => {
@@ -32,8 +39,9 @@ async function sentOver(chunkMs: number): Promise<number> {
   };
   const send = (chunk: StreamChunk): void => {
     sent += chunk.data.length;
+    idleMs = Math.max(idleMs, now - freeAt);
     freeAt = Math.max(freeAt, now) + chunkMs;
-    setTimer(freeAt, () => arrive(chunk));
+    if (!isLost(chunk)) setTimer(freeAt, () => arrive(chunk));
   };
   const rateLimit = new RateLimit(Number.POSITIVE_INFINITY);
   const stream = new SnapshotStream({ clock, reader, chunkBytes, silenceMs: 1000, rateLimit, send });
@@ -48,11 +56,23 @@ async function sentOver(chunkMs: number): Promise<number> {
     next.task();
   }
   expect(end).toBe('installed');
-  return sent;
+  return { sent, idleMs };
 }
 
 it('retransmits little data on a link where one chunk takes longer than the default timeout', async () => {
-  expect(await sentOver(100)).toBe(size);
-  expect(await sentOver(1100)).toBeLessThan(1.5 * size);
-  expect(await sentOver(2500)).toBeLessThan(1.5 * size);
+  expect((await transfer(100)).sent).toBe(size);
+  expect((await transfer(1100)).sent).toBeLessThan(1.5 * size);
+  expect((await transfer(2500)).sent).toBeLessThan(1.5 * size);
+});
+
+it('does not increase the timeout when consecutive chunks are lost on a fast link', async () => {
+  // How often each chunk is lost. The follower keeps reporting a gap, and each timeout recovers only one chunk.
+  const losses = [0, 2, 3, 4];
+  const { idleMs } = await transfer(1, ({ offset }) => {
+    const position = offset / chunkBytes;
+    const left = losses[position] ?? 0;
+    losses[position] = left - 1;
+    return left > 0;
+  });
+  expect(idleMs).toBeLessThanOrEqual(1000);
 });
