@@ -12,6 +12,7 @@ test.for([
   { level: 'node', seeds: isLong ? 60 : 4 },
   { level: 'membership', seeds: isLong ? 200 : 1 },
   { level: 'recovery', seeds: isLong ? 40 : 1 },
+  { level: 'scratch', seeds: isLong ? 40 : 1 },
 ])('the $level simulator finds no violation in $seeds seeds', { timeout: 900_000 }, ({ level, seeds }) => {
   const args = [program, '--level', level, '--from', String(seed), '--seeds', String(seeds), '--workers', '1'];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });

@@ -104,7 +104,8 @@ function takeWrite(state: RaftState): Effects['write'] {
   const sequence = ++state.writeSequence;
   // Never persist a commit index ahead of its entries: the disk may still hold conflicting entries at those indexes.
   const safeCommit = mayWrite ? log.commitIndex : Math.min(log.commitIndex, log.durableIndex);
-  const commitIndex = Math.max(state.writtenCommit, safeCommit);
+  // After a crash, the node is back in its old cluster, where `commitLog` has committed nothing.
+  const commitIndex = Math.max(state.writtenCommit, state.isSwitchingCluster ? 0 : safeCommit);
   const writesCommit = commitIndex > state.writtenCommit;
   const hardState = state.hardStateDirty || writesCommit ? hardStateOf(state, commitIndex) : undefined;
   if (writesLog && disk.retryAt !== undefined) disk.retrySequence = sequence;

@@ -18,6 +18,7 @@ import { Occupants } from './occupants.js';
 import type { Parts } from './parts.js';
 import { reportToLeader, search } from './polling.js';
 import { truncateLabel } from './report.js';
+import { Restart } from './restart.js';
 import { Seeker } from './seeker.js';
 import { Standing } from './standing.js';
 import { isAbsent, statusOf, waitingFor } from './status.js';
@@ -46,9 +47,10 @@ class Pilot implements Autopilot, MembershipManager {
     const lookups = new Lookups(context, options.discover);
     const members = new Members(context);
     const occupants = new Occupants(context, lookups);
-    const fence = new Fence({ context, contacts, lookups, members, occupants });
+    const restart = new Restart({ context, contacts, lookups });
+    const fence = new Fence({ context, contacts, lookups, members, occupants }, restart);
     const survey = new Survey(context, contacts, lookups, members);
-    const seeker = new Seeker(context, contacts, survey);
+    const seeker = new Seeker(context, contacts, survey, restart);
     const standing = new Standing(context, members, (last) => new Leader(this.#parts, fence, last));
     const handover = new Handover(context, contacts, lookups, members, seeker);
     const alarms = new Alarms(context);
@@ -56,6 +58,8 @@ class Pilot implements Autopilot, MembershipManager {
     this.#exchange = new Exchange(this.#parts);
     context.control.manager = this;
     context.control.updatePeers();
+    // A sole voter is campaigning already.
+    if (restart.isPending) fence.step(context.clock.now());
     context.node.on('role', context.wake);
     context.node.on('membership', context.wake);
     this.#wake();
@@ -150,6 +154,7 @@ class Pilot implements Autopilot, MembershipManager {
     this.#seek(now);
     const { leader, leaderAddress } = standing;
     if (leaderAddress !== undefined) standing.ledAt = now;
+    if (leaderAddress !== undefined) seeker.restart.end();
     if (leaderAddress !== undefined && this.#ledTerm !== control.raft.term) {
       // A new leader does not promote a learner before it has its report.
       this.#ledTerm = control.raft.term;
@@ -198,7 +203,7 @@ class Pilot implements Autopilot, MembershipManager {
 }
 
 function contextOf(options: AutopilotOptions, wake: () => void): Context {
-  const { node, ephemeral, random = Math.random } = options;
+  const { node, ephemeral, scratch, random = Math.random } = options;
   const settings = resolveAutopilotSettings(options);
   const control = membershipControlOf(node);
   if (control === undefined || control.manager !== undefined)
@@ -212,6 +217,7 @@ function contextOf(options: AutopilotOptions, wake: () => void): Context {
     control,
     settings,
     ephemeral,
+    scratch,
     random,
     wake,
     get address() {

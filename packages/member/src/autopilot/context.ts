@@ -1,6 +1,6 @@
 import type { Address, Clock, LogLevel, NodeId, Random, RaftNode } from '@raft/core';
 import type { MembershipControl } from '@raft/core/internal';
-import type { AutopilotSettings } from './api.js';
+import type { AutopilotSettings, Scratch } from './api.js';
 import type { Timing } from './timing.js';
 
 /** What the parts of the autopilot share. */
@@ -12,6 +12,7 @@ export interface Context {
   readonly control: MembershipControl;
   readonly settings: Readonly<Record<keyof AutopilotSettings, number>>;
   readonly ephemeral: boolean;
+  readonly scratch: Scratch | undefined;
   readonly timing: Timing;
   readonly clock: Clock;
   readonly random: Random;

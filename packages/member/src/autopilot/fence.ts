@@ -1,6 +1,7 @@
 import type { Address, NodeId } from '@raft/core';
 import { idsOf } from './members.js';
 import type { Report, Roster } from './report.js';
+import type { Restart } from './restart.js';
 import type { Sources } from './sources.js';
 import { lastSafeAt, mayResume } from './suspension.js';
 
@@ -10,6 +11,7 @@ const never = Number.NEGATIVE_INFINITY;
 export class Fence {
   readonly isEnabled: boolean;
   readonly #sources: Sources;
+  readonly #restart: Restart;
   /** When each address last responded, to this instance or its leader, with no cluster other than this one. */
   readonly #heardAt = new Map<Address, number>();
   /** The members that discovery has listed. */
@@ -22,11 +24,14 @@ export class Fence {
   #suspendedAt: number | undefined;
   #hasLogged = false;
 
-  constructor(sources: Sources) {
+  constructor(sources: Sources, restart: Restart) {
     const { clock, ephemeral, settings } = sources.context;
     this.#sources = sources;
     this.isEnabled = ephemeral && settings.bootstrapExpect > 0;
-    this.#allListedAt = this.#safeAt = clock.now();
+    this.#restart = restart;
+    this.#allListedAt = clock.now();
+    // A restart is like a pause of unknown length.
+    this.#safeAt = restart.isPending ? never : clock.now();
   }
 
   /** Whether a member that has been silent since `contactAt` may be removed. A short `removeAfterMs` must not lift the fence. */
@@ -82,6 +87,8 @@ export class Fence {
       wasListed: [...this.#listed].some((id) => !this.#isSilent(this.#addressOf(id), now)),
     };
     this.#safeAt = Math.max(this.#safeAt, lastSafeAt(evidence, now));
+    const obstacle = this.#restart.obstacle(now);
+    if (obstacle !== undefined) return control.forbidLeading(obstacle);
     if (now - this.#safeAt >= timing.suspendMs) {
       const cause = lookups.latest === undefined ? 'is failing' : 'lists no instance that this one can reach';
       return this.#suspend(`${missing.join(', ')}, and discovery ${cause}`, now);
@@ -118,9 +125,9 @@ export class Fence {
     const reason = `the cluster is suspended, because other instances may heal it: no response from ${silent}`;
     control.forbidLeading(reason);
     this.#suspendedAt ??= now;
-    // Nothing is wrong if another voter takes over, or if this process was only paused.
+    // Nothing is wrong if another voter takes over, or if this process was only paused or restarted.
     const unledMs = now - Math.max(this.#suspendedAt, control.raft.leaderContactAt);
-    if (this.#hasLogged || unledMs < timing.replaceMs) return;
+    if (this.#hasLogged || unledMs < (this.#restart.isPending ? timing.alarmMs : timing.replaceMs)) return;
     this.#hasLogged = true;
     log('error', 'cluster_suspended', reason);
   }

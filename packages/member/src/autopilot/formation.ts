@@ -46,7 +46,7 @@ export function sharedAddresses(own: readonly Address[], responses: ReadonlyMap<
 }
 
 /** Returns the instances that could form or heal a cluster, sorted by id, or the reason why they cannot. */
-export function viewOf(observation: Observation, bootstrapExpect: number): View {
+export function viewOf(observation: Observation, bootstrapExpect: number, hasScratch = false): View {
   const { self, lookup, addresses, suspects, responses, failed, refusing } = observation;
   const member = findMember(observation, bootstrapExpect);
   if (member !== undefined) return { obstacle: `a leader of the existing cluster at ${member.address}` };
@@ -57,10 +57,11 @@ export function viewOf(observation: Observation, bootstrapExpect: number): View 
   const byId = new Map([...addresses.flatMap((one) => responses.get(one) ?? []), self].map((one) => [one.id, one]));
   const found = [...byId.values()].toSorted((a, b) => (a.id < b.id ? -1 : 1));
   const best = bestSurvivor(found);
-  const isEphemeral = found.every(({ hasDirectory }) => !hasDirectory);
+  // A process that is restarting may have the only data in its scratch directory.
+  const mayIgnore = found.every(({ hasDirectory }) => !hasDirectory) && (best !== undefined || !hasScratch);
   // The best survivor accounts for the members of its cluster. Any other cluster may be running behind a firewall.
   const isIgnored = (address: Address): boolean =>
-    isEphemeral && refusing.has(address) && (suspects.get(address) ?? best?.clusterUuid) === best?.clusterUuid;
+    mayIgnore && refusing.has(address) && (suspects.get(address) ?? best?.clusterUuid) === best?.clusterUuid;
   // A dead machine can stay in DNS long after the cluster has removed its instance.
   const removed = removedAddresses(found);
   const expected = addresses.filter((address) => !removed.includes(address));

@@ -98,6 +98,8 @@ export class Handover {
     this.#log(voters.includes(id), leaderAddress !== undefined, this.#mayStop || isDown ? undefined : obstacle);
     // Tell everyone that the connections are about to close on purpose, and that there is nothing to wait for.
     this.state = 'stopped';
+    // A voter that keeps its data may return, so the others must not heal the cluster as if it were gone.
+    if (this.#context.scratch !== undefined && voters.includes(id)) this.#leaves = false;
     const known = [...this.#members.addresses, ...this.#contacts.responses().keys(), leaderAddress ?? []].flat();
     void Promise.all([...new Set(known)].map((address) => this.#contacts.send(address, timing.searchMs))).then(resolve);
   }
@@ -112,13 +114,17 @@ export class Handover {
   }
 
   #log(isVoter: boolean, hasLeader: boolean, obstacle: string | undefined): void {
-    const { control, ephemeral, id, log } = this.#context;
+    const { control, ephemeral, id, log, scratch } = this.#context;
     const { voters, learners } = control.raft.configuration;
     // Learners that were not promoted in time heal the cluster.
     const isLast = isVoter && voters.every((one) => one === id) && (obstacle === undefined || learners.length === 0);
-    const lost = "the cluster's data is lost";
+    const lost = `the cluster's data is lost${scratch === undefined ? '' : ' if this directory is deleted'}`;
     if (ephemeral && isLast)
-      log('warn', 'last_member_stopped', `stopping the last member of an ephemeral cluster; ${lost}`);
+      log(
+        scratch === undefined ? 'warn' : 'info',
+        'last_member_stopped',
+        `stopping the last member of an ephemeral cluster; ${lost}`,
+      );
     else if (ephemeral && obstacle !== undefined && !hasLeader && this.#seeker.hasLog)
       log('error', 'handover_failed', `stopping while there is no leader; unless another member is running, ${lost}`);
     else if (obstacle !== undefined && this.#leaves && isVoter)

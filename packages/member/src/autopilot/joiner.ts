@@ -2,6 +2,7 @@ import type { Context } from './context.js';
 import type { Observation } from './formation.js';
 import { chooseCluster } from './joining.js';
 import type { Lineage } from './lineage.js';
+import type { Restart } from './restart.js';
 import type { Survey } from './survey.js';
 
 /** Carries out the decision to join an existing cluster (`joining.ts`). */
@@ -11,13 +12,15 @@ export class Joiner {
   readonly #context: Context;
   readonly #survey: Survey;
   readonly #lineage: Lineage;
+  readonly #restart: Restart;
   /** The cluster that this instance hesitates to join, and since when. */
   #doubt = { uuid: '', since: 0 };
 
-  constructor(context: Context, survey: Survey, lineage: Lineage) {
+  constructor(context: Context, survey: Survey, lineage: Lineage, restart: Restart) {
     this.#context = context;
     this.#survey = survey;
     this.#lineage = lineage;
+    this.#restart = restart;
   }
 
   /** Returns what this instance is waiting for, if it has found a cluster that it does not join yet. */
@@ -44,11 +47,15 @@ export class Joiner {
     if (lastIndex === 0 && !choice.isCertain && now - this.#doubt.since < timing.doubtMs)
       return `${found} and this instance to discover each other, because it may belong to another deployment`;
     // A survivor gives up its data for an unrelated cluster only when its own is unlikely to return.
-    if (lastIndex > 0 && successor === undefined && (!choice.isCertain || leaderlessMs < timing.doubtMs))
+    const mayReturn = leaderlessMs < timing.doubtMs && !this.#restart.isPending;
+    if (lastIndex > 0 && successor === undefined && (!choice.isCertain || mayReturn))
       return `a leader of its own cluster, although it has found ${found}`;
     // Indexes never decrease on a node.
-    if (lastIndex > 0 && choice.member.lastIndex <= lastIndex)
-      return `a restart, because ${found} is older than this instance's own`;
+    if (lastIndex > 0 && choice.member.lastIndex <= lastIndex) {
+      const reason = `${found} is older than this instance's own`;
+      this.#restart.startOver(reason);
+      return `a restart, because ${reason}`;
+    }
     this.join(clusterUuid);
     const doubt = choice.isCertain ? '' : ', although it discovers other instances; check that discover is right';
     const message = `joining cluster ${clusterUuid}, found at ${address}${doubt}`;

@@ -9,6 +9,7 @@ import { bestSurvivor, votersInDoubt } from './healing.js';
 import { Joiner } from './joiner.js';
 import { Lineage } from './lineage.js';
 import type { Report } from './report.js';
+import type { Restart } from './restart.js';
 import type { Survey } from './survey.js';
 import { mayBeServing } from './suspension.js';
 
@@ -16,17 +17,19 @@ import { mayBeServing } from './suspension.js';
 export class Seeker {
   readonly agreement: Agreement;
   readonly lineage: Lineage;
+  readonly restart: Restart;
   readonly #context: Context;
   readonly #survey: Survey;
   readonly #joiner: Joiner;
   readonly #snapshot: FirstSnapshot;
   #obstacle = 'discovery';
 
-  constructor(context: Context, contacts: Contacts, survey: Survey) {
+  constructor(context: Context, contacts: Contacts, survey: Survey, restart: Restart) {
+    this.restart = restart;
     this.#context = context;
     this.#survey = survey;
     this.lineage = new Lineage(context);
-    this.#joiner = new Joiner(context, survey, this.lineage);
+    this.#joiner = new Joiner(context, survey, this.lineage, restart);
     this.#snapshot = new FirstSnapshot(context);
     this.agreement = new Agreement(context, contacts, survey, this.#joiner, this.#snapshot);
   }
@@ -78,6 +81,7 @@ export class Seeker {
     if (clusterUuid === this.lineage.uuid) return false;
     this.lineage.arrive(clusterUuid, this.agreement.finish(clusterUuid));
     this.#joiner.joining = '';
+    this.restart.end();
     this.rest();
     return true;
   }
@@ -115,13 +119,14 @@ export class Seeker {
   }
 
   #viewOf(observation: Observation): View {
-    const { control, settings, timing } = this.#context;
+    const { control, scratch, settings, timing } = this.#context;
     const { self } = observation;
-    const view = viewOf(observation, settings.bootstrapExpect);
+    const view = viewOf(observation, settings.bootstrapExpect, scratch !== undefined);
     if ('obstacle' in view || !self.hasLog) return view;
     // Only the best survivor knows who the voters of its cluster are.
     const best = bestSurvivor(view.instances)!;
-    if (best.id !== self.id && [best.clusterUuid, best.predecessor].includes(self.clusterUuid)) return view;
+    const isCovered = this.restart.isPending || [best.clusterUuid, best.predecessor].includes(self.clusterUuid);
+    if (best.id !== self.id && isCovered) return view;
     const { configuration } = control.raft;
     const founders = view.instances.map(({ id }) => id);
     const inDoubt = votersInDoubt(configuration, this.#survey.gone, founders);

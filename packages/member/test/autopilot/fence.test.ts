@@ -4,6 +4,7 @@ import { Fence } from '../../src/autopilot/fence.js';
 import { Lookups } from '../../src/autopilot/lookups.js';
 import { Members } from '../../src/autopilot/members.js';
 import { Occupants } from '../../src/autopilot/occupants.js';
+import { Restart } from '../../src/autopilot/restart.js';
 import type { Report } from '../../src/autopilot/report.js';
 import { fakeContext } from './context.js';
 import { report, survivor } from './reports.js';
@@ -23,7 +24,10 @@ function start(rest: Partial<Context> = {}) {
   for (const member of [b, c]) members.record(member);
   const occupants = new Occupants(context, lookups);
   const contacts = { poll() {}, refusing: () => new Set() } as never;
-  const fence = new Fence({ context, contacts, lookups, members, occupants });
+  const fence = new Fence(
+    { context, contacts, lookups, members, occupants },
+    new Restart({ context, contacts, lookups }),
+  );
 
   async function mayLeadAfter(ms: number, responding: Report[], listed: typeof dns.listed): Promise<boolean> {
     dns.listed = listed;

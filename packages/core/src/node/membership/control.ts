@@ -47,6 +47,7 @@ export interface ControlHost {
   readonly steps: StepScheduler;
   readonly changes: MembershipChanges;
   readonly snapshots: Snapshots;
+  readonly failed: (what: string, error: unknown) => void;
 }
 
 /** Tells the transport which peers to connect to, and offers the operations that automatic membership needs. */
@@ -130,6 +131,11 @@ export class MembershipControl {
   wake(): void {
     const { raft, steps } = this.#host;
     if (raft.isQuiescent) steps.enqueue((now) => raft.wakeGroup(now));
+  }
+
+  /** Stops the node with a fatal error. */
+  fail(what: string, error: unknown): void {
+    this.#host.failed(what, error);
   }
 
   /** Resolves once the applied state has a snapshot. Rejects with the error of the state machine. */

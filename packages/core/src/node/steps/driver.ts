@@ -189,7 +189,7 @@ export class Driver<Command, Result, Query, Answer> {
     });
     const { raft, steps, changes, snapshots } = this;
     const { storeId } = restored;
-    this.control = new MembershipControl({ options, storeId, raft, transport, steps, changes, snapshots });
+    this.control = new MembershipControl({ options, storeId, raft, transport, steps, changes, snapshots, failed });
     this.#sessionExpiry = new SessionExpiry(sessions, options.sessionTimeoutMs);
     this.#wakeThrottle = new WakeThrottle(host.sharedTransport, electionTimeoutMs.max, () => this.steps.schedule());
   }

@@ -49,7 +49,7 @@ export interface BatchOptions {
   readonly command?: string | undefined;
 }
 
-/** The membership and recovery levels run no code of the caller's, so only `pnpm simulate` offers them. */
+/** The other levels run no code of the caller's, so only `pnpm simulate` offers them. */
 type Batch = Omit<BatchOptions, 'level'> & { readonly level?: Run['level'] | undefined };
 
 /** A run that ended without a result, by a timeout or a crash of its thread. */
@@ -69,7 +69,7 @@ export function simulateMany(options: BatchOptions, print: (line: string) => voi
 export async function runBatch(options: Batch, print: (line: string) => void): Promise<number> {
   const { level = 'node', stateMachine, storage } = options;
   if (!Object.hasOwn(levels, level))
-    throw new RangeError(`invalid level "${level}": must be node, core, membership or recovery`);
+    throw new RangeError(`invalid level "${level}": must be node, core, membership, recovery or scratch`);
   if (level !== 'node' && (stateMachine ?? storage) !== undefined)
     throw new RangeError(`the stateMachine and storage options are not supported at the ${level} level`);
   checkInteger('from', options.from, 0, MAX_SEED);

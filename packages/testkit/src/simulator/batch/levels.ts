@@ -14,7 +14,7 @@ import type { DrawProfile, RunResult } from '../shared/options.js';
 
 /** One run of a batch. */
 export interface Run extends SimulationOptions {
-  readonly level: 'node' | 'core' | 'membership' | 'recovery';
+  readonly level: 'node' | 'core' | 'membership' | 'recovery' | 'scratch';
 }
 
 interface Level {
@@ -35,6 +35,7 @@ export const levels: Readonly<Record<Run['level'], Level>> = {
   core: { simulate: simulateCore, drawProfile: drawCoreProfile, coverage: () => new CoreCoverage() },
   membership: deployment({}),
   recovery: deployment({ family: 'outages' }),
+  scratch: deployment({ storage: 'scratch' }),
 };
 
 export const execute = async (run: Run): Promise<RunResult> => levels[run.level].simulate(run);

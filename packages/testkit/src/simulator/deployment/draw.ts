@@ -5,6 +5,7 @@ import { healings } from './scenarios/healing.js';
 import { incidents } from './scenarios/incidents.js';
 import { openings } from './scenarios/openings.js';
 import { outages } from './scenarios/outages.js';
+import { scratch } from './scenarios/scratch.js';
 import type { Scenario } from './world.js';
 
 /** The scenarios that can follow an opening. A run takes all of its faults from one family. */
@@ -12,15 +13,22 @@ export const families: Record<DeploymentProfile['family'], Readonly<Record<strin
   incidents,
   scripts: { ...changes, ...healings },
   outages,
+  scratch,
 };
 
 /** The parameters that are fixed instead of drawn. `scenarios` names the faults. */
 export type Choices = Partial<DeploymentProfile> & { readonly scenarios?: readonly string[] };
 
+function drawFamily(rng: Rng, nodes: number | undefined, hasScratch: boolean): DeploymentProfile['family'] {
+  if (hasScratch && rng.chance(0.6)) return 'scratch';
+  if (rng.chance(0.7) || (nodes ?? 3) < 3) return 'incidents';
+  return hasScratch || rng.chance(0.8) ? 'scripts' : 'outages';
+}
+
 export function drawDeployment(rng: Rng, nodes: number | undefined, fixed: Choices = {}): DeploymentProfile {
-  const { family = rng.chance(0.7) || (nodes ?? 3) < 3 ? 'incidents' : rng.chance(0.8) ? 'scripts' : 'outages' } =
-    fixed;
-  const pick = <const T>(options: Record<typeof family, readonly T[]>): T => rng.pick(options[family]);
+  const { family = drawFamily(rng, nodes, fixed.storage === 'scratch') } = fixed;
+  const kind = family === 'scratch' ? 'incidents' : family;
+  const pick = <const T>(options: Record<typeof kind, readonly T[]>): T => rng.pick(options[kind]);
   const all = ['exact', 'cached', 'partial', 'healthChecked', 'seeds'] as const;
   const { platform = pick({ incidents: all, scripts: ['exact'], outages: ['peers', 'peers', 'exact'] }) } = fixed;
   const count = nodes ?? pick({ incidents: [1, 2, 2, 3, 3, 3, 5, 7], scripts: [3, 3, 3, 5], outages: [3, 3, 3, 3, 5] });
@@ -37,7 +45,7 @@ export function drawDeployment(rng: Rng, nodes: number | undefined, fixed: Choic
     family,
     platform,
     cacheMs: platform === 'cached' ? rng.pick([5000, 30_000]) : 0,
-    advertisesNames: family === 'incidents' && rng.chance(0.25),
+    advertisesNames: kind === 'incidents' && rng.chance(0.25),
     storage: isOutage || rng.chance(family === 'scripts' ? 0.4 : 0.15) ? 'directory' : 'memory',
     app: rng.pick(['none', 'none', 'none', 'plain', 'plain', 'unsnapshottable']),
     instances,

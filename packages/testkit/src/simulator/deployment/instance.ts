@@ -20,6 +20,7 @@ interface InstanceScene extends ClientScene {
   readonly clusters: Clusters;
   readonly discovery: Discovery;
   logged(instance: Instance, level: LogLevel, event: unknown, message: string): void;
+  restart(instance: Instance, address: Address): void;
   violated(error: unknown): void;
 }
 
@@ -48,6 +49,8 @@ export class Instance {
   state: 'starting' | 'ready' | 'stopping' | 'down' = 'starting';
   /** Whether it was asked to give up its membership. */
   leaves = false;
+  /** Whether it has marked its scratch directory as obsolete. */
+  isDiscarded = false;
   /** The address that it tells the other instances. */
   advertised: Address;
   /** From the node's last `role` event. */
@@ -113,7 +116,7 @@ export class Instance {
 
   #memberOptions({ random }: Rng): MemberOptions {
     const scene = this.#scene;
-    const { app, timing } = scene.profile;
+    const { app, storage: kind, timing } = scene.profile;
     const storage = new SimulatedStorage(this.options.disk, this.process, scene.agenda);
     const open = storage.open.bind(storage);
     storage.open = async (wanted) => {
@@ -125,7 +128,8 @@ export class Instance {
       members: this.#members(),
       label: this.address,
       storage,
-      directory: scene.ephemeral ? undefined : 'data',
+      directory: kind === 'memory' ? undefined : 'data',
+      scratch: kind === 'scratch' ? { discard: async () => void (this.isDiscarded = true) } : undefined,
       createTransport: (context) => (this.transport = new SimulatedTransport(context, this, scene.network)),
       logger: (level, message, fields) => scene.logged(this, level, fields?.['event'], message),
       tuning: { ...timing, clock: this.process, random },
@@ -162,7 +166,11 @@ export class Instance {
   #observe(node: Member['node']): void {
     const scene = this.#scene;
     this.node = node;
-    node.on('fatal', ({ error }) => scene.violated(error));
+    node.on('fatal', ({ error }) => {
+      if (!this.isDiscarded) return scene.violated(error);
+      this.crash();
+      scene.restart(this, this.address);
+    });
     node.on('membership', (membership) => scene.clusters.membershipChanged(this, membership));
     node.on('role', (view) => {
       this.view = view;

@@ -3,13 +3,13 @@ import type { Range } from '../shared/rng.js';
 
 /** The parameters of one run. */
 export interface DeploymentProfile {
-  readonly family: 'incidents' | 'scripts' | 'outages';
+  readonly family: 'incidents' | 'scripts' | 'outages' | 'scratch';
   /** How the instances find each other: through one of four kinds of DNS, a list of seeds, or fixed peers. */
   readonly platform: 'exact' | 'cached' | 'partial' | 'healthChecked' | 'seeds' | 'peers';
   readonly cacheMs: number;
   /** Whether instances advertise host names, although discovery returns IP addresses. */
   readonly advertisesNames: boolean;
-  readonly storage: 'memory' | 'directory';
+  readonly storage: 'memory' | 'scratch' | 'directory';
   /** The application's own state machine. */
   readonly app: 'none' | 'plain' | 'unsnapshottable';
   readonly instances: number;

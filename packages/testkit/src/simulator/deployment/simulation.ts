@@ -19,8 +19,14 @@ import type { Scenario } from './world.js';
 /** A run that takes longer than this in virtual time is waiting for something that never happens. */
 const MAX_RUN_MS = 900_000;
 
-export function deploymentCoverage({ family }: Choices): SituationCounter {
-  const tables = family === undefined ? [openings, ...Object.values(families)] : [families[family]];
+export function deploymentCoverage({ family, storage }: Choices): SituationCounter {
+  const drawn = [
+    openings,
+    families.incidents,
+    families.scripts,
+    families[storage === 'scratch' ? 'scratch' : 'outages'],
+  ];
+  const tables = family === undefined ? drawn : [families[family]];
   const others = family === undefined ? [...discoveryFaults, 'formationsAbandoned', 'healingsLogged'] : [];
   return new SituationCounter([...tables.flatMap(Object.keys), ...others, 'writes', 'locksAcquired', 'jobsRun'], []);
 }

@@ -58,7 +58,7 @@ export class World {
 
   constructor(profile: DeploymentProfile, rng: Rng, trace: Trace) {
     this.profile = profile;
-    this.ephemeral = profile.storage === 'memory';
+    this.ephemeral = profile.storage !== 'directory';
     this.bounds = boundsOf(profile);
     this.trace = trace;
     this.#rng = rng;
@@ -151,9 +151,17 @@ export class World {
   }
 
   /** Starts the next process of an instance that is down. It keeps its id exactly if it keeps its data. */
-  restart({ id, options: { disk, peers } }: Instance, address: Address): Instance {
-    if (this.ephemeral) return this.start({ address });
+  restart(
+    { id, isDiscarded, options: { disk, peers } }: Instance,
+    address: Address,
+    keepsDisk: boolean = this.#keepsDisk(),
+  ): Instance {
+    if (!keepsDisk || isDiscarded) return this.start({ address });
     return this.start({ id, disk, address, peers: this.profile.platform === 'peers' ? peers : undefined });
+  }
+
+  #keepsDisk(): boolean {
+    return this.profile.storage === 'scratch' ? this.#rng.chance(0.75) : !this.ephemeral;
   }
 
   /** Stops instances at the same moment. */

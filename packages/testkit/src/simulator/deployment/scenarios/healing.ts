@@ -74,7 +74,7 @@ export const healings: Readonly<Record<string, Scenario>> = {
     const keepsAddresses = rng.chance(0.5);
     for (const victim of victims) {
       await world.sleep(rng.spread(1, 2000));
-      world.restart(victim, keepsAddresses ? victim.address : world.newAddress());
+      world.restart(victim, keepsAddresses ? victim.address : world.newAddress(), false);
     }
     if (disturbedMs > 0) await world.sleep(disturbedMs + 5000);
     await healed(world, keepsAddresses ? REPLACED_MS : OMITTED_MS, survivors);
@@ -124,7 +124,7 @@ export const healings: Readonly<Record<string, Scenario>> = {
     await loseMajority(world, victims);
     world.clusters.givenUp = [late];
     const reconnect = world.network.isolate([late]);
-    for (const victim of victims) world.restart(victim, victim.address);
+    for (const victim of victims) world.restart(victim, victim.address, false);
     await world.sleep(REPLACED_MS);
     must(world.leader === undefined, () => `the cluster healed although ${late.id} is discovered and silent`);
     world.discovery.omitted.add(late.address);
@@ -146,12 +146,18 @@ export const healings: Readonly<Record<string, Scenario>> = {
     await world.sleep(600);
     const stopped = world.stop([survivor]);
     await world.sleep(rng.between(0, 6000));
-    if (keepsAddresses) for (const victim of victims) world.restart(victim, victim.address);
+    if (keepsAddresses) for (const victim of victims) world.restart(victim, victim.address, false);
     await stopped;
     // If its time ran out just after it had healed the cluster, it was still the only voter.
     if (survivor.events.has('cluster_healed') && survivor.events.has('handover_failed')) world.clusters.allowed++;
     world.discovery.clear();
-    await healed(world, 6000, keepsAddresses ? [] : world.running.filter(({ events }) => events.has('cluster_formed')));
+    // A survivor with a scratch directory may return, so the others wait until it has left discovery.
+    const timeoutMs = world.profile.storage === 'scratch' ? OMITTED_MS : 6000;
+    await healed(
+      world,
+      timeoutMs,
+      keepsAddresses ? [] : world.running.filter(({ events }) => events.has('cluster_formed')),
+    );
     await world.growTo(3);
   }),
 

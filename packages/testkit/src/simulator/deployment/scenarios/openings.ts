@@ -100,9 +100,10 @@ export const openings: Readonly<Record<string, Scenario>> = {
     await world.sleep(7000);
     must(world.leader === undefined, () => 'half of the addresses have formed a cluster');
     for (const address of refusing.slice(rng.whole(1, count - 1))) world.discovery.extra.delete(address);
-    if (world.ephemeral) await world.ready(instances, 6000);
+    const isInMemory = world.profile.storage === 'memory';
+    if (isInMemory) await world.ready(instances, 6000);
     else await world.sleep(6000);
-    must(world.ephemeral || world.leader === undefined, () => 'a cluster with directories has ignored an address');
+    must(isInMemory || world.leader === undefined, () => 'a cluster with directories has ignored an address');
     world.discovery.clear();
   },
 

@@ -1,0 +1,69 @@
+import type { Address } from '@raft/core';
+import type { Report } from './report.js';
+import type { Sources } from './sources.js';
+
+/**
+ * An instance that restarts with a scratch directory cannot know what happened while it was down. The others may have
+ * healed the cluster or formed a new one, and the old voters could still elect a leader among themselves. So until it has
+ * a leader again, it joins any cluster that an empty instance would join, and it leads only after looking for one.
+ */
+export class Restart {
+  readonly #sources: Pick<Sources, 'context' | 'contacts' | 'lookups'>;
+  readonly #startedAt: number;
+  #isPending: boolean;
+  #isDiscarding = false;
+
+  constructor(sources: Pick<Sources, 'context' | 'contacts' | 'lookups'>) {
+    const { clock, control, scratch } = sources.context;
+    this.#sources = sources;
+    this.#startedAt = clock.now();
+    this.#isPending = scratch !== undefined && control.raft.lastIndex > 0;
+  }
+
+  /** Whether this process has started with data, and has not had a leader since. */
+  get isPending(): boolean {
+    return this.#isPending;
+  }
+
+  end(): void {
+    this.#isPending = false;
+  }
+
+  /** Returns why this instance must not lead yet, if it must not. */
+  obstacle(now: number): string | undefined {
+    if (!this.#isPending) return undefined;
+    const { contacts, context, lookups } = this.#sources;
+    const responses = contacts.responses();
+    // The limit covers lookups that hang, and the time that the members of another cluster need for their own lookups.
+    const isEarly = now - this.#startedAt < context.timing.deadMs;
+    const rival = [...responses.values()].find((one) => this.#isRival(one) && (isEarly || this.#isSameDeployment(one)));
+    if (rival !== undefined) return `this instance has restarted, and has found another cluster at ${rival.address}`;
+    const failed = contacts.failed();
+    const isChecked = (address: Address): boolean => responses.has(address) || failed.has(address);
+    if (!isEarly || (lookups.hasResultSince(this.#startedAt) && lookups.recent.every(isChecked))) return undefined;
+    return 'this instance has restarted, and is checking whether its cluster was healed without it';
+  }
+
+  /** Stops the node, so that the next process starts empty. A running node cannot go back to lower indexes. */
+  startOver(reason: string): void {
+    const { control, scratch } = this.#sources.context;
+    if (scratch === undefined || this.#isDiscarding) return;
+    this.#isDiscarding = true;
+    scratch.discard().then(
+      () => control.fail('its scratch directory is obsolete', new Error(`${reason}; the next start empties it`)),
+      (error: unknown) => control.fail('discarding its scratch directory failed', error),
+    );
+  }
+
+  #isRival({ clusterUuid, formation, lastIndex, leaderAddress }: Report): boolean {
+    const { raft } = this.#sources.context.control;
+    if (formation !== null) return formation.clusterUuid !== raft.clusterUuid;
+    return clusterUuid !== raft.clusterUuid && (leaderAddress !== '' || lastIndex > raft.lastIndex);
+  }
+
+  /** One stale record that leads to another deployment must not keep this one down. */
+  #isSameDeployment({ discovered }: Report): boolean {
+    const { recent } = this.#sources.lookups;
+    return 2 * recent.filter((address) => discovered.includes(address)).length > recent.length;
+  }
+}
