@@ -5,6 +5,7 @@ import { corrupt } from '../errors.js';
 import { databaseName } from '../format/layout.js';
 import { currentName, isLog, isManifest, isTable, tableName } from './file-names.js';
 import { scanLog } from './log-file.js';
+import { checkOrder, firstSequence, liveLogs } from './log-order.js';
 import { readManifest } from './manifest.js';
 import type { Manifest } from './manifest.js';
 import { findUnreadable } from './table-check.js';
@@ -42,11 +43,13 @@ export async function findCorruptFiles(directory: string, isMarkCorrupt: boolean
     const file = join(databaseName, '*.log');
     return [missing(file, `${join(directory, file)}: the log is missing`)];
   }
-  const logs = names.filter((name) => name === manifestName || isLog(name)).toSorted();
+  const logs = names
+    .filter((name) => name === manifestName || isLog(name))
+    .toSorted((a, b) => a.length - b.length || (a < b ? -1 : 1));
   const edits = await readFile(join(database, manifestName));
   const manifest = readManifest(edits);
   return [
-    ...(await corruptLogs(directory, logs, isMarkCorrupt)),
+    ...(await corruptLogs(directory, logs, manifest, isMarkCorrupt)),
     ...(await shortManifest(directory, join(databaseName, manifestName), edits.length, manifest, names)),
     ...(await corruptTables(directory, manifest)),
   ];
@@ -59,14 +62,22 @@ function missing(file: string, message: string): CorruptFile {
 async function corruptLogs(
   directory: string,
   names: readonly string[],
+  manifest: Manifest | undefined,
   isMarkCorrupt: boolean,
 ): Promise<CorruptFile[]> {
   const found: CorruptFile[] = [];
+  const live = liveLogs(names, manifest);
+  let next = firstSequence(names, manifest);
   for (const name of names) {
     const file = join(databaseName, name);
     const bytes = await ifExists(readFile(join(directory, file)));
+    const order = bytes !== undefined && live.includes(name) ? checkOrder(bytes, next) : {};
+    if (live.includes(name)) next = order.next;
     if (bytes === undefined) continue;
-    const { corruption } = scanLog(bytes, { batches: isLog(name) });
+    const corruption =
+      order.offset === undefined
+        ? scanLog(bytes, { batches: isLog(name) }).corruption
+        : { kind: 'damaged' as const, offset: order.offset };
     if (corruption === undefined) continue;
     const { kind, offset } = corruption;
     const what = kind === 'torn' ? 'ends in a torn write' : 'is corrupt';

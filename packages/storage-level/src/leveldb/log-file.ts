@@ -16,6 +16,7 @@ const blockBytes = 32 * 1024;
 const headerBytes = 7;
 const whole = 1;
 const first = 2;
+const middle = 3;
 const last = 4;
 
 /**
@@ -77,18 +78,59 @@ export function scanLog(bytes: Buffer, { batches }: { batches: boolean }): LogSc
 
 /** Yields the records before the first corruption. */
 export function* recordsOf(bytes: Buffer): Generator<Buffer> {
-  let parts: Buffer[] = [];
+  for (const { record, followsCorruption } of locateRecords(bytes)) {
+    if (followsCorruption) return;
+    yield record;
+  }
+}
+
+/** Yields all complete records. Like LevelDB, skips the rest of a block after a corrupt part. */
+export function* locateRecords(
+  bytes: Buffer,
+): Generator<{ record: Buffer; offset: number; followsCorruption: boolean }> {
+  let open: { offset: number; parts: Buffer[] } | undefined;
+  let followsCorruption = false;
   for (let offset = 0; offset < bytes.length;) {
     const left = blockBytes - (offset % blockBytes);
-    const part = left < headerBytes ? undefined : readPart(bytes, offset);
-    offset += part === undefined ? left : headerBytes + part.payload.length;
-    if (part === undefined && left >= headerBytes) return;
-    if (part === undefined) continue;
-    parts.push(part.payload);
-    if (part.type !== whole && part.type !== last) continue;
-    yield Buffer.concat(parts);
-    parts = [];
+    const part = readPart(bytes, offset);
+    if (part === undefined ? left >= headerBytes : begins(part.type) !== (open === undefined)) {
+      followsCorruption = true;
+      open = undefined;
+    }
+    if (part === undefined) {
+      offset += left;
+      continue;
+    }
+    if (begins(part.type)) open = { offset, parts: [] };
+    open?.parts.push(part.payload);
+    offset += headerBytes + part.payload.length;
+    if (open === undefined || (part.type !== whole && part.type !== last)) continue;
+    yield { record: Buffer.concat(open.parts), offset: open.offset, followsCorruption };
+    open = undefined;
   }
+}
+
+/** Returns a log file that contains these records. */
+export function encodeLog(records: readonly Buffer[]): Buffer {
+  const parts: Buffer[] = [];
+  let left = blockBytes;
+  for (const record of records) {
+    for (let at = 0, isFirst = true; isFirst || at < record.length; isFirst = false) {
+      if (left < headerBytes) {
+        parts.push(Buffer.alloc(left));
+        left = blockBytes;
+      }
+      const part = Buffer.alloc(Math.min(left, headerBytes + record.length - at));
+      at += record.copy(part, headerBytes, at);
+      part.writeUInt16LE(part.length - headerBytes, 4);
+      if (at === record.length) part[6] = isFirst ? whole : last;
+      else part[6] = isFirst ? first : middle;
+      part.writeUInt32LE(crc32c(part, 6, part.length), 0);
+      parts.push(part);
+      left -= part.length;
+    }
+  }
+  return Buffer.concat(parts);
 }
 
 /** Reads a varint (seven bits per byte, least significant first). `end` is the offset after it. */

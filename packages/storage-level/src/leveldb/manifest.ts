@@ -21,6 +21,7 @@ const fields: Readonly<Record<number, string>> = {
   9: 'n',
 };
 const logNumber = 2;
+const lastSequence = 4;
 const deletedTable = 6;
 const newTable = 7;
 
@@ -30,6 +31,8 @@ export interface Manifest {
    * in a newly created database.
    */
   readonly log: string | undefined;
+  /** The last sequence number at the time of the last edit. Later writes are only in the logs. */
+  readonly sequence: number;
   /** The tables of the database, by their numbers. */
   readonly tables: ReadonlyMap<number, TableRange>;
 }
@@ -37,6 +40,7 @@ export interface Manifest {
 /** Reads the edits before the first corruption. Returns undefined if the file is not a manifest. */
 export function readManifest(manifest: Buffer): Manifest | undefined {
   let log = 0;
+  let sequence = 0;
   const tables = new Map<number, TableRange & { level: number }>();
   for (const edit of recordsOf(manifest)) {
     for (let at = 0; at < edit.length;) {
@@ -61,9 +65,10 @@ export function readManifest(manifest: Buffer): Manifest | undefined {
       if (tag === newTable) tables.set(table, { level, smallest, largest });
       else if (tag === deletedTable && tables.get(table)?.level === level) tables.delete(table);
       else if (tag === logNumber) log = numbers[0]!;
+      else if (tag === lastSequence) sequence = numbers[0]!;
     }
   }
-  return { log: log === 0 ? undefined : logName(log), tables };
+  return { log: log === 0 ? undefined : logName(log), sequence, tables };
 }
 
 /** Path of the manifest that the file CURRENT names; undefined when either is missing. */

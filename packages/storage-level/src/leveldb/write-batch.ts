@@ -19,20 +19,19 @@ export interface Batch {
   readonly operations: readonly Operation[];
 }
 
-/** Returns the batches before the first corruption, as LevelDB reads them. */
+/** Returns the batches before the first corruption or break in the sequence numbers. */
 export function batchesIn(log: Buffer): Batch[] {
   const batches: Batch[] = [];
   for (const record of recordsOf(log)) {
-    const operations = operationsOf(record);
-    if (operations === undefined) break;
-    const sequence = record.readBigUInt64LE(0);
-    batches.push({ sequence, nextSequence: sequence + BigInt(operations.length), operations });
+    const batch = decodeBatch(record);
+    if (batch === undefined || batch.sequence !== (batches.at(-1)?.nextSequence ?? batch.sequence)) break;
+    batches.push(batch);
   }
   return batches;
 }
 
 /** Returns undefined if the record is not a batch. */
-function operationsOf(record: Buffer): Operation[] | undefined {
+export function decodeBatch(record: Buffer): Batch | undefined {
   const operations: Operation[] = [];
   let at = 12;
   const bytes = (): Buffer => {
@@ -45,5 +44,7 @@ function operationsOf(record: Buffer): Operation[] | undefined {
     const key = bytes();
     operations.push(isPut ? { type: 'put', key, value: bytes() } : { type: 'del', key });
   }
-  return at === record.length && operations.length === record.readUInt32LE(8) ? operations : undefined;
+  if (at !== record.length || operations.length !== record.readUInt32LE(8)) return undefined;
+  const sequence = record.readBigUInt64LE(0);
+  return { sequence, nextSequence: sequence + BigInt(operations.length), operations };
 }

@@ -7,6 +7,7 @@ import { withContext } from '../errors.js';
 import { databaseName } from '../format/layout.js';
 import { holdsData, isLog, isTable, lostName } from '../leveldb/file-names.js';
 import { scanLog } from '../leveldb/log-file.js';
+import { checkOrder, mergeLogs } from '../leveldb/log-order.js';
 import { rescueCopy } from '../leveldb/log-rescue.js';
 import { namedTables } from '../leveldb/manifest.js';
 import { levelOptions } from '../leveldb/options.js';
@@ -46,7 +47,7 @@ export async function copyTo(
     await ClassicLevel.repair(place);
     // LevelDB's repair moves replaced files to `lost/`. They are not needed, as the original database has them.
     await rm(join(place, lostName), { recursive: true, force: true });
-  }
+  } else await mergeLogs(place);
   await cutTornEdit(place);
   const level = new ClassicLevel<Buffer, Buffer>(place, { ...levelOptions, createIfMissing: false });
   await level.open();
@@ -89,7 +90,8 @@ async function salvageTable(source: string, target: string): Promise<void> {
  */
 async function salvageLog(source: string, target: string): Promise<void> {
   const log = await readFile(source);
-  await writeFile(target, log.subarray(0, scanLog(log, { batches: true }).corruption?.offset));
+  const end = checkOrder(log, undefined).offset ?? scanLog(log, { batches: true }).corruption?.offset;
+  await writeFile(target, log.subarray(0, end));
 }
 
 async function linkOrCopy(source: string, target: string): Promise<void> {
