@@ -8,7 +8,7 @@ import { encodeSet } from '@raft/kv';
 import { fileStorage, inspectFileStorage } from '@raft/storage-file';
 import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
 import { afterEach, beforeEach, describe, test } from 'vitest';
-import { temporaryDirectory } from '../support/cleanup.js';
+import { memoryDirectory } from '../support/memory-directory.js';
 import { seed } from '../support/seed.js';
 import { isLong } from '../support/tier.js';
 import { until } from '../support/until.js';
@@ -55,7 +55,7 @@ let cluster: Cluster | undefined;
 /** The messages that nodes have logged during the current case. */
 let log: { readonly level: LogLevel; readonly message: string }[] = [];
 
-beforeEach(() => void (folder = temporaryDirectory()));
+beforeEach(() => void (folder = memoryDirectory()));
 
 afterEach(async () => {
   await cluster?.close().catch(() => undefined);

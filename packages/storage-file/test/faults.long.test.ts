@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { isDeepStrictEqual } from 'node:util';
 import { describe, test } from 'vitest';
 import { RaftError, seededRandom } from '@raft/core';
 import type { Storage } from '@raft/core';
@@ -137,7 +138,7 @@ async function verify(disk: SimulatedDisk, steps: readonly Step[], outcome: Outc
   const found = await contentOf(storage, restored);
   const allowed = contentsAfter(steps).slice(outcome.acknowledged);
   assert(
-    allowed.includes(JSON.stringify(found)),
+    allowed.some((content) => isDeepStrictEqual(content, found)),
     `${what}: ${outcome.acknowledged} steps were acknowledged; found ${summary(found)}`,
   );
   const snapshot = await snapshotOf(storage);
@@ -150,14 +151,14 @@ async function verify(disk: SimulatedDisk, steps: readonly Step[], outcome: Outc
   await storage.close();
 }
 
-const known = new Map<readonly Step[], string[]>();
+const known = new Map<readonly Step[], Content[]>();
 
 /** Returns the expected log contents after each prefix of the steps, starting with the empty prefix. */
-function contentsAfter(steps: readonly Step[]): readonly string[] {
+function contentsAfter(steps: readonly Step[]): readonly Content[] {
   let contents = known.get(steps);
   if (contents === undefined) {
     let content = empty;
-    contents = [content, ...steps.map((step) => (content = after(content, step)))].map((each) => JSON.stringify(each));
+    contents = [content, ...steps.map((step) => (content = after(content, step)))];
     known.set(steps, contents);
   }
   return contents;
@@ -242,17 +243,23 @@ describe('storage-file: fault injection at every I/O operation', { timeout: isLo
     for (let first = 5; ; first += isLong ? 1 : 35) {
       const fault = first % 2 === 0 ? 'kill' : 'torn write';
       let reached = true;
-      for (const kind of isLong ? faults : faults.filter((each) => !each.endsWith('for ever'))) {
-        for (let at = 1; ; at++) {
-          const disk = new SimulatedDisk(seededRandom(first * 1000 + at));
-          disk.failAt(first, fault);
-          const outcome = await run(disk, steps);
-          reached = disk.operations >= first;
-          if (!reached) break;
-          end(disk, fault);
+      const kinds = new Set(isLong ? faults : faults.filter((each) => !each.endsWith('for ever')));
+      for (let at = 1; kinds.size > 0; at++) {
+        const disk = new SimulatedDisk(seededRandom(first * 1000 + at));
+        disk.failAt(first, fault);
+        const outcome = await run(disk, steps);
+        reached = disk.operations >= first;
+        if (!reached) break;
+        end(disk, fault);
+        const restore = disk.checkpoint();
+        for (const kind of kinds) {
+          restore();
           disk.failAt(at, kind);
           const recovery = await run(disk, []);
-          if (!recovery.ended && disk.operations < at) break;
+          if (!recovery.ended && disk.operations < at) {
+            kinds.delete(kind);
+            continue;
+          }
           end(disk, kind);
           disk.failAt(0, kind);
           await verify(disk, steps, outcome, `${fault} at ${first}, then ${kind} at ${at} of the recovery`);

@@ -2,14 +2,15 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeEach, describe, test } from 'vitest';
+import { beforeEach, describe, test, vi } from 'vitest';
 import { RaftError } from '@raft/core';
-import { levelStorage } from '@raft/storage-level';
-import { temporaryDirectory } from '../../../tests/support/cleanup.js';
+import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
+import { memoryDirectory } from '../../../tests/support/memory-directory.js';
 import { isLong } from '../../../tests/support/tier.js';
 import { written } from './support/corruption.js';
 import { contentOf, identity } from './support/model.js';
 import { filesOf, skipReason, strace, tracer } from './support/strace.js';
+import { faultEnv } from './support/writer-process.js';
 
 // Kills a repair or recovery, or fails its I/O, at one operation at a time. The change must be applied either
 // completely or not at all.
@@ -26,7 +27,7 @@ const calls = 'rename,renameat,renameat2,unlink,unlinkat,rmdir,link,linkat,mkdir
 const script = new URL('support/changer.mjs', import.meta.url).pathname;
 
 let root: string;
-beforeEach(() => void (root = temporaryDirectory()));
+beforeEach(() => void (root = memoryDirectory()));
 
 interface Case {
   readonly what: 'recover' | 'repair';
@@ -80,6 +81,20 @@ async function start(directory: string, oldStoreId: string): Promise<string> {
   }
 }
 
+/** Makes the same change as changer.mjs, without the cost of starting a process. */
+async function rerun(directory: string, { what }: Case, copyTo: string): Promise<void> {
+  const members = { voters: ['n1'], outgoing: [], learners: [], addresses: {}, stores: {}, returning: [] };
+  const options = { apply: true, copyTo, clusterId: 'd', configuration: { ...members, clusterUuid: 'c' } };
+  const inspector = await inspectLevelStorage({ directory });
+  const now = vi.spyOn(Date, 'now').mockReturnValue(Date.UTC(2030, 0));
+  try {
+    await inspector[what](options);
+  } finally {
+    now.mockRestore();
+    await inspector.close();
+  }
+}
+
 function run(
   command: readonly string[],
   directory: string,
@@ -87,9 +102,9 @@ function run(
   copyTo: string,
 ): 'done' | 'failed' | 'killed' {
   const [program, ...args] = [...command, process.execPath, script, directory, what, copyTo];
-  // Use a single I/O thread, so that the order of file operations is deterministic.
-  const env = { ...process.env, UV_THREADPOOL_SIZE: '1' };
-  const { status, signal, stdout, stderr } = spawnSync(program, args, { encoding: 'utf8', env });
+  const options = { encoding: 'utf8', env: faultEnv, timeout: 120_000, killSignal: 'SIGKILL' } as const;
+  const { status, signal, stdout, stderr, error } = spawnSync(program, args, options);
+  assert.ifError(error);
   if (signal === 'SIGKILL' || status === 137) return 'killed';
   assert.ok(status === 0 || status === 3, `${status} ${signal}: ${stdout} ${stderr}`);
   return status === 0 ? 'done' : 'failed';
@@ -137,7 +152,7 @@ describe('storage-level: repair and recovery are atomic', { timeout: isLong ? 10
       assert.ok(isDone || found === before, `${what}: ${found.slice(0, 500)}`);
       assert.ok(isDone || ended !== 'done', `${what}: reported success, but the change was not applied`);
       rmSync(`${directory}-copy`, { recursive: true, force: true });
-      if (!isDone) assert.equal(run([], directory, one, `${directory}-copy`), 'done', what);
+      if (!isDone) await assert.doesNotReject(rerun(directory, one, `${directory}-copy`), what);
       assert.equal(await start(directory, storeId), after, `${what}, after a rerun`);
       const key = `${ended}, ${isDone ? 'done' : 'not done'}`;
       counts.set(key, (counts.get(key) ?? 0) + 1);
@@ -195,6 +210,8 @@ describe('storage-level: repair and recovery are atomic', { timeout: isLong ? 10
     const writer = new URL('support/writer.mjs', import.meta.url).pathname;
     const { stdout } = spawnSync(program!, [...args, process.execPath, writer, directory, '1', '3'], {
       encoding: 'utf8',
+      timeout: 120_000,
+      killSignal: 'SIGKILL',
     });
     assert.match(stdout, /^failed RAFT_STORAGE_IO cannot inspect .*EIO/);
     await assert.rejects(levelStorage({ directory }).open(identity), { code: 'RAFT_STORAGE_IDENTITY' });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { beforeEach, describe, test } from 'vitest';
 import { seededRandom } from '@raft/core';
 import { levelStorage } from '@raft/storage-level';
-import { temporaryDirectory } from '../../../tests/support/cleanup.js';
+import { memoryDirectory } from '../../../tests/support/memory-directory.js';
 import { seed } from '../../../tests/support/seed.js';
 import { isLong } from '../../../tests/support/tier.js';
 import { entry, identity } from './support/model.js';
@@ -16,7 +16,7 @@ import { WriterProcess } from './support/writer-process.js';
 // snapshot, and in its recovery. After reopening, every acknowledged step must be present, and every other step must be
 // either complete or absent.
 
-/** The long tier fails every operation, which takes half an hour. Otherwise, the seed selects a few. */
+/** The long tier fails every operation. Otherwise, the seed selects a few. */
 const random = seededRandom(seed);
 const below = (limit: number): number => Math.floor(random() * limit);
 const steps = 30;
@@ -45,7 +45,7 @@ const faults: Record<string, Fault> = {
 let root: string;
 let report: string;
 beforeEach(() => {
-  root = temporaryDirectory();
+  root = memoryDirectory();
   report = join(root, 'strace');
 });
 
@@ -64,7 +64,7 @@ interface Baseline {
 
 async function runBaseline(todo: number, from?: WriterProcess): Promise<Baseline> {
   const { writer, directory } = newWriter(from);
-  await writer.run(writerSeed, todo, strace(report, filesOf(directory)));
+  await writer.run(writerSeed, todo, strace(report, filesOf(directory), undefined, { logsData: true }));
   const counts = new Map<string, number>();
   const sizes = new Map<string, number>();
   const cuts: number[] = [];
@@ -87,7 +87,8 @@ async function fail(
   at: number,
   todo: number,
 ): Promise<boolean> {
-  await writer.run(writerSeed, todo, strace(report, filesOf(directory), fault.inject(call, at)));
+  const logsData = fault.leavesPart === true;
+  await writer.run(writerSeed, todo, strace(report, filesOf(directory), fault.inject(call, at), { logsData }));
   if (!/\(INJECTED\)|killed by SIGKILL/.test(readFileSync(report, 'latin1'))) return false;
   if (!fault.leavesPart) return true;
   const cut = readReport(report).find((each) => each.call === call && !each.happened);

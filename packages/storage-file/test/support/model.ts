@@ -74,7 +74,7 @@ export async function snapshotOf(storage: Storage): Promise<number> {
   if (reader === undefined) return 0;
   let bytes = 0;
   for await (const chunk of reader.chunks()) {
-    assert(chunk.every((byte) => byte === reader.meta.index % 251));
+    assert(Buffer.alloc(chunk.length, reader.meta.index % 251).equals(chunk));
     bytes += chunk.length;
   }
   assert.equal(bytes, reader.size);

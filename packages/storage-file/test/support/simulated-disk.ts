@@ -137,6 +137,29 @@ export class SimulatedDisk {
     return disk;
   }
 
+  /** Saves the state of the disk, including what is not durable. Returns a function that restores that state. */
+  checkpoint(): () => void {
+    const [names, durableNames] = [new Map(this.#names), new Map(this.#durableNames)];
+    const [renamings, directories] = [[...this.#renamings], [...this.#directories]];
+    const inodes = new Set([...names.values(), ...durableNames.values()]);
+    // A crash can bring back a file that was created and removed since the last directory fsync.
+    const interim = new Map(durableNames);
+    for (const { change } of renamings) {
+      change(interim);
+      for (const inode of interim.values()) inodes.add(inode);
+    }
+    const saved = [...inodes].map((inode) => [inode, copyOf(inode)] as const);
+    return () => {
+      this.kill();
+      this.#names = new Map(names);
+      this.#durableNames = new Map(durableNames);
+      this.#renamings = [...renamings];
+      this.#directories.clear();
+      for (const directory of directories) this.#directories.add(directory);
+      for (const [inode, content] of saved) Object.assign(inode, copyOf(content));
+    };
+  }
+
   /** Corrupts a file in place, in both its cached and its durable contents. */
   damage(path: string, change: (bytes: Buffer) => unknown): void {
     const inode = this.#find(path);
@@ -287,6 +310,14 @@ export class SimulatedDisk {
     this.failed = what;
     throw systemError(full ? 'ENOSPC' : 'EIO', what);
   }
+}
+
+function copyOf({ bytes, durable, unsynced }: Inode): Inode {
+  return {
+    bytes: Buffer.from(bytes),
+    durable: Buffer.from(durable),
+    unsynced: unsynced.map(({ position, data }) => ({ position, data: Buffer.from(data) })),
+  };
 }
 
 /** Copies the overlapping bytes of a new write into an earlier one. */

@@ -5,7 +5,15 @@ import { inspectLevelStorage } from '../../dist/index.js';
 Date.now = () => Date.UTC(2030, 0);
 
 const [directory, what, copyTo] = process.argv.slice(2);
-const configuration = { voters: ['n1'], outgoing: [], learners: [], addresses: {}, stores: {}, clusterUuid: 'c' };
+const configuration = {
+  voters: ['n1'],
+  outgoing: [],
+  learners: [],
+  addresses: {},
+  stores: {},
+  returning: [],
+  clusterUuid: 'c',
+};
 const options = { apply: true, copyTo, clusterId: 'd', configuration };
 try {
   const inspector = await inspectLevelStorage({ directory });

@@ -39,13 +39,20 @@ export function tracer(report: string, injection = ''): string[] {
 
 /**
  * Returns a command prefix that traces calls on `files` and applies `injection` to them. strace counts calls per system
- * call and per thread.
+ * call and per thread. Set `logsData` to read the written bytes with {@link readReport}.
  */
-export function strace(report: string, files: readonly string[], injection?: string): string[] {
+export function strace(
+  report: string,
+  files: readonly string[],
+  injection?: string,
+  { logsData = false }: { logsData?: boolean } = {},
+): string[] {
   const inject = injection === undefined ? [] : ['-e', `inject=${injection}`];
-  const shown = ['-y', '-xx', '-s', `${shownBytes}`];
+  // Stopping at a call and logging its data is slow, so trace only the calls that can fail.
+  const traced = injection?.split(':')[0] ?? calls.join(',');
+  const shown = ['-y', '-xx', '-s', `${logsData ? shownBytes : 0}`];
   const filter = files.flatMap((path) => ['-P', path]);
-  return [...tracer(report, injection), ...shown, '-e', `trace=${calls.join(',')}`, ...inject, ...filter];
+  return [...tracer(report, injection), ...shown, '-e', `trace=${traced}`, ...inject, ...filter];
 }
 
 /** Lists every path that the storage may access, because strace does not support glob patterns. */

@@ -7,6 +7,12 @@ import type { HardState, Restored, Storage } from '@raft/core';
 import { levelStorage } from '@raft/storage-level';
 import { identity } from './model.js';
 
+/**
+ * The environment of a process with injected faults. A single I/O thread makes the order of file operations
+ * deterministic. Loading extra CA certificates would double the startup time of Node.js.
+ */
+export const faultEnv: NodeJS.ProcessEnv = { ...process.env, UV_THREADPOOL_SIZE: '1', NODE_EXTRA_CA_CERTS: undefined };
+
 interface Intent {
   readonly first: number;
   readonly count: number;
@@ -86,9 +92,7 @@ export class WriterProcess {
     const [program, ...args] = [...command, process.execPath, script, this.#directory, `${seed}`, `${steps}`];
     if (steps > 0) this.#output = '';
     this.#outputBeforeCut = undefined;
-    // Use a single I/O thread, so that the order of file operations is deterministic.
-    const env = { ...process.env, UV_THREADPOOL_SIZE: '1' };
-    const child = spawn(program, args, { env, detached: true, stdio: ['ignore', 'pipe', 'ignore'] });
+    const child = spawn(program, args, { env: faultEnv, detached: true, stdio: ['ignore', 'pipe', 'ignore'] });
     child.stdout.on('data', (text: Buffer) => (this.#output += text.toString()));
     let hangs = false;
     const timer = setTimeout(() => {
@@ -188,7 +192,7 @@ async function read(storage: Storage, restored: Restored, least: number, what: s
   const reader = await storage.openSnapshot();
   const snapshot = reader?.meta.index ?? 0;
   assert.ok(snapshot >= least, `${what}: snapshot ${least} was committed, but found ${snapshot}`);
-  for await (const chunk of reader?.chunks() ?? []) assert.ok(chunk.every((byte) => byte === snapshot % 251));
+  for await (const chunk of reader?.chunks() ?? []) assert.ok(Buffer.alloc(chunk.length, snapshot % 251).equals(chunk));
   await reader?.close();
   return { hardState, firstIndex, terms, snapshot };
 }

@@ -26,6 +26,7 @@ let { lastIndex, firstIndex } = restored;
 let { term } = restored.hardState;
 let number = 0;
 let waiting = 0;
+let stepDone = () => {};
 let snapshot = restored.snapshot?.index ?? 0;
 say('open');
 
@@ -36,6 +37,7 @@ async function step(intent, work) {
   await work();
   waiting--;
   say(`done ${mine}`);
+  setImmediate(() => stepDone());
 }
 
 function append() {
@@ -83,9 +85,9 @@ for (let i = 0; i < limit; i++) {
   const work = below(30) === 0 ? compact() : append();
   work.catch(failed);
   // Keep at most four steps in flight.
-  while (waiting > 3) await new Promise((resolve) => setImmediate(resolve));
+  while (waiting > 3) await new Promise((resolve) => (stepDone = resolve));
   if (below(3) === 0) await work;
 }
 await snapshots;
-while (waiting > 0) await new Promise((resolve) => setImmediate(resolve));
+while (waiting > 0) await new Promise((resolve) => (stepDone = resolve));
 await storage.close().catch(failed);
