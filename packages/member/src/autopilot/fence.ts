@@ -41,9 +41,12 @@ export class Fence {
 
   /** A new instance at a member's address counts too, because that member has ended. */
   receiveResponse(address: Address, report: Report, askedAt: number): void {
+    const { raft } = this.#sources.context.control;
     const { clusterUuid } = report.formation ?? report;
-    if (clusterUuid === '' || clusterUuid === this.#sources.context.control.raft.clusterUuid)
-      this.#hear(address, askedAt);
+    // A survivor of an earlier cluster is waiting for this one to have a leader.
+    const isBehind = report.hasLog && report.lastIndex < raft.lastIndex;
+    const isWaiting = isBehind && report.formation === null && report.leaderAddress === '';
+    if (clusterUuid === '' || clusterUuid === raft.clusterUuid || isWaiting) this.#hear(address, askedAt);
   }
 
   receiveRoster({ members }: Roster, askedAt: number): void {
