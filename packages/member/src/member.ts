@@ -65,6 +65,7 @@ export async function startMember(options: MemberOptions): Promise<Member> {
 
   const stopped = new AbortController();
   internalsOf(node)!.ownTransport(() => stopped.abort());
+  if (fixed === undefined) internalsOf(node)!.expectManager();
   let failure: RaftError | undefined;
   node.on('fatal', ({ error }) => (failure = error));
 

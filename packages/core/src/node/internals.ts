@@ -8,6 +8,8 @@ export interface NodeInternals {
   hasStopped(): boolean;
   /** Raises `commandVersions.automatic`, at most to `latest`. For a service that needs a version before its first request. */
   raiseAutomaticVersion(version: number): void;
+  /** Says that membership will be automatic. The node replays its log before the autopilot can start. */
+  expectManager(): void;
   /** Makes the node close its transport when it stops or fails, right after it calls `beforeClose`. */
   ownTransport(beforeClose?: () => void): void;
 }

@@ -93,6 +93,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
 
   #state: 'new' | 'starting' | 'running' | 'stopped' = 'new';
   /** The fatal error that stopped the node, if any. */
+  #isManaged = false;
   #failure: RaftError | undefined;
   /** Settles when startup is no longer using the storage. */
   #startup: Promise<Startup> | undefined;
@@ -129,6 +130,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       clock,
       hasStopped,
       raiseAutomaticVersion: (version) => this.#raiseAutomaticVersion(version),
+      expectManager: () => void (this.#isManaged = true),
       ownTransport: (beforeClose) => {
         this.#closeTransport = () => (beforeClose?.(), this.#transport.close());
       },
@@ -141,7 +143,12 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#recovered = (index) => this.#lease.recovered?.(index);
     this.#attach = bindContext(() => options.stateMachine.attach?.({ node: this, clock, logger }));
     this.#events = new EventEmitter(logger);
-    this.#incidents = new Incidents(this.id, logger, this.#events, () => this.#driver?.control.manager !== undefined);
+    this.#incidents = new Incidents(
+      this.id,
+      logger,
+      this.#events,
+      () => this.#isManaged || this.#driver?.control.manager !== undefined,
+    );
     this.#calls = new PendingCalls(clock);
     this.#jobs = new LeaderJobs({
       clock,

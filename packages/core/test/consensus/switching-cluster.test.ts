@@ -28,6 +28,20 @@ describe('a node that expects another cluster than that of its log', () => {
     expect(() => cluster.elect('1')).toThrow('1 is preCandidate');
   });
 
+  it('does not store the commit index with which it heals, because a crash returns it to its old cluster', () => {
+    const cluster = new Cluster({ configuration: { voters: ['1', '2'], clusterUuid: 'old' }, checked: false });
+    cluster.elect('1');
+    const index = cluster.propose('1');
+    cluster.dropAll();
+    cluster.raft('1').expectCluster('new', 0);
+    cluster.raft('1').commitLog(0);
+    cluster.turn('1');
+    cluster.settle();
+    cluster.crash('1');
+    cluster.restart('1');
+    expect(cluster.view('1')).toMatchObject({ term: 2, lastIndex: index, commitIndex: index - 1 });
+  });
+
   it('does not follow a later leader of its old cluster', () => {
     const cluster = switching();
     const heartbeat = { prevLogIndex: 0, prevLogTerm: 0, leaderCommit: 0, entries: [], quiesce: false };

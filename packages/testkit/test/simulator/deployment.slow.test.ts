@@ -23,6 +23,13 @@ describe('a deployment keeps its guarantees', () => {
   });
 
   test.each([
+    ['survivors of an earlier cluster wait for restarted voters', 72],
+    ['instances that have left restart during a deploy', 246],
+  ])('with scratch directories when %s (seed %i)', async (_, seed) => {
+    expect((await simulateDeployment({ seed }, { storage: 'scratch' })).failure).toBeUndefined();
+  });
+
+  test.each([
     ['crashes', { instances: 1, platform: 'seeds', storage: 'memory' }],
     ['crashes', { instances: 7, platform: 'partial', storage: 'memory' }],
     ['rollouts', { instances: 2, platform: 'cached', storage: 'directory' }],

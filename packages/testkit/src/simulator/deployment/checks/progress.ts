@@ -41,8 +41,11 @@ export class Progress {
 
   /** The same for calls that take a lock, which a cluster with a predecessor delays. */
   get locksDueFrom(): number {
-    const { at, isFirst } = this.#scene.clusters.latest;
-    return Math.max(this.dueFrom, isFirst ? 0 : at + this.#scene.bounds.lockMs);
+    const { bounds, clusters, leadership, profile } = this.#scene;
+    const { at, isFirst } = clusters.latest;
+    // Like any TTL, the delay does not run while the whole cluster is down.
+    const from = profile.storage === 'scratch' ? Math.max(at, leadership.electedAt) : at;
+    return Math.max(this.dueFrom, isFirst ? 0 : from + bounds.lockMs);
   }
 
   get isCutOff(): boolean {
