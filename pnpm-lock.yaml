@@ -192,6 +192,9 @@ importers:
       '@raft/service':
         specifier: workspace:^
         version: link:../../packages/service
+      '@raft/storage-common':
+        specifier: workspace:^
+        version: link:../../packages/storage-common
       '@raft/storage-file':
         specifier: workspace:^
         version: link:../../packages/storage-file

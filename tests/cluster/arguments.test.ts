@@ -404,7 +404,7 @@ const table: Record<string, Row[]> = {
     ['cannot use id with discover', { discover, id: '1', ephemeral: true, directory: undefined }],
     ['voters requires discover', { voters: 3 }],
     ['invalid ephemeral: must be a boolean, got a string', { ephemeral: 'false' }],
-    ['cannot use directory with ephemeral', { ephemeral: true }],
+    ['cannot use peers with ephemeral', { id: '1', peers, ephemeral: true }],
     ['cannot use peers with ephemeral', { id: '1', peers, ephemeral: true, directory: undefined }],
   ]),
   connectCluster: optionRows({ discover }, [

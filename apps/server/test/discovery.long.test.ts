@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { StatusReport } from '@raft/monitor';
@@ -23,6 +23,7 @@ async function fleet(transport: string) {
   const readiness = async (at: number): Promise<number> => (await get(at, '/readyz')).status;
   return {
     address,
+    cwd,
     get,
     readiness,
     ready: async (at: number) => expect.poll(async () => readiness(at)).toBe(200),
@@ -101,3 +102,35 @@ it('switches from --peers over tcp with its id and data, and then admits a new n
   await stop(restarted);
   await expect.poll(async () => (await status(0)).members?.map((member) => member.id)).toEqual(['old']);
 });
+
+it.each(['simplefile', 'level'])(
+  '--ephemeral keeps %s data through a crash, until it is discarded',
+  async (storage) => {
+    const { address, client, cwd, ready, serve, status } = await fleet('tcp');
+    const flags = ['--discover', [0, 1].map(address).join(), '--bootstrap-expect', '2', '--storage', storage];
+    const scratch = (at: number): RunningProgram => serve(at, ...flags, '--data', `data-${at}`, '--ephemeral');
+    const crashing = [scratch(0), scratch(1)];
+    await Promise.all([ready(0), ready(1)]);
+    await client(0, 'set', 'key', 'kept');
+    const { id, clusterUuid } = await status(0);
+    for (const server of crashing) server.kill('SIGKILL');
+    await Promise.all(crashing.map(({ ended }) => ended));
+    expect(await serve(0, ...flags, '--data', 'data-0').ended).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('add --ephemeral') as string,
+    });
+
+    const restarted = scratch(0);
+    scratch(1);
+    await Promise.all([ready(0), ready(1)]);
+    expect(await status(0)).toMatchObject({ id, clusterUuid });
+    await stop(restarted);
+    await expect.poll(async () => (await status(1)).members).toHaveLength(1);
+
+    writeFileSync(join(cwd, 'data-0/raft-scratch-v1/DISCARDED'), '');
+    scratch(0);
+    await ready(0);
+    expect((await status(0)).id).not.toBe(id);
+    expect(await client(0, 'get', 'key')).toContain('kept');
+  },
+);

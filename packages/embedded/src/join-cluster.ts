@@ -46,8 +46,8 @@ export interface Cluster {
   /**
    * Aborts the `whileLeader` jobs and gives all jobs `closeGraceMs` to finish. As soon as the `whileLeader` jobs have
    * stopped, it hands over leadership and, with `discover`, its vote. After the other jobs, it releases this instance's
-   * locks and leases, and stops the node. Afterward, nothing keeps the process alive. An instance with a directory
-   * remains a member and can restart. Later calls wait for the first.
+   * locks and leases, and stops the node. Afterward, nothing keeps the process alive. Unless it is ephemeral, the
+   * instance remains a member and can restart. Later calls wait for the first.
    */
   readonly close: { (): Promise<void>; (options: CloseOptions): Promise<void> };
   [Symbol.asyncDispose](): Promise<void>;

@@ -1,6 +1,6 @@
 import { loadDiscovery } from '@raft/member/internal';
-import type * as StorageFile from '@raft/storage-file';
 import type * as AppHost from './app/host.js';
+import type * as Disk from './disk.js';
 import type * as Inspector from './inspector.js';
 import type { LoadedOptions, ResolvedOptions } from './options.js';
 import type * as RestoredDirectory from './restored-directory.js';
@@ -8,7 +8,7 @@ import type * as RestoredDirectory from './restored-directory.js';
 /** The modules that only some members need. Each is undefined unless the options call for it. */
 export interface MemberCode {
   readonly app: typeof AppHost | undefined;
-  readonly files: typeof StorageFile | undefined;
+  readonly files: typeof Disk | undefined;
   readonly restored: typeof RestoredDirectory | undefined;
   readonly inspector: typeof Inspector | undefined;
 }
@@ -22,7 +22,7 @@ export async function loadMemberCode(options: LoadedOptions, resolved: ResolvedO
   const mayBeRestored = members === undefined && directory !== undefined && options.clusterId !== undefined;
   const [app, files, restored, inspector] = await Promise.all([
     options.stateMachine === undefined ? undefined : import('./app/host.js'),
-    directory === undefined ? undefined : import('@raft/storage-file'),
+    directory === undefined ? undefined : import('./disk.js'),
     mayBeRestored ? import('./restored-directory.js') : undefined,
     // Otherwise, a monitor reads the node directly.
     options.shared === true || options.thread === true ? import('./inspector.js') : undefined,

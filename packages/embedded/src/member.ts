@@ -9,7 +9,7 @@ import { memoryStorage } from '@raft/storage-memory';
 import { tokenLookup } from './client-tokens.js';
 import { localAddress } from './local-connector.js';
 import type { MemberCode } from './member-code.js';
-import { singleNodeClusterId } from './options.js';
+import { directoryUse, singleNodeClusterId } from './options.js';
 import type { LoadedOptions, ResolvedOptions } from './options.js';
 import { warningOfNewCluster, warnOfIgnoredOptions, warnOfWaitingToJoin } from './startup-warnings.js';
 import { createTransport } from './transport.js';
@@ -40,15 +40,17 @@ export async function startLocalMember(
   resolved: ResolvedOptions,
   code: MemberCode,
 ): Promise<LocalMember> {
-  const { id = '1', directory, members, clusterTokens, tls, logger } = resolved;
+  const { id = '1', directory: root, members, clusterTokens, tls, logger } = resolved;
   const { clientTokens, electionTimeoutMs, stateMachine } = options;
   // Peers and clients share a port, so a cluster token would protect nothing if clients could connect without one.
   const isOpen = clusterTokens === undefined && clientTokens === undefined;
   const localToken = randomUUID();
   const tokens = isOpen ? undefined : tokenLookup(clientTokens ?? {}, localToken);
   const { app, files, inspector } = code;
+  const scratch = root === undefined ? undefined : await files!.prepareScratch(directoryUse(root, options));
+  const directory = scratch?.path ?? root;
   const storage = directory === undefined ? memoryStorage() : files!.fileStorage({ directory, logger });
-  const clusterId = await clusterIdOf(storage, options, resolved, code).catch((error: unknown) =>
+  const clusterId = await clusterIdOf(storage, options, { ...resolved, directory }, code).catch((error: unknown) =>
     explainStartError(error, options),
   );
 
@@ -64,6 +66,7 @@ export async function startLocalMember(
     label: options.owner,
     storage,
     directory,
+    scratch,
     createTransport: (context) => createTransport(resolved, tokens, context),
     logger: members === undefined ? logger : warningOfNewCluster(logger),
     tuning: electionTimeoutMs === undefined ? {} : { electionTimeoutMs },

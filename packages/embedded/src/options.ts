@@ -18,6 +18,7 @@ import type { Discover } from '@raft/net';
 import { defaultListen, isReachable, parseDiscover, tryParseAddress } from '@raft/net/internal';
 import { resolveAutopilotSettings } from '@raft/member/internal';
 import type { MemberOptions } from '@raft/member/internal';
+import type { DirectoryUse } from '@raft/storage-common/internal';
 import type { TcpTransportOptions } from '@raft/transport-tcp';
 import { checkCommandVersions } from './app/check-versions.js';
 import type { AppStateMachine } from './app/types.js';
@@ -46,11 +47,15 @@ export interface JoinOptions {
    * instance. Default: a single node that opens no port.
    */
   readonly peers?: string | Readonly<Record<NodeId, Address>> | undefined;
-  /** Where this instance stores its log and snapshots. It is created if necessary, and must survive restarts. A leading `~` is the home directory. */
+  /**
+   * Where this instance stores its log and snapshots. It is created if necessary, and must survive restarts unless the
+   * instance is `ephemeral`. A leading `~` is the home directory.
+   */
   readonly directory?: string | undefined;
   /**
-   * Keeps the data in memory instead of a `directory`. With `discover`, it survives as long as a majority of the voters
-   * does. Alone, this is a node for unit tests, without files or ports. Not allowed with `peers`. Default false.
+   * Declares that this instance's data can disappear with it. The data is in memory, or in `directory`, where it survives
+   * a restart in place. With `discover`, the cluster heals if it loses a majority. Alone, this is a node for unit tests,
+   * without files or ports. Not allowed with `peers`. Default false.
    */
   readonly ephemeral?: boolean | undefined;
   /**
@@ -166,7 +171,7 @@ export interface ResolvedOptions {
   /** The `id` option. */
   readonly id: NodeId | undefined;
   readonly clusterId: string;
-  /** Absolute, because the application may change its working directory. Undefined with `ephemeral`. */
+  /** Absolute, because the application may change its working directory. Undefined if the data is in memory. */
   readonly directory: string | undefined;
   readonly tls: TcpTransportOptions['tls'] | undefined;
   /** Undefined for a single node. */
@@ -242,21 +247,23 @@ const discoveryOptionNames = ['voters', 'bootstrapExpect', 'removeAfterMs', 'adv
 
 function checkStorage({ directory, ephemeral, peers, shared }: JoinOptions): void {
   checkOptional('ephemeral', ephemeral, 'boolean');
-  if (ephemeral !== true) {
-    if (directory === undefined) {
-      const advice =
-        shared === true ? 'shared processes find each other through it' : 'without a disk, set ephemeral: true';
-      throw new InvalidArgumentError(`invalid directory: must be a string, got undefined; ${advice}`);
-    }
+  if (directory !== undefined) {
     checkType('directory', directory, 'string');
     if (directory === '') throw new InvalidArgumentError('invalid directory: must not be empty');
-  } else if (directory !== undefined) {
-    throw new InvalidArgumentError('cannot use directory with ephemeral: the data is either on disk or in memory');
-  } else if (peers !== undefined) {
+  } else if (ephemeral !== true || shared === true) {
+    const advice =
+      shared === true ? 'shared processes find each other through it' : 'without a disk, set ephemeral: true';
+    throw new InvalidArgumentError(`invalid directory: must be a string, got undefined; ${advice}`);
+  }
+  if (ephemeral === true && peers !== undefined) {
     throw new InvalidArgumentError(
       'cannot use peers with ephemeral: an instance that restarts without its data needs a new id; list the addresses in discover instead',
     );
   }
+}
+
+export function directoryUse(directory: string, { ephemeral }: JoinOptions): DirectoryUse {
+  return { directory, isEphemeral: ephemeral === true, option: 'ephemeral: true' };
 }
 
 function checkThread(options: JoinOptions): void {
@@ -306,11 +313,6 @@ function checkShape(options: JoinOptions): void {
   }
   if (options.tls) checkObject('tls', options.tls);
   checkOptional('shared', options.shared, 'boolean');
-  if (options.shared === true && options.ephemeral === true) {
-    throw new InvalidArgumentError(
-      'cannot use shared with ephemeral: the processes share the data through a directory',
-    );
-  }
   checkThread(options);
   checkOptional('join', options.join, 'boolean');
   checkOptional('logger', options.logger, 'function');

@@ -44,7 +44,7 @@ class Machine {
 it.each([
   ['invalid shared: must be a boolean', { directory: 'data', shared: 'true' }],
   ['shared processes find each other through it', { shared: true }],
-  ['cannot use shared with ephemeral', { shared: true, ephemeral: true }],
+  ['shared processes find each other through it', { shared: true, ephemeral: true }],
   ['invalid stateMachine: must be an object, got null', { ephemeral: true, stateMachine: null }],
   ['invalid stateMachine: got a class', { ephemeral: true, stateMachine: Machine }],
 ])('rejects invalid options: %s', async (message, options) => {

@@ -1,10 +1,13 @@
 /** @internal Shared by the disk storage backends. Not covered by compatibility guarantees. */
 export { checkConsistency } from './consistency.js';
 export { checkIdentity, CorruptionError, existingCopyError, unfinishedChangeError } from './errors.js';
+export { isStorageFile } from './file-names.js';
 export { storedNodeId } from './node-id.js';
 export { planRecovery, repairFirstError } from './recovery-plan.js';
 export { chooseRepair, hardStateAfterLoss, newStoreIdStep } from './repair-plan.js';
 export type { RepairAction } from './repair-plan.js';
+export { checkDirectoryUse, prepareScratch } from './scratch-directory.js';
+export type { DirectoryUse, ScratchDirectory } from './scratch-directory.js';
 export {
   MARK_BYTES,
   MARK_OFFSET,

@@ -9,7 +9,7 @@ import { hostOf, Readiness } from '@raft/monitor/internal';
 import type { TlsConfig } from '@raft/net';
 import { openTokenFile } from '../auth/token-file.js';
 import { commandStyle } from './client-command.js';
-import { prepareDirectory } from './data-directory.js';
+import { prepareData } from './data-directory.js';
 import { hasData } from './earlier-data.js';
 import { openEtcd } from './etcd.js';
 import { maxViewers } from './http-connections.js';
@@ -57,9 +57,10 @@ const names = {
 
 /** Starts the member and the HTTP and etcd servers. Throws {@link UsageError} or {@link RaftError}. */
 export async function startServer(options: ComposeOptions): Promise<RunningServer> {
-  const { clusterId, directory, discovery, limits, logger, version } = options;
+  const { clusterId, discovery, limits, logger, version } = options;
   const certificates = await openCertificates(options, logger);
-  if (options.storage.needsData) await prepareDirectory(directory, options.storageName);
+  const scratch = options.storage.needsData ? await prepareData(options) : undefined;
+  const directory = scratch?.path ?? options.directory;
   // `--id` may stay on the command line of a node that switches from `--peers`, but it cannot name a new node.
   if (discovery !== undefined && options.id !== '' && !(await hasData(directory))) {
     throw new UsageError(`--discover generates the ID of a new node, and ${directory} has no data; remove --id`);
@@ -140,6 +141,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
       members: membersOf(options),
       storage,
       directory: options.storage.needsData ? directory : undefined,
+      scratch,
       createTransport,
       logger,
       tuning: tuningOf(options),
@@ -173,7 +175,7 @@ function membersOf({ id, listen, advertise, peers, discovery }: ServerOptions): 
   if (discovery === undefined) {
     return { id, listen, advertise, peers: Object.fromEntries(peers ?? []), join: peers === undefined };
   }
-  const { addresses, leaveOnStop: _leaveOnStop, ...settings } = discovery;
+  const { addresses, ephemeral: _ephemeral, leaveOnStop: _leaveOnStop, ...settings } = discovery;
   return {
     discover: addresses,
     id: id || undefined,

@@ -1,8 +1,27 @@
 import { constants } from 'node:fs';
 import { access, mkdir, open, readdir, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { StorageError } from '@raft/core';
+import { prepareScratch } from '@raft/storage-common/internal';
+import type { ScratchDirectory } from '@raft/storage-common/internal';
 import { detectStorage } from '../storages.js';
 import { UsageError } from '../usage-error.js';
+import type { ServerOptions } from './options.js';
+
+/** Prepares `--data`. Resolves with its scratch directory if the node is `--ephemeral`. Throws {@link UsageError}. */
+export async function prepareData({
+  directory,
+  discovery,
+  storageName,
+}: ServerOptions): Promise<ScratchDirectory | undefined> {
+  await prepareDirectory(directory, storageName);
+  const use = { directory, isEphemeral: discovery?.ephemeral === true, option: '--ephemeral' };
+  const scratch = await prepareScratch(use).catch((cause: unknown) => {
+    throw cause instanceof StorageError ? new UsageError(`--data: ${cause.message}`, { cause }) : cause;
+  });
+  if (scratch !== undefined) await prepareDirectory(scratch.path, storageName);
+  return scratch;
+}
 
 /**
  * Creates the `--data` directory and checks that it is writable. Rejects data from another storage backend, because the

@@ -27,6 +27,7 @@ const settings = {
     max: 31_536_000_000,
     defaultDescription: '1m',
   }),
+  ephemeral: toggle('ephemeral', 'With --discover: treat --data as a scratch directory, which can be lost'),
   leaveOnStop: toggle('leave-on-stop', 'With --discover: give up the membership when stopping, even with --data'),
 };
 
@@ -42,6 +43,7 @@ export interface DiscoveryOptions {
   readonly voters: number | undefined;
   readonly bootstrapExpect: number | undefined;
   readonly removeAfterMs: number | undefined;
+  readonly ephemeral: boolean;
   readonly leaveOnStop: boolean;
 }
 

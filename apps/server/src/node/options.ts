@@ -311,6 +311,8 @@ function checkStorage({ storage, storageName, directory, discovery, id }: Server
   if (discovery && id !== '' && directory === '') {
     throw new UsageError('--discover generates a new ID for every start without --data; remove --id');
   }
+  if (discovery?.ephemeral === true && id !== '')
+    throw new UsageError('--ephemeral nodes generate their IDs; remove --id');
   if (storage.needsData === (directory !== '')) return;
   throw new UsageError(
     storage.needsData

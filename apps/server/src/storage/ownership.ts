@@ -2,6 +2,7 @@ import { constants, existsSync } from 'node:fs';
 import type { Stats } from 'node:fs';
 import { lchown, lstat, open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isStorageFile } from '@raft/storage-common/internal';
 import { StorageError } from '@raft/core';
 
 // A server usually runs as its own user, and `raft-server storage` as root. Every command may create files, if only a
@@ -13,10 +14,6 @@ export interface Owner {
   readonly gid: number;
 }
 
-/** What the disk backends create in a data directory. Anything else, such as a key or `lost+found`, keeps its owner. */
-const storageName =
-  /^(?:LOCK|db|(?:store|raft-level|change|\d{10}\.(?:log|snapshot))(?:\.tmp)?|(?:inspect|logs)\.tmp-\w+)$/;
-
 /**
  * Returns the owner of the storage's files, if this process is root and the owner is not. The directory itself is no
  * guide, because the root of a volume often belongs to root.
@@ -25,7 +22,7 @@ export async function findOtherOwner(directory: string): Promise<Owner | undefin
   if (process.geteuid?.() !== 0) return undefined;
   // Opening the storage reports a directory that is missing or unreadable.
   const names = await readdir(directory).catch(() => []);
-  for (const name of names.filter((each) => storageName.test(each))) {
+  for (const name of names.filter((each) => isStorageFile(each))) {
     const stats = await statIfExists(join(directory, name));
     if (stats !== undefined && stats.uid !== 0) return stats;
   }
@@ -40,7 +37,7 @@ export async function restoreOwner(directory: string, owner: Owner, isBackup: bo
   try {
     if (isBackup) return await changeOwner(directory, owner);
     for (const name of await readdir(directory)) {
-      if (storageName.test(name)) await changeOwner(join(directory, name), owner);
+      if (isStorageFile(name)) await changeOwner(join(directory, name), owner);
     }
   } catch (cause) {
     const what = `cannot change the owner of the new files in ${directory} to ${owner.uid}:${owner.gid}`;

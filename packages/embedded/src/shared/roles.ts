@@ -1,9 +1,11 @@
 import { RaftError, StorageError, TimeoutError } from '@raft/core';
 import { realTime } from '@raft/core/internal';
+import { checkDirectoryUse } from '@raft/storage-common/internal';
 import { instanceOf } from '../app/instance.js';
 import type { MemberCode } from '../member-code.js';
 import { startLocalMember } from '../member.js';
 import type { LocalMember } from '../member.js';
+import { directoryUse } from '../options.js';
 import type { LoadedOptions, ResolvedOptions } from '../options.js';
 import { Guest } from './guest.js';
 import { Host } from './host.js';
@@ -61,8 +63,20 @@ export class Roles {
 
   /** Throws like `joinCluster`, and {@link TimeoutError} if the holder of the lock does not respond. */
   async find(search: Search): Promise<Host | Guest> {
-    if (!search.isTakeover) await this.#meetingPoint.create().catch(this.#throwAsStorageError);
-    return this.#find(search);
+    if (search.isTakeover) return this.#find(search);
+    const use = directoryUse(this.#directory, this.#options);
+    await checkDirectoryUse(use);
+    await this.#meetingPoint.create().catch(this.#throwAsStorageError);
+    const role = await this.#find(search);
+    if (role instanceof Host) return role;
+    try {
+      // If the directory was empty, the host has since decided whether it is a scratch directory.
+      await checkDirectoryUse(use);
+      return role;
+    } catch (error) {
+      await role.release();
+      throw error;
+    }
   }
 
   /** Takes an error of the meeting point, and never one that may come from the state machine. */

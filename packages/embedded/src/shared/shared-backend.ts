@@ -186,7 +186,11 @@ class SharedBackend implements Backend {
       });
       if (this.#failure !== undefined) return undefined;
       const search = { isTakeover: true, shouldDefer, state: () => this.#state, deadline: () => this.#deadline };
-      return await this.#roles.find(search);
+      const next = await this.#roles.find(search);
+      if (next.nodeId === this.id) return next;
+      // A scratch directory was discarded, and the application still has the old id.
+      await next.release();
+      throw new NodeStoppedError(`node ${this.id} has started over as node ${next.nodeId}; restart this process`);
     } catch (error) {
       // A closing process has given up on a host that does not respond. There is nothing for it to stop.
       if (error instanceof TimeoutError && this.#state.isClosing) return undefined;

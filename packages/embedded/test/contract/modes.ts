@@ -58,7 +58,7 @@ const setups: Record<string, Setup> = {
 };
 
 const { commit } = releases.at(-1)!;
-const previous = knowsCommit(commit) ? await importRelease() : undefined;
+export const previous: typeof current | undefined = knowsCommit(commit) ? await importRelease() : undefined;
 if (previous === undefined) console.log(`skipping the clusters with ${commit}: this clone does not have that commit`);
 
 export const modes: readonly Mode[] = (previous ? [false, true] : [false]).flatMap((isMixed) =>

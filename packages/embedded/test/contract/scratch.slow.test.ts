@@ -1,0 +1,68 @@
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { joinCluster } from '@raft/embedded';
+import { describe, expect, it, vi } from 'vitest';
+import { temporaryDirectory } from '../../../../tests/support/cleanup.js';
+import { freeBasePort } from '../../../../tests/support/ports.js';
+import { modes, previous } from './modes.js';
+import { text } from './support.js';
+
+const quiet = { logger() {} };
+
+// A client has no directory, and the previous release has no scratch directory.
+describe.each(modes.filter(({ isClient, isMixed }) => !isClient && !isMixed))('$name', ({ shared, thread }) => {
+  it('a scratch directory keeps the data of a cluster of one, and requires ephemeral', async () => {
+    const options = { ...quiet, shared, thread, directory: temporaryDirectory() };
+    await using first = await joinCluster({ ...options, ephemeral: true });
+    const { revision } = await first.kv.set('key', 'kept');
+    await expect(joinCluster(options)).rejects.toThrow('add ephemeral: true');
+    await first.close();
+    await using second = await joinCluster({ ...options, ephemeral: true });
+    expect(await second.kv.get('key')).toMatchObject({ revision });
+  });
+
+  it("ephemeral refuses a permanent member's directory", async () => {
+    const directory = temporaryDirectory();
+    await (await joinCluster({ ...quiet, directory })).close();
+    const before = readdirSync(directory);
+    await expect(joinCluster({ shared, thread, directory, ephemeral: true })).rejects.toThrow('permanent member');
+    expect(readdirSync(directory)).toEqual(before);
+  });
+});
+
+it('of two workers that start together and disagree about ephemeral, one fails', async () => {
+  const options = { ...quiet, shared: true, directory: temporaryDirectory() };
+  const results = await Promise.allSettled([true, false].map((ephemeral) => joinCluster({ ...options, ephemeral })));
+  for (const result of results) if (result.status === 'fulfilled') await result.value.close();
+  expect(results.filter(({ status }) => status === 'rejected')).toMatchObject([
+    { reason: { code: 'RAFT_STORAGE_IDENTITY' } },
+  ]);
+});
+
+it('a worker fails when its member starts over with a new id', async () => {
+  const [directory, listen, onFatal] = [
+    temporaryDirectory(),
+    `127.0.0.1:${await freeBasePort()}`,
+    vi.fn<(error: Error) => void>(),
+  ];
+  const options = { ...quiet, shared: true, ephemeral: true, directory, listen, discover: listen, onFatal };
+  await using host = await joinCluster(options);
+  await using _guest = await joinCluster(options);
+  writeFileSync(join(directory, 'raft-scratch-v1/DISCARDED'), '');
+  await host.close();
+  await expect.poll(() => onFatal.mock.lastCall?.[0].message).toContain('has started over');
+});
+
+it('the previous release ignores scratch data, and makes the directory permanent', async ({ skip }) => {
+  skip(previous === undefined, 'this clone does not have the previous release');
+  const options = { ...quiet, directory: temporaryDirectory() };
+  await using scratch = await joinCluster({ ...options, ephemeral: true });
+  await scratch.kv.set('key', 'scratch');
+  await scratch.close();
+  await using old = await previous!.joinCluster(options);
+  expect(await old.kv.get('key')).toBeUndefined();
+  await old.kv.set('key', 'permanent');
+  await old.close();
+  await using upgraded = await joinCluster(options);
+  expect(text((await upgraded.kv.get('key'))?.value)).toBe('permanent');
+});

@@ -1,0 +1,115 @@
+import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { RaftError, StorageError } from '@raft/core';
+import { lockDirectory } from './directory-lock.js';
+import { syncName } from './directory-name.js';
+import { isStorageFile, isStoredData } from './file-names.js';
+import { syncDirectory } from './sync.js';
+
+/*
+ * THE DIRECTORY OF AN EPHEMERAL MEMBER
+ *
+ *   raft-scratch-v1/            the storage backend's data directory
+ *   raft-scratch-v1/DISCARDED   empty; the data is obsolete, and the next start deletes it
+ *
+ * A permanent member's files are at the top level, where nothing is ever deleted.
+ */
+const scratchName = 'raft-scratch-v1';
+const markName = 'DISCARDED';
+
+export interface ScratchDirectory {
+  /** Where the storage backend keeps its files. */
+  readonly path: string;
+  /** Durably marks the data as obsolete. The storage backend may still be open. */
+  discard(): Promise<void>;
+}
+
+export interface DirectoryUse {
+  readonly directory: string;
+  readonly isEphemeral: boolean;
+  /** The flag or option that makes a member ephemeral, as messages name it. */
+  readonly option: string;
+}
+
+/** Throws {@link StorageError} `RAFT_STORAGE_IDENTITY` if the other kind of member owns the directory. Changes nothing. */
+export async function checkDirectoryUse({ directory, isEphemeral, option }: DirectoryUse): Promise<void> {
+  const entries = await readdir(directory, { withFileTypes: true }).catch((error: NodeJS.ErrnoException) =>
+    // A permanent member's storage backend lists the directory too, and reports the failure.
+    error.code === 'ENOENT' || !isEphemeral ? [] : throwStorageError(directory, error),
+  );
+  const refuse = (problem: string): never => {
+    throw new StorageError('RAFT_STORAGE_IDENTITY', `${directory} ${problem}, or use another directory`);
+  };
+  const isPermanent = entries.some(({ name }) => isStoredData(name));
+  const scratch = entries.find(({ name }) => name === scratchName);
+  if (basename(directory) === scratchName) refuse(`is part of a scratch directory; use its parent with ${option}`);
+  if (isEphemeral) {
+    if (isPermanent) refuse(`contains the data of a permanent member; remove ${option}`);
+    // A symbolic link could lead to the data of a permanent member.
+    if (scratch?.isDirectory() === false) refuse(`contains ${scratchName}, which is not a directory; remove it`);
+  } else if (scratch !== undefined && !isPermanent) {
+    // A directory has both kinds of data if an earlier release has ignored the subdirectory. It is permanent from then on.
+    refuse(`is the scratch directory of an ephemeral member; add ${option}`);
+  }
+}
+
+/**
+ * Checks the directory like {@link checkDirectoryUse}. For an ephemeral member, also creates it and deletes any discarded
+ * data. Resolves with undefined for a permanent member. Throws {@link StorageError}.
+ */
+export async function prepareScratch(use: DirectoryUse): Promise<ScratchDirectory | undefined> {
+  await checkDirectoryUse(use);
+  if (!use.isEphemeral) return undefined;
+  const path = join(use.directory, scratchName);
+  try {
+    await createDurably(path);
+    if ((await readdir(path)).includes(markName)) await deleteDiscarded(path);
+  } catch (error) {
+    throwStorageError(use.directory, error);
+  }
+  return {
+    path,
+    async discard() {
+      await writeFile(join(path, markName), '', { mode: 0o600 });
+      await syncDirectory(path);
+    },
+  };
+}
+
+async function createDurably(path: string): Promise<void> {
+  const first = await mkdir(path, { recursive: true, mode: 0o700 });
+  if (first === undefined) return;
+  for (let made = path; made.length >= first.length && made !== dirname(made); made = dirname(made)) {
+    await syncName(made, syncDirectory);
+  }
+}
+
+/** The mark is durable before the first deletion and is deleted last, so the next start finishes an interrupted run. */
+async function deleteDiscarded(path: string): Promise<void> {
+  // The storage backend takes the same lock, and logs the same warnings.
+  const release = await lockDirectory(path, () => {});
+  try {
+    const names = await readdir(path);
+    // Another process may have started over before this one got the lock.
+    if (!names.includes(markName)) return;
+    await syncDirectory(path);
+    for (const name of names) {
+      if (isStorageFile(name) && name !== 'LOCK') await rm(join(path, name), { recursive: true });
+    }
+    await syncDirectory(path);
+    await rm(join(path, markName));
+    await syncDirectory(path);
+  } finally {
+    await release();
+  }
+}
+
+function throwStorageError(directory: string, cause: unknown): never {
+  if (cause instanceof RaftError) throw cause;
+  const { code, message } = cause as NodeJS.ErrnoException;
+  throw new StorageError(
+    code === 'ENOSPC' || code === 'EDQUOT' ? 'RAFT_STORAGE_FULL' : 'RAFT_STORAGE_IO',
+    `cannot use ${directory} as a scratch directory: ${message}`,
+    { cause },
+  );
+}

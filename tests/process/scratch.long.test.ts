@@ -1,0 +1,66 @@
+import { join } from 'node:path';
+import * as current from '@raft/embedded';
+import type { JoinOptions } from '@raft/embedded';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { temporaryDirectory } from '../support/cleanup.js';
+import { freeBasePort } from '../support/ports.js';
+import { modes, previous } from '../../packages/embedded/test/contract/modes.js';
+
+const patiently = { timeoutMs: 30_000 };
+const indexes = [0, 1, 2];
+
+async function platform() {
+  const [root, port] = [temporaryDirectory(), await freeBasePort()];
+  const discover = indexes.map((index) => `127.0.0.1:${port + index}`);
+  const started: current.Cluster[] = [];
+  const events: unknown[] = [];
+  const logger: JoinOptions['logger'] = (_level, _message, fields) => void events.push(fields?.['event']);
+  const stopAll = async (): Promise<void> => void (await Promise.all(started.map(({ close }) => close())));
+  onTestFinished(stopAll);
+  async function start(index: number, options: JoinOptions, release = current): Promise<current.Cluster> {
+    const all: JoinOptions = { ...options, discover, listen: discover[index], ephemeral: true, logger };
+    const cluster = await release.joinCluster(all);
+    started.push(cluster);
+    await cluster.ready(patiently);
+    return cluster;
+  }
+  const newHistories = (): unknown[] =>
+    events.splice(0).filter((event) => event === 'cluster_formed' || event === 'cluster_healed');
+  return { root, start, stopAll, newHistories };
+}
+
+// A client has no directory.
+describe.each(modes.filter(({ isClient }) => !isClient))('$name', ({ shared, thread, isMixed = false }) => {
+  it('a restart of all instances in place keeps the data and the history', async ({ skip }) => {
+    skip(isMixed, 'the previous release has no scratch directory');
+    const { root, start, stopAll, newHistories } = await platform();
+    const stateMachine = new URL('../../packages/embedded/test/thread-machine.mjs', import.meta.url);
+    const startAll = () =>
+      Promise.all(
+        indexes.map((index) => start(index, { shared, thread, stateMachine, directory: join(root, `${index}`) })),
+      );
+    const { revision } = await (await startAll())[0]!.kv.set('key', 'kept', patiently);
+    expect(newHistories()).toContain('cluster_formed');
+    await stopAll();
+    for (const { kv } of await startAll()) expect(await kv.get('key', patiently)).toMatchObject({ revision });
+    expect(newHistories()).toEqual([]);
+  });
+
+  it('rolling deploys switch from memory to scratch directories and back', async () => {
+    const { root, start, newHistories } = await platform();
+    const inMemory = (index: number) => start(index, {}, isMixed ? previous : current);
+    const onDisk = (index: number) => start(index, { shared, thread, directory: join(root, `${index}`) });
+    const instances = await Promise.all(indexes.map(inMemory));
+    const { revision } = await instances[0]!.kv.set('key', 'kept', patiently);
+    expect(newHistories()).toContain('cluster_formed');
+    // The last deploy finds the outdated directories of the first.
+    for (const release of [onDisk, inMemory, onDisk]) {
+      for (const index of indexes) {
+        await instances[index]!.close();
+        instances[index] = await release(index);
+        expect(await instances[index].kv.get('key', patiently)).toMatchObject({ revision });
+      }
+    }
+    expect(newHistories()).toEqual([]);
+  });
+});
