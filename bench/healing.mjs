@@ -1,4 +1,7 @@
 import { on } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom } from '@raft/core';
 import { Deployment, restartDelayMs } from './harness/deployment.mjs';
@@ -19,10 +22,14 @@ import { failuresOf } from './harness/report.mjs';
  * @property {number} [replicas]
  * @property {Release} [release] The release that runs before the fault.
  * @property {boolean} [keepsCrashing] The outage may last as long as the fault, so only the recovery has a target.
+ * @property {boolean} [hasScratch] Each pod has a directory that lasts as long as the pod.
+ * @property {boolean} [keepsWrites] No acknowledged write may be lost.
+ * @property {boolean} [resumes] The history must continue, and writes must return within `resumeMs`.
  */
 
 const sameAddressesMs = 20_000;
 const newAddressesMs = 45_000;
+const resumeMs = 5000;
 const badReleaseMs = 20_000;
 /** Enough for each of three pods to wait out its 30 s before it is ready. */
 const rolloutMs = 120_000;
@@ -32,7 +39,7 @@ const slowMs = 2000;
 const works = /** @type {const} */ (['writes', 'lock', 'cron']);
 
 /** @type {Record<string, Scenario>} */
-const scenarios = {
+const inMemory = {
   restart: {
     targetMs: sameAddressesMs,
     async fault(deployment) {
@@ -56,6 +63,16 @@ const scenarios = {
   first: { targetMs: newAddressesMs, release: { lacksLibrary: true }, fault: rollOutGoodRelease },
 };
 
+/** @type {Record<string, Scenario>} */
+const scenarios = {
+  ...inMemory,
+  'scratch-restart': { ...inMemory['restart'], hasScratch: true, keepsWrites: true, resumes: true },
+  'scratch-replace': { ...inMemory['replace'], hasScratch: true },
+  'scratch-crash-1': { ...inMemory['crash-1'], hasScratch: true, keepsWrites: true },
+  'scratch-crash-2': { ...inMemory['crash-2'], hasScratch: true, keepsWrites: true },
+  'scratch-crash-3': { ...inMemory['crash-3'], hasScratch: true, keepsWrites: true },
+};
+
 export const description = `Measures how an ephemeral cluster recovers from crashes and deploys without an operator. Each instance is a
 process that follows docs/deploying.md. It writes unique keys and acquires a shared lock at fixed rates, and runs cron
 jobs every second. A supervisor models a Kubernetes Deployment with maxSurge 1 and without minReadySeconds. Discovery
@@ -67,13 +84,16 @@ lists every pod that exists, a crashed process restarts after ${restartDelayMs /
   crash-N  rolls out a release that crashes 3 to 8 s after each start to N replicas, and a good one ${badReleaseMs / 1000} s later
   first    adds the library to a Deployment of three
 
+These keep their data in memory. With the prefix scratch-, each pod has a scratch directory, like an emptyDir.
+
 The fault ends when the new processes start, or when the good release has replaced the last old pod. An outage is the
 longest time in which no instance succeeded, so it is at least the interval between calls. Recovery is the time from
 the end of the fault until every instance succeeds and keeps succeeding. A lost write was acknowledged, but is missing
 at the end.
 
 Fails if an outage or a recovery takes ${sameAddressesMs / 1000} s at the same addresses or ${newAddressesMs / 1000} s at new ones, if a fencing token falls, or if
-a process exits on its own. In crash-N, outages have no target, because all instances can be down.`;
+a process exits on its own. In crash-N, outages have no target, because all instances can be down. Also fails if
+scratch-crash-N loses a write, or if scratch-restart loses a write, begins a new history or pauses writes for ${resumeMs / 1000} s.`;
 
 export const flags = {
   scenarios: someOf(Object.keys(scenarios), 'the scenarios to run'),
@@ -87,11 +107,13 @@ export async function run(values) {
   const results = [];
   for (const name of values.scenarios) {
     console.error(scenarios[name].keepsCrashing ? `${name}, seed ${values.seed}` : name);
-    const deployment = new Deployment({ ...values, replicas: scenarios[name].replicas ?? 3 });
+    const scratchRoot = scenarios[name].hasScratch ? await mkdtemp(join(tmpdir(), 'raft-healing-')) : undefined;
+    const deployment = new Deployment({ ...values, scratchRoot, replicas: scenarios[name].replicas ?? 3 });
     try {
       results.push(await measure(name, deployment, values));
     } finally {
       await deployment.stop();
+      if (scratchRoot) await rm(scratchRoot, { recursive: true, force: true });
     }
   }
   return { results: results.map(({ row }) => row), failures: results.flatMap(({ failures }) => failures) };
@@ -124,7 +146,7 @@ async function rollOutBadRelease(deployment, { seed }) {
  * @param {Values} values
  */
 async function measure(name, deployment, values) {
-  const { release = {}, fault, targetMs, keepsCrashing } = scenarios[name];
+  const { release = {}, fault, targetMs, keepsCrashing, keepsWrites = false, resumes = false } = scenarios[name];
   const createdAt = now();
   await deployment.rollOut(release, rolloutMs);
   if (!release.lacksLibrary && !(await becomesSteady(deployment, createdAt, newAddressesMs))) {
@@ -143,6 +165,7 @@ async function measure(name, deployment, values) {
   const written = successesOf(deployment, 'writes').map(({ key = '' }) => key);
   const lost = hasRecovered ? await countMissing(deployment.pods, written) : 'unknown';
   const hasTokenFallen = works.some((work) => hasFallingToken(deployment, work));
+  const hasNewHistory = deployment.historyBeganAt > beganAt;
 
   const row = {
     scenario: name,
@@ -151,6 +174,7 @@ async function measure(name, deployment, values) {
     ...Object.fromEntries(works.map((work, at) => [`${work} recovery, s`, seconds(recoveries[at])])),
     'acknowledged writes': written.length,
     'lost writes': lost,
+    'new history': hasNewHistory ? 'yes' : 'no',
     'token fell': hasTokenFallen ? 'yes' : 'no',
   };
   const target = `the target is under ${seconds(targetMs)} s`;
@@ -162,6 +186,10 @@ async function measure(name, deployment, values) {
     [`recovery took ${seconds(recovery)} s (${target})`]: hasRecovered && recovery >= targetMs,
     [`an outage lasted ${seconds(outage)} s (${target})`]: !keepsCrashing && outage >= targetMs,
     'a fencing token fell': hasTokenFallen,
+    [`${lost} writes were lost`]: keepsWrites && hasRecovered && lost !== 0,
+    'a new history began': resumes && hasNewHistory,
+    [`writes paused for ${seconds(outages[0])} s (the target is under ${seconds(resumeMs)} s)`]:
+      resumes && outages[0] >= resumeMs,
   });
   return { row, failures: [...failures, ...deployment.unexpectedExits].map((failure) => `${name}: ${failure}`) };
 }

@@ -1,6 +1,7 @@
 // A model of a Kubernetes Deployment with maxSurge 1 and maxUnavailable 0, whose pods are real processes.
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freeAddresses, kill, listenSilently, now, start, workerProgram } from './processes.mjs';
 
@@ -16,6 +17,7 @@ import { freeAddresses, kill, listenSilently, now, start, workerProgram } from '
 /**
  * @typedef {object} Pod
  * @property {string} address
+ * @property {string} name Unique, unlike the address. It names the pod's scratch directory.
  * @property {Release} release
  * @property {'starting' | 'ready' | 'terminating'} state
  * @property {import('node:child_process').ChildProcess} [child]
@@ -34,13 +36,15 @@ export class Deployment {
   successes = [];
   /** Describes the processes that ended without being told to. @type {string[]} */
   unexpectedExits = [];
+  /** When a cluster last formed or healed. */
+  historyBeganAt = -Infinity;
   /** @type {(() => void)[]} */
   #cleanups = [];
   #clusterToken = randomUUID();
   #startedAt = now();
   #options;
 
-  /** @param {{ replicas: number, rate: number, verbose: boolean }} options */
+  /** @param {{ replicas: number, rate: number, verbose: boolean, scratchRoot: string | undefined }} options */
   constructor(options) {
     this.#options = options;
   }
@@ -82,7 +86,9 @@ export class Deployment {
     // The port of a pod that has no process looks free.
     const addresses = (await freeAddresses(count + used.size)).filter((address) => !used.has(address));
     /** @type {Pod[]} */
-    const added = addresses.slice(0, count).map((address) => ({ address, release, state: 'ready' }));
+    const added = addresses
+      .slice(0, count)
+      .map((address) => ({ address, name: randomUUID(), release, state: 'ready' }));
     this.#publish([...this.pods, ...added]);
     if (!release.lacksLibrary) for (const pod of added) this.#run(pod);
   }
@@ -118,7 +124,7 @@ export class Deployment {
 
   /** @param {Pod} pod */
   #run(pod) {
-    const { replicas, rate } = this.#options;
+    const { replicas, rate, scratchRoot } = this.#options;
     /** @type {Settings} */
     const settings = {
       listen: pod.address,
@@ -126,6 +132,7 @@ export class Deployment {
       bootstrapExpect: Math.min(3, replicas),
       clusterToken: this.#clusterToken,
       rate,
+      directory: scratchRoot && join(scratchRoot, pod.name),
     };
     this.log(`${pod.address} starts`);
     const args = [workerProgram('pod'), JSON.stringify(settings)];
@@ -134,9 +141,10 @@ export class Deployment {
     const { crashAfterMs } = pod.release;
     if (crashAfterMs) pod.timer = setTimeout(() => this.crash(pod), crashAfterMs());
 
-    child.on('message', (/** @type {Message} */ { success, log, error, isLeader, isReady }) => {
+    child.on('message', (/** @type {Message} */ { success, log, event, error, isLeader, isReady }) => {
       if (success) this.successes.push({ ...success, pod });
       if (log) this.log(`${pod.address} ${log}`);
+      if (event === 'cluster_formed' || event === 'cluster_healed') this.historyBeganAt = now();
       pod.lastError = error ?? pod.lastError;
       pod.isLeader = isLeader ?? pod.isLeader === true;
       if (isReady && pod.child === child && pod.state === 'starting') {

@@ -6,8 +6,8 @@ import { now } from '../harness/processes.mjs';
 
 /** @typedef {'writes' | 'lock' | 'cron' | 'own cron'} Work */
 /** @typedef {{ work: Work, at: number, key?: string, token?: number }} Success */
-/** @typedef {{ listen: string, addresses: string[], bootstrapExpect: number, clusterToken: string, rate: number }} Settings */
-/** @typedef {{ isReady?: true, isLeader?: boolean, success?: Success, log?: string, error?: string, keys?: string[] }} Message */
+/** @typedef {{ listen: string, addresses: string[], bootstrapExpect: number, clusterToken: string, rate: number, directory: string | undefined }} Settings */
+/** @typedef {{ isReady?: true, isLeader?: boolean, success?: Success, log?: string, event?: unknown, error?: string, keys?: string[] }} Message */
 
 /** @type {Settings} */
 const { addresses, rate, ...options } = JSON.parse(process.argv[2]);
@@ -32,7 +32,8 @@ const cluster = await joinCluster({
   ...options,
   discover: () => discovered,
   ephemeral: true,
-  logger: (level, message) => void (level === 'debug' || send({ log: `${level} ${message}` })),
+  logger: (level, message, fields) =>
+    void (level === 'debug' || send({ log: `${level} ${message}`, event: fields?.['event'] })),
 });
 const { kv, node } = cluster;
 send({ isLeader: node.status().role === 'leader' });
