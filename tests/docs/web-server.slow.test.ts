@@ -45,7 +45,8 @@ function start(port: number, index: number, edits: Record<string, string> = {}):
     code = code.replace(from, to);
   }
   const DISCOVER = [0, 1, 2].map((each) => `127.0.0.1:${port + each}`).join();
-  const program = launch(process.execPath, ['--input-type=module', '-e', code], { cwd, env: { DISCOVER } });
+  const env = { DISCOVER, RAFT_DIRECTORY: `scratch-${port + index}` };
+  const program = launch(process.execPath, ['--input-type=module', '-e', code], { cwd, env });
   onTestFinished(() => program.kill('SIGKILL'));
   return { ...program, url: `http://127.0.0.1:${httpPort}` };
 }
@@ -56,17 +57,17 @@ const probe = ({ url }: Instance): Promise<number | 'down'> =>
     () => 'down',
   );
 
-it('finishes a request in flight on SIGTERM, then hands over and exits', async () => {
+it('finishes a request in flight on SIGINT and SIGTERM, then hands over and exits', async () => {
   const port = await freeBasePort();
   const instances = [start(port, 0), start(port, 1), start(port, 2)] as const;
   await expect.poll(() => Promise.all(instances.map(probe))).toEqual([200, 200, 200]);
 
-  for (const instance of instances.slice(0, 2)) {
+  for (const [index, instance] of instances.slice(0, 2).entries()) {
     const inFlight = request(instance.url, { method: 'POST', agent: false });
     const responded = once(inFlight, 'response') as Promise<[IncomingMessage]>;
     inFlight.flushHeaders();
     await instance.says(/request received/);
-    instance.kill('SIGTERM');
+    instance.kill(index === 0 ? 'SIGINT' : 'SIGTERM');
     await expect.poll(() => probe(instance)).toBe('down');
     inFlight.end();
     expect(await text((await responded)[0])).toBe('written');
