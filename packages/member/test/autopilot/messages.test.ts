@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { Alarms } from '../../src/autopilot/alarms.js';
 import { Seeker } from '../../src/autopilot/seeker.js';
-import { waitingFor } from '../../src/autopilot/status.js';
+import { statusOf, waitingFor } from '../../src/autopilot/status.js';
 import { fakeContext } from './context.js';
 import { report } from './reports.js';
 
@@ -29,4 +29,21 @@ it('names the voters that keep a cluster from healing', () => {
   const seeker = new Seeker(fakeContext({ randomId: () => 1 }).context, {} as never, survey as never, {} as never);
   seeker.step(self, 0, 0);
   expect(seeker.waitingFor).toBe('a leader, or for the voters c (c:1) to be replaced or to leave discovery');
+});
+
+it.each([
+  ['', 'discovering'],
+  ['other', 'joining'],
+])('reports the phase of an empty instance that has chosen the cluster %j', (joining, phase) => {
+  const parts = {
+    context: fakeContext().context,
+    alarms: { otherClusters: 0 },
+    contacts: { problem() {} },
+    handover: { state: 'running' },
+    lookups: {},
+    members: { addresses: [], labelOf: () => '' },
+    seeker: { joining, addresses: [], lineage: {} },
+    standing: { ledAt: 0 },
+  };
+  expect(statusOf(parts as never).phase).toBe(phase);
 });
