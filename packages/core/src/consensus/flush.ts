@@ -2,7 +2,7 @@ import type { Message } from '../messages.js';
 import type { HardState, LogIndex } from '../types.js';
 import type { Effects } from './effects.js';
 import { stamp } from './extensions/cluster-uuid.js';
-import { clearDiskFull, mayWriteEntries, writeStarted } from './extensions/disk-health.js';
+import { clearDiskFull, mayWriteEntries, needsFirstEntry, writeStarted } from './extensions/disk-health.js';
 import { reviseHeartbeat } from './extensions/idle-heartbeats.js';
 import { keepLease } from './extensions/leader-jobs.js';
 import { completeConfiguration, recordCommands } from './extensions/readmission.js';
@@ -101,6 +101,7 @@ function takeWrite(state: RaftState): Effects['write'] {
   const writesLog = mayWrite && log.hasUnwritten;
   if (disk.retryAt !== undefined && mayWrite && !writesLog) clearDiskFull(state);
   if (!state.hardStateDirty && !writesLog) return undefined;
+  if (!writesLog && needsFirstEntry(state)) return undefined;
   const sequence = ++state.writeSequence;
   // Never persist a commit index ahead of its entries: the disk may still hold conflicting entries at those indexes.
   const safeCommit = mayWrite ? log.commitIndex : Math.min(log.commitIndex, log.durableIndex);
@@ -128,8 +129,19 @@ function hardStateOf(state: RaftState, commitIndex: LogIndex): HardState {
 function takeMessages(state: RaftState): readonly Message[] {
   const now = state.messagesNow;
   state.messagesNow = [];
+  if (state.currentTerm === 1 && needsFirstEntry(state)) now.push(...takePollResponses(state));
   if (!state.isHardStateDurable || state.messagesAfterHardState.length === 0) return stamp(state, now);
   const messages = now.concat(state.messagesAfterHardState);
   state.messagesAfterHardState = [];
   return stamp(state, messages);
+}
+
+/** The other founders wait for these responses, which promise nothing. A rejection names the term that is on disk. */
+function takePollResponses(state: RaftState): Message[] {
+  const responses: Message[] = [];
+  for (const message of state.messagesAfterHardState.splice(0)) {
+    if (message.type !== 'requestVoteResponse' || !message.preVote) state.messagesAfterHardState.push(message);
+    else responses.push(message.granted ? message : { ...message, term: 0 });
+  }
+  return responses;
 }

@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
-import { EntryType } from '../../src/index.js';
+import { EntryType, StorageError } from '../../src/index.js';
 import { testCluster } from './support/cluster.js';
 import type { Member, TestCluster } from './support/cluster.js';
 import { watch } from './support/outcome.js';
@@ -70,6 +70,40 @@ test('a node with an empty log but a nonzero term does not bootstrap, because it
   await cluster.clock.advance(10_000);
   expect(node.status()).toMatchObject({ role: 'follower', lastIndex: 0, membership: { voters: [] } });
   expect(log.map(({ message }) => message).join('\n')).toMatch(/the log is empty but the storage is not new/);
+});
+
+/** Makes the disk reject entries but accept terms and votes, as the disk backends do when they are full. */
+function fillDisk({ storage }: Member): void {
+  storage.failAppend = (call) =>
+    storage.appends[call - 1]!.entries.length > 0 ? new StorageError('RAFT_STORAGE_FULL', 'full') : undefined;
+}
+
+async function startAndWait(): Promise<void> {
+  for (const { node } of cluster.members) await cluster.transport(node.id).start();
+  await Promise.all(cluster.members.map(({ node }) => node.start()));
+  await cluster.clock.advance(5000);
+}
+
+test.for([['1'], ['1', '2', '3']])(
+  'founders with full disks store no term without the first entry (%#)',
+  async (ids) => {
+    cluster = testCluster({ ids });
+    cluster.members.forEach(fillDisk);
+    await startAndWait();
+    for (const { storage } of cluster.members) {
+      expect(storage.appends.filter(({ entries }) => entries.length === 0)).toEqual([]);
+      storage.failAppend = undefined;
+    }
+    await cluster.clock.advance(5000);
+    for (const { node } of cluster.members) expect(node.status().commitIndex).toBeGreaterThan(1);
+  },
+);
+
+test('a founder with a full disk responds to polls, so that the others can bootstrap', async () => {
+  cluster = testCluster({ ids: ['1', '2', '3'] });
+  fillDisk(cluster.member('3'));
+  await startAndWait();
+  expect(cluster.member('1').node.status().commitIndex).toBeGreaterThan(1);
 });
 
 async function write(leader: Member, from: number, to: number): Promise<void> {

@@ -72,6 +72,16 @@ export function mayWriteEntries({ disk, now }: RaftState): boolean {
   return disk.retrySequence === undefined && now >= disk.retryAt;
 }
 
+/**
+ * Whether the term and vote must wait for the first entry, which a full disk has rejected. After a restart, a term without
+ * a log looks like lost data, so the node would wait for a leader instead of bootstrapping. A term that came from another
+ * node can be stored, because that node has a log.
+ */
+export function needsFirstEntry({ currentTerm, disk, id, leaderId = id, log, votedFor }: RaftState): boolean {
+  if (disk.retryAt === undefined || log.durableIndex > 0 || log.firstIndex > 1 || log.lastIndex === 0) return false;
+  return leaderId === id && (currentTerm === 1 || votedFor === id);
+}
+
 /** When to retry writing to a full disk, or Infinity if no retry is needed. */
 export function diskRetryAt({ disk }: RaftState): number {
   return disk.retrySequence === undefined ? (disk.retryAt ?? Number.POSITIVE_INFINITY) : Number.POSITIVE_INFINITY;
