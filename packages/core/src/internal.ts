@@ -47,3 +47,4 @@ export { firstVersion, MAX_SECOND_VERSION, secondVersion, versionPair } from './
 export { commonVersion } from './version-pairs.js';
 export { warnOfBlock } from './blocked-loop.js';
 export type { LoopBlock } from './blocked-loop.js';
+export { isDiskStall } from './node/stall-watch.js';

@@ -1,5 +1,5 @@
 import { InvalidArgumentError, NodeStoppedError } from '@raft/core';
-import type { CallOptions, CommandVersions, JobContext, Logger, RaftError, Timer } from '@raft/core';
+import type { CallOptions, CommandVersions, JobContext, Logger, RaftError } from '@raft/core';
 import {
   bindContext,
   callOptionNames,
@@ -22,6 +22,7 @@ import type { EmbeddedNode } from './member.js';
 import { resolveOptions } from './options.js';
 import type { JoinOptions } from './options.js';
 import { startBackend } from './start-backend.js';
+import { finishesWithin } from './time-limit.js';
 
 export interface CloseOptions {
   /** With `discover`: also gives up the membership, as an ephemeral instance always does. Default false. */
@@ -220,12 +221,7 @@ function callOnFatal(error: RaftError, onFatal: (error: RaftError) => unknown, l
 }
 
 async function stopJobs(stops: readonly (() => Promise<void>)[], graceMs: number, logger: Logger): Promise<void> {
-  let timer: Timer | undefined;
-  const timedOut = new Promise<'timeout'>(
-    (resolve) => (timer = realTime.setTimeout(() => resolve('timeout'), graceMs)),
-  );
-  const stopped = Promise.all(stops.map((stop) => stop()));
-  if ((await Promise.race([stopped, timedOut]).finally(() => timer?.cancel())) !== 'timeout') return;
+  if (await finishesWithin(Promise.all(stops.map((stop) => stop())), graceMs)) return;
   const message = `a job is still running ${graceMs} ms after its signal aborted; closing anyway`;
   logger('warn', message, { event: 'job_still_running' });
 }

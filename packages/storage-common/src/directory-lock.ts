@@ -4,6 +4,7 @@ import { open, stat } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { StorageError } from '@raft/core';
+import { isDenied, isUnsupported } from './system-errors.js';
 
 // The kernel releases these locks when the process exits for any reason, so a lock is never stale. A PID file cannot
 // guarantee that, because PIDs are reused and differ between containers.
@@ -12,7 +13,7 @@ import { StorageError } from '@raft/core';
 // The first is a socket in the abstract namespace, named after the directory's device and inode. It needs no external
 // command, but only excludes processes in the same network namespace. The second is flock(2), acquired by running
 // flock(1) with an inherited descriptor. That lock belongs to the open file, so it lasts while this process keeps the
-// file open. If flock(1) is not installed, the caller gets a warning.
+// file open. If only one of the two is available, the caller gets a warning.
 
 const exclusiveOpen: Readonly<Partial<Record<NodeJS.Platform, number>>> = {
   // O_EXLOCK | O_NONBLOCK
@@ -54,14 +55,21 @@ async function lockByOpening(directory: string): Promise<Release> {
 }
 
 async function lockOnLinux(directory: string, warn: (message: string) => void): Promise<Release> {
-  const releaseSocket = await bindSocket(directory);
+  const socket = await bindSocket(directory).catch((error: Error) => {
+    if (!isDenied(error) && !isUnsupported(error)) throw error;
+    return error;
+  });
+  const releaseSocket = socket instanceof Error ? undefined : socket;
   try {
     const handle = await open(join(directory, 'LOCK'), fs.constants.O_RDWR | fs.constants.O_CREAT, 0o600);
     try {
-      if (!(await flock(directory, handle.fd))) {
-        warn(
-          `the flock command is not installed, so a process in another container could also open ${directory}; install util-linux`,
-        );
+      const missing = await flock(directory, handle.fd).catch(explainMissingFlock);
+      if (socket instanceof Error) {
+        const problem = `Unix sockets are unavailable (${socket.message})`;
+        if (missing) throw new Error(`${problem}, and ${missing.problem}; ${missing.fix}`, { cause: socket });
+        warn(`${problem}, so a process without the flock command could also open ${directory}`);
+      } else if (missing) {
+        warn(`${missing.problem}, so a process in another container could also open ${directory}; ${missing.fix}`);
       }
     } catch (error) {
       await handle.close();
@@ -69,10 +77,10 @@ async function lockOnLinux(directory: string, warn: (message: string) => void): 
     }
     return async () => {
       await handle.close();
-      await releaseSocket();
+      await releaseSocket?.();
     };
   } catch (error) {
-    await releaseSocket();
+    await releaseSocket?.();
     throw error;
   }
 }
@@ -91,19 +99,29 @@ async function bindSocket(directory: string): Promise<Release> {
   return () => new Promise((resolve) => server.close(() => resolve()));
 }
 
-/** Locks `fd` with flock(1). Resolves with false if that command is not installed. */
-function flock(directory: string, fd: number): Promise<boolean> {
+/** Rethrows the error unless it means that this process can never run flock(1). */
+function explainMissingFlock(error: NodeJS.ErrnoException): { readonly problem: string; readonly fix: string } {
+  if (error.code === 'ENOENT') return { problem: 'the flock command is not installed', fix: 'install util-linux' };
+  if (isDenied(error)) return { problem: 'running the flock command is not permitted', fix: 'allow child processes' };
+  throw error;
+}
+
+/** Locks `fd` with flock(1). */
+function flock(directory: string, fd: number): Promise<undefined> {
   return new Promise((resolve, reject) => {
     const child = spawn('flock', ['-n', '-x', '3'], { stdio: ['ignore', 'ignore', 'pipe', fd] });
     let output = '';
     child.stderr?.on('data', (text: Buffer) => {
       output += text.toString();
     });
-    child.once('error', (error: NodeJS.ErrnoException) => (error.code === 'ENOENT' ? resolve(false) : reject(error)));
+    child.once('error', reject);
     child.once('close', (code, signal) => {
-      if (code === 0) resolve(true);
+      if (code === 0) resolve(undefined);
       else if (code === 1 && output === '') reject(inUse(directory));
-      else reject(new Error(`flock exited with ${signal ?? code}: ${output.trim()}`));
+      else
+        reject(
+          new Error(`flock exited with ${signal ?? code}: ${output.trim()}; the file system must support file locks`),
+        );
     });
   });
 }

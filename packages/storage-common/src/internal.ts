@@ -18,4 +18,5 @@ export {
   SUPERBLOCK_BYTES,
   superblockRepairs,
 } from './superblock.js';
-export { retryWhileOutOfDescriptors, syncDirectory, syncFile } from './sync.js';
+export { retryWhileBusy, retryWhileOutOfDescriptors, syncDirectory, syncFile } from './sync.js';
+export { ignoreUnsupported, isBusy, isDenied, isUnsupported, missingFeatureHint } from './system-errors.js';

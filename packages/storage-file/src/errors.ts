@@ -1,7 +1,7 @@
 import { RaftError, StorageError } from '@raft/core';
 import type { IndexRange } from '@raft/core';
 import { restoreAdvice } from '@raft/storage-common';
-import { CorruptionError } from '@raft/storage-common/internal';
+import { CorruptionError, missingFeatureHint } from '@raft/storage-common/internal';
 
 const fullCodes: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT']);
 
@@ -14,7 +14,9 @@ export function storageError(error: unknown, action: string, broken?: 'broken'):
   const cause = error instanceof Error ? error.message : String(error);
   if (broken === undefined && fullCodes.has((error as NodeJS.ErrnoException | undefined)?.code))
     return diskFull(action, { cause: error });
-  return new StorageError('RAFT_STORAGE_IO', `cannot ${action}: ${cause}`, { cause: error });
+  return new StorageError('RAFT_STORAGE_IO', `cannot ${action}: ${cause}${missingFeatureHint(error)}`, {
+    cause: error,
+  });
 }
 
 export function diskFull(action: string, options?: { cause?: unknown }): StorageError {

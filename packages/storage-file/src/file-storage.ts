@@ -10,14 +10,16 @@ import type {
   SnapshotWriter,
   Storage,
   StorageIdentity,
+  Timer,
 } from '@raft/core';
-import { guard, guardLogger, logFailure } from '@raft/core/internal';
+import { guard, guardLogger, logFailure, realTime } from '@raft/core/internal';
 import { FailStop } from '@raft/storage-common';
 import type { DirectoryWatch } from '@raft/storage-common';
 import { LogWriter } from './append/log-writer.js';
 import { recordDurable, removeCompactedSegments, requiredFiles } from './append/upkeep.js';
 import type { FileSystem, Lane } from './disk/file-system.js';
 import { inLane } from './disk/lanes.js';
+import { Leftovers } from './disk/leftovers.js';
 import { nodeFileSystem, pinPath } from './disk/node-file-system.js';
 import type { SuperblockFile } from './disk/superblock-file.js';
 import { withContext } from './errors.js';
@@ -34,6 +36,7 @@ import { openDirectory } from './start/open-directory.js';
 import type { OpenedDirectory } from './start/open-directory.js';
 
 const MiB = 1024 * 1024;
+const cleanupRetryMs = 10_000;
 
 export interface FileStorageOptions {
   /** The data directory, created if it does not exist. Only one storage instance can have it open at a time. */
@@ -73,6 +76,8 @@ interface Open {
   readonly reader: LogReader;
   readonly failure: FailStop;
   readonly release: Release;
+  readonly leftovers: Leftovers;
+  cleanupTimer: Timer | undefined;
   /** The last index of the log when the storage was opened. */
   readonly restoredIndex: LogIndex;
   watch: DirectoryWatch | undefined;
@@ -106,8 +111,9 @@ class FileStorage implements Storage {
     const release = await withContext(`lock ${directory}`, () => this.#fileSystem.lock(directory, warn));
     let opened: OpenedDirectory | undefined;
     try {
-      opened = await openDirectory(this.#fileSystem, directory, identity);
-      return await this.#restore(opened, release, onFailure);
+      const leftovers = new Leftovers(this.#fileSystem, this.#logger, () => this.#scheduleCleanup());
+      opened = await openDirectory(this.#fileSystem, directory, identity, leftovers);
+      return await this.#restore(opened, leftovers, release, onFailure);
     } catch (error) {
       await this.#unlock(opened?.store, release).catch(() => undefined); // report the original error instead
       throw error;
@@ -116,6 +122,7 @@ class FileStorage implements Storage {
 
   async #restore(
     { store, content, names }: OpenedDirectory,
+    leftovers: Leftovers,
     release: Release,
     onFailure: ((error: StorageError) => void) | undefined,
   ): Promise<Restored> {
@@ -125,7 +132,7 @@ class FileStorage implements Storage {
     const fileSystem = this.#fileSystem;
     const salt = saltOf(frameKey);
     const failure = new FailStop((error) => this.#logger('error', error.message, { event: 'storage_failed', error }));
-    const latest = await findLatestSnapshot(fileSystem, directory, names, superblock);
+    const latest = await findLatestSnapshot(fileSystem, directory, names, superblock, leftovers);
     const ids = idsOf(names, 'log');
     const recovered = await recoverLog({ fileSystem, directory, ids, salt, durable, isMarkCorrupt, segmentBytes });
     const writer: LogWriter = new LogWriter({
@@ -163,6 +170,8 @@ class FileStorage implements Storage {
       reader: new LogReader({ fileSystem, directory, salt, state, index }),
       failure,
       release,
+      leftovers,
+      cleanupTimer: undefined,
       restoredIndex: state.lastIndex,
       watch: undefined,
       snapshot: latest?.stored,
@@ -179,6 +188,7 @@ class FileStorage implements Storage {
       warn: (message, error) => this.#logger('warn', message, { event: 'storage_check_failed', error }),
     });
     this.#open = open;
+    if (leftovers.hasDeferred) this.#scheduleCleanup();
     return {
       storeId: identity.storeId,
       hardState: state.hardState,
@@ -209,7 +219,21 @@ class FileStorage implements Storage {
   async compact(through: LogIndex): Promise<void> {
     const { writer } = this.#use();
     await writer.compact(through);
-    this.#inBackground(() => removeCompactedSegments(this.#fileSystem, this.#options.directory, writer));
+    this.#cleanUp();
+  }
+
+  #cleanUp(): void {
+    this.#inBackground(async ({ writer, leftovers }) => {
+      await removeCompactedSegments(this.#fileSystem, this.#options.directory, writer, leftovers);
+      await leftovers.retry();
+    });
+  }
+
+  #scheduleCleanup(): void {
+    const open = this.#open;
+    if (open === undefined) return;
+    open.cleanupTimer?.cancel();
+    open.cleanupTimer = realTime.setTimeout(() => this.#cleanUp(), cleanupRetryMs, { ref: false });
   }
 
   async createSnapshot(meta: SnapshotMeta): Promise<SnapshotWriter> {
@@ -229,7 +253,7 @@ class FileStorage implements Storage {
     };
     const { identity, frameKey } = open.store.superblock;
     const path = snapshotPath(this.#options.directory, id);
-    const { failure } = open;
+    const { failure, leftovers } = open;
     // A node that founds or joins a cluster starts with a snapshot. If that is small, it needs no background thread.
     const laneAt = (bytes: number): Lane => (open.writer.state.lastIndex === 0 && bytes < MiB ? 'log' : 'background');
     open.writing = createSnapshotFile({
@@ -239,6 +263,7 @@ class FileStorage implements Storage {
       meta,
       path,
       failure,
+      leftovers,
       laneAt,
       ended,
     });
@@ -260,9 +285,7 @@ class FileStorage implements Storage {
     await withContext(`sync ${directory}`, () => this.#fileSystem.syncDirectory(directory, lane), 'broken');
     await open.store.update({ snapshot }, lane);
     open.snapshot = snapshot;
-    if (previous === undefined) return;
-    const path = snapshotPath(directory, previous.id);
-    await withContext(`remove ${path}`, () => this.#fileSystem.remove(path, lane));
+    if (previous !== undefined) await open.leftovers.removeEventually(snapshotPath(directory, previous.id), lane);
   }
 
   async openSnapshot(): Promise<SnapshotReader | undefined> {
@@ -283,6 +306,7 @@ class FileStorage implements Storage {
 
   async #close(open: Open): Promise<void> {
     open.watch?.close();
+    open.cleanupTimer?.cancel();
     try {
       const writer = await open.writing?.catch(() => undefined); // the caller of createSnapshot gets the error
       await writer?.abort();

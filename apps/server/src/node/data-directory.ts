@@ -75,6 +75,9 @@ async function syncDirectory(path: string): Promise<void> {
   });
   try {
     await handle?.sync();
+  } catch (error) {
+    // Some network and VM file systems cannot fsync a directory.
+    if (!['EINVAL', 'ENOSYS', 'ENOTSUP'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
   } finally {
     await handle?.close();
   }

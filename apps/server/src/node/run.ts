@@ -1,5 +1,6 @@
 import { forceExit } from '@raft/cli/internal';
 import { totalMemoryBytes } from '@raft/kv/internal';
+import { isDiskStall } from '@raft/core/internal';
 import { describeEtcdExposure, describeExposure, describeHttpExposure } from '../auth/options.js';
 import { startServer } from './compose.js';
 import type { RunningServer } from './compose.js';
@@ -132,7 +133,7 @@ async function end(ending: Ending, starting: Promise<RunningServer>, log: Log): 
   else if (outcome.kind === 'late') log.line(`raft-server: shutdown timed out after ${stopTimeoutMs} ms; forcing exit`);
   else if (outcome.kind === 'failed') log.line(`raft-server: ${messageOf(outcome.error)}`);
   await log.flush(flushTimeoutMs);
-  if (outcome.kind === 'late') forceExit();
+  if (outcome.kind === 'late' || (outcome.kind === 'failed' && isDiskStall(outcome.error))) forceExit();
   process.exit(exitCode(ending, outcome));
 }
 

@@ -2,6 +2,7 @@ import { bindContext } from '../async-context.js';
 import { guard, isThenable, onRejection } from '../callbacks.js';
 import { checkList, checkOptional, checkType } from '../check-arguments.js';
 import { checkCallOptions, isArrayCallback, noOptions } from '../check-options.js';
+import { systemClock } from '../clock.js';
 import {
   AbortedError,
   CommandVersionError,
@@ -59,6 +60,7 @@ import type { ResolvedOptions } from './options/resolve-options.js';
 import { SessionCalls } from './sessions/calls.js';
 import { SessionTable } from './sessions/table.js';
 import { applySettings, checkSettings, settingsOf, withSettings } from './options/settings.js';
+import { StallWatch } from './stall-watch.js';
 import { finishRecovery } from './start/finish-recovery.js';
 import { MachineLease, NO_QUERY } from './start/machine-lease.js';
 import { prepareStartup } from './start/startup.js';
@@ -74,6 +76,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   /** The options with defaults applied. All components share this object, so it is updated in place. */
   readonly #options: ResolvedOptions;
   readonly #storage: Storage;
+  readonly #stalls: StallWatch | undefined;
   readonly #transport: Transport;
   readonly #lease: MachineLease<Command, Result, Query, Answer>;
   /** `#lease` typed as a state machine, so that every apply, query and restore goes through the lease. */
@@ -135,7 +138,9 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
         this.#closeTransport = () => (beforeClose?.(), this.#transport.close());
       },
     });
-    this.#storage = this.#instruments.observer.storage(options.storage);
+    // A custom clock can jump ahead while a healthy disk is working.
+    this.#stalls = clock === systemClock() ? new StallWatch(clock, logger) : undefined;
+    this.#storage = this.#instruments.observer.storage(this.#stalls?.wrap(options.storage) ?? options.storage);
     this.#transport = options.transport;
     this.#lease = new MachineLease(options.stateMachine, this.id, this.#options.groupId);
     this.#lease.onFailure = (what, error) => this.#fail(what, error);
@@ -313,7 +318,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#sessionCalls.stop();
     const stopped = this.#driver?.stop(() => this.#stoppedError(true));
     this.#calls.stop((maybeDone) => this.#stoppedError(maybeDone));
-    this.#closing = this.#closeStorage(stopped);
+    const closing = this.#closeStorage(stopped);
+    this.#closing = this.#stalls?.limit(closing) ?? closing;
     for (const subscription of this.#subscriptions) subscription.stop();
     // These come last, because a listener may call `stop` again.
     this.#jobs.stop(this.#stoppedError(false));

@@ -12,6 +12,8 @@ import type { MeetingPoint } from './meeting-point.js';
 import { controlToken, decode, encode } from './protocol.js';
 import type { ControlRequest, WorkerState } from './protocol.js';
 import type { Role, RoleEnd } from './role.js';
+import { diskWaitMs, finishesWithin } from '../time-limit.js';
+import { explainMissing } from './missing-feature.js';
 
 /** A host without `whileLeader` jobs makes way for a guest with jobs after this long. It may be about to add its own. */
 const yieldAfterMs = 1000;
@@ -67,7 +69,7 @@ export class Host implements Role {
         listen: (server) => meetingPoint.listen(server, socket),
         onCall: (call) => host.#onCall(call),
         logger,
-      });
+      }).catch(explainMissing('Unix sockets', meetingPoint.path));
     };
     try {
       await meetingPoint.publish(record, listen, logger);
@@ -152,11 +154,16 @@ export class Host implements Role {
     try {
       await this.#member.stop(options);
     } finally {
-      await meetingPoint.clear().catch((error: unknown) => {
+      const cleared = meetingPoint.clear().catch((error: unknown) => {
         logger('debug', `cannot clean up ${meetingPoint.path}; the next host will`, { error });
       });
       try {
-        await unlock();
+        // Keep the lock until the cleanup has ended, or it could remove the files of the next host.
+        if (!(await finishesWithin(cleared.then(unlock), diskWaitMs))) {
+          logger('warn', `the disk is not responding, so ${meetingPoint.path} is still locked`, {
+            event: 'disk_stalled',
+          });
+        }
       } finally {
         this.#guests.dismiss();
         await this.#server?.close();

@@ -8,7 +8,7 @@ import { StorageError } from '@raft/core';
 import type { Logger, Timer } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import { lockDirectory, syncName } from '@raft/storage-common';
-import { syncDirectory } from '@raft/storage-common/internal';
+import { retryWhileBusy, syncDirectory } from '@raft/storage-common/internal';
 import {
   copyMark,
   createSentinel,
@@ -21,6 +21,7 @@ import {
   undefinedIfMissing,
 } from '../compat/json-record.js';
 import type { HostRecord } from './protocol.js';
+import { explainMissing } from './missing-feature.js';
 
 /** It has no extension, because nodemon restarts an application when a `.json` file changes. */
 const recordName = 'host';
@@ -54,7 +55,8 @@ export class MeetingPoint {
     await initializeSentinel(this.path);
     if (process.platform === 'win32') return;
     // A restored copy may have lost its permissions. A needless chmod would look like a process of an earlier release.
-    if (((await stat(this.path)).mode & 0o777) !== 0o700) await chmod(this.path, 0o700);
+    if (((await stat(this.path)).mode & 0o777) !== 0o700)
+      await chmod(this.path, 0o700).catch(explainMissing('file permissions', this.path));
     if (first === undefined) return;
     // The storage backend makes a new data directory durable only if it creates that directory itself.
     for (let made = this.directory; made.length >= first.length; made = dirname(made)) {
@@ -93,9 +95,11 @@ export class MeetingPoint {
     // Changing the directory erases the trace of a process that is still waiting for the JSON record.
     if (!this.#needsJsonRecord && (await hasEarlierReleaseJoined(this.path))) removeSentinel(this.path);
     const sockets = names.filter((name) => name.endsWith('.sock') && name !== sentinelName);
-    await Promise.all(sockets.map((name) => rm(join(this.path, name), { force: true })));
+    // A leftover socket is harmless, because names are not reused. The next host tries to remove it again.
+    await Promise.allSettled(sockets.map((name) => rm(join(this.path, name), { force: true })));
     for (const name of [recordName, jsonRecordName]) {
-      if (names.includes(name)) await rename(join(this.path, name), join(this.path, draftOf(name)));
+      if (names.includes(name))
+        await retryWhileBusy(() => rename(join(this.path, name), join(this.path, draftOf(name))));
     }
   }
 
@@ -145,7 +149,7 @@ export class MeetingPoint {
     } finally {
       await file.close();
     }
-    await rename(draft, join(this.path, name));
+    await retryWhileBusy(() => rename(draft, join(this.path, name)));
   }
 
   /** Rejects if there is no record. The host may have exited since it wrote the record. */

@@ -1,6 +1,7 @@
 import { RaftError, StorageError, TimeoutError } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import { checkDirectoryUse } from '@raft/storage-common/internal';
+import { isDenied, missingFeatureHint } from '@raft/storage-common/internal';
 import { instanceOf } from '../app/instance.js';
 import type { MemberCode } from '../member-code.js';
 import { startLocalMember } from '../member.js';
@@ -81,8 +82,12 @@ export class Roles {
 
   /** Takes an error of the meeting point, and never one that may come from the state machine. */
   readonly #throwAsStorageError = (cause: unknown): never => {
-    if (cause instanceof RaftError || !(cause instanceof Error && 'syscall' in cause)) throw cause;
-    throw new StorageError('RAFT_STORAGE_IO', `cannot share ${this.#directory}: ${cause.message}`, { cause });
+    if (cause instanceof RaftError || !(cause instanceof Error && ('syscall' in cause || isDenied(cause)))) throw cause;
+    throw new StorageError(
+      'RAFT_STORAGE_IO',
+      `cannot share ${this.#directory}: ${cause.message}${missingFeatureHint(cause)}`,
+      { cause },
+    );
   };
 
   async #find(search: Search): Promise<Host | Guest> {

@@ -4,6 +4,7 @@ import {
   InvalidArgumentError,
   NodeStoppedError,
   RaftError,
+  StorageError,
   TimeoutError,
 } from '@raft/core';
 import type { Channel, Connector, JobContext, Logger, NodeId } from '@raft/core';
@@ -18,11 +19,14 @@ import { Host } from './host.js';
 import type { WorkerState } from './protocol.js';
 import type { Role } from './role.js';
 import { pause, Roles } from './roles.js';
+import { finishesWithin } from '../time-limit.js';
 
 /** How long `joinCluster` waits for another process to start the node, which includes replaying its log. */
 const maxJoinMs = 60_000;
 /** How long `close` waits for a takeover by another process. */
 const maxCloseMs = 2000;
+/** How long it waits for a takeover by this process, which then finishes in the background. */
+const maxOwnTakeoverMs = 20_000;
 
 const movingMessage = 'the node is moving to another process, or that process is not responding';
 
@@ -88,6 +92,7 @@ class SharedBackend implements Backend {
   #onFatal: ((error: RaftError) => void) | undefined;
   #requestStop!: (options: { readonly leave: boolean }) => void;
   readonly #stopRequested = new Promise<{ readonly leave: boolean }>((resolve) => (this.#requestStop = resolve));
+  #isClosingRole = false;
   #deadline = Infinity;
   /** Kept for a takeover while this process is closing. */
   #handover: { readonly leave: boolean } | undefined;
@@ -157,9 +162,16 @@ class SharedBackend implements Backend {
     if (this.#role instanceof Host) this.#role.beginHandOver(leave);
   }
 
-  stop(leave: boolean): Promise<void> {
+  async stop(leave: boolean): Promise<void> {
     this.#deadline = realTime.now() + maxCloseMs;
     this.#requestStop({ leave });
+    // A role limits its own shutdown, but the search for one cannot notice the deadline while it waits for the disk.
+    if (!(await finishesWithin(this.#running, maxOwnTakeoverMs)) && !this.#isClosingRole) {
+      throw new StorageError(
+        'RAFT_STORAGE_IO',
+        'cannot close: the takeover of the shared node has not finished; check the disk',
+      );
+    }
     return this.#running;
   }
 
@@ -172,6 +184,7 @@ class SharedBackend implements Backend {
       this.#role = undefined;
       for (const channel of this.#channels) channel.close();
       this.#channels.clear();
+      this.#isClosingRole = 'leave' in next;
       if ('leave' in next) return role.close(next.leave);
       if (next.error !== undefined && !this.#roles.survives(next.error)) this.#fail(next.error);
       role = await this.#replace(role, next.shouldDefer);

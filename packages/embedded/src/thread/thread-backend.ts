@@ -19,6 +19,7 @@ import { msUntil, newSharedTime, readClock, setFromNow } from './shared-time.js'
 import { startWorker, startWorkerWithPreloads } from './start-worker.js';
 
 export { loadStateMachine } from './load-state-machine.js';
+import { diskWaitMs, finishesWithin } from '../time-limit.js';
 
 /** The entry point of the worker. Tools that trace an application's files find the worker's code through this import. */
 export async function runMember(): Promise<object> {
@@ -197,8 +198,9 @@ class ThreadBackend implements Backend {
       await this.#link.call('stop', leave);
     } finally {
       this.#isStopping = true;
-      // The module of the state machine may have opened something that keeps the thread alive.
-      await this.#worker.terminate();
+      // The module of the state machine may have opened something that keeps the thread alive. A thread that is
+      // waiting for a hung disk ends only when the disk responds.
+      await finishesWithin(this.#worker.terminate(), diskWaitMs);
       this.#jobs.abortAll(new NodeStoppedError('the cluster was closed'));
     }
   }

@@ -1,10 +1,12 @@
 import type { StorageError } from '@raft/core';
 import { realTime } from '@raft/core/internal';
+import { isBusy } from '@raft/storage-common/internal';
 import type { File, FileSystem } from '../disk/file-system.js';
 import { inLane } from '../disk/lanes.js';
 import type { LaneFileSystem } from '../disk/lanes.js';
 import { diskFull, storageError, withContext } from '../errors.js';
 import { segmentPath, temporarySuffix } from '../format/layout.js';
+import { createTemporary } from '../disk/leftovers.js';
 
 const zeros: Buffer = Buffer.alloc(1024 * 1024);
 /**
@@ -133,7 +135,7 @@ export class SegmentAllocator {
     const temporary = path + temporarySuffix;
     this.#error = undefined;
     try {
-      const file = await fileSystem.open(temporary, 'create');
+      const file = await createTemporary(fileSystem, temporary);
       try {
         await this.#fill(file, bytes, temporary);
       } finally {
@@ -169,6 +171,8 @@ export class SegmentAllocator {
     try {
       await this.#fileSystem.remove(temporary);
     } catch (failure) {
+      // The next attempt replaces the file.
+      if (isBusy(failure)) return error;
       if ((failure as NodeJS.ErrnoException).code !== 'ENOENT') return storageError(failure, `remove ${temporary}`);
     }
     return error;

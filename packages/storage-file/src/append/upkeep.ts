@@ -1,5 +1,6 @@
 import type { RequiredFiles } from '@raft/storage-common';
 import type { FileSystem, Lane } from '../disk/file-system.js';
+import type { Leftovers } from '../disk/leftovers.js';
 import type { SuperblockFile } from '../disk/superblock-file.js';
 import { withContext } from '../errors.js';
 import { segmentName, segmentPath, snapshotName, storeFileName } from '../format/layout.js';
@@ -17,17 +18,18 @@ export async function recordDurable(store: SuperblockFile, { active }: LogWriter
   await store.update({ durable: { segment: active.id, offset: active.tail } }, lane);
 }
 
-/** Removes fully compacted segments, oldest first so that a crash cannot leave a gap in the log. */
+/** Removes fully compacted segments, oldest first so that a crash or a failure cannot leave a gap in the log. */
 export async function removeCompactedSegments(
   fileSystem: FileSystem,
   directory: string,
   writer: LogWriter,
+  leftovers: Leftovers,
 ): Promise<void> {
   const { ids } = writer;
   const needed = firstNeededSegment(writer);
   while ((ids[0] ?? needed) < needed) {
     const path = segmentPath(directory, ids[0] as number);
-    await withContext(`remove ${path}`, () => fileSystem.remove(path, 'background'));
+    if (!(await leftovers.tryRemove(path, 'background'))) return;
     await withContext(`sync ${directory}`, () => fileSystem.syncDirectory(directory, 'background'));
     ids.shift();
   }

@@ -2,7 +2,13 @@ import { constants } from 'node:fs';
 import { copyFile, mkdir } from 'node:fs/promises';
 import { dirname, normalize, resolve } from 'node:path';
 import { lockDirectory, watchDirectory } from '@raft/storage-common';
-import { retryWhileOutOfDescriptors, syncDirectory, syncFile } from '@raft/storage-common/internal';
+import {
+  ignoreUnsupported,
+  retryWhileBusy,
+  retryWhileOutOfDescriptors,
+  syncDirectory,
+  syncFile,
+} from '@raft/storage-common/internal';
 import type { FileSystem, Lane, OpenMode } from './file-system.js';
 import { IoThread } from './io-thread.js';
 import { canCloseInPool, closeDescriptor, NodeFile, writesThrough } from './node-file.js';
@@ -85,7 +91,8 @@ export function createNodeFileSystem(startThread: () => Promise<IoThread>): File
       return retryWhileOutOfDescriptors(() => calls.call('readdir', directory));
     },
     async rename(from, to, lane) {
-      await (await systemOf(lane)).call('rename', from, to);
+      const calls = await systemOf(lane);
+      await retryWhileBusy(() => calls.call('rename', from, to));
     },
     async remove(path, lane) {
       const calls = await systemOf(lane);
@@ -93,7 +100,7 @@ export function createNodeFileSystem(startThread: () => Promise<IoThread>): File
       // optimization, so it is skipped if the file cannot be opened.
       const fd = canCloseInPool(calls) ? await calls.call('open', path, O_RDONLY, 0).catch(() => undefined) : undefined;
       try {
-        await calls.call('unlink', path);
+        await retryWhileBusy(() => calls.call('unlink', path));
       } finally {
         if (fd !== undefined) await closeDescriptor(calls, fd, 'read');
       }
@@ -108,7 +115,7 @@ export function createNodeFileSystem(startThread: () => Promise<IoThread>): File
       const calls = await systemOf(lane);
       const fd = await retryWhileOutOfDescriptors(() => calls.call('open', path, O_RDONLY, 0));
       try {
-        await calls.call('fsync', fd);
+        await calls.call('fsync', fd).catch(ignoreUnsupported);
       } finally {
         await calls.call('close', fd);
       }

@@ -14,7 +14,7 @@ export const writesThrough: boolean = process.platform === 'linux';
 
 /**
  * Non-durable writes up to this size are synchronous. They take about 10 microseconds, compared with about 100 for a
- * round trip to another thread.
+ * round trip to another thread. Snapshots, which name a lane, do not need that, and must not block on a hung disk.
  */
 const shortWriteBytes = 512;
 
@@ -61,7 +61,7 @@ export class NodeFile implements File {
 
   write(source: Uint8Array, position: number, lane?: Lane): Promise<number> {
     const isDurable = this.#mode === 'durable';
-    if (!isDurable && source.length <= shortWriteBytes && this.#system.sharesDescriptors) {
+    if (!isDurable && lane === undefined && source.length <= shortWriteBytes && this.#system.sharesDescriptors) {
       return new Promise((resolve) => resolve(writeSync(this.#openFd(), source, 0, source.length, position)));
     }
     return this.#run((system, fd) => system.write(fd, source, position, isDurable && !writesThrough), lane);

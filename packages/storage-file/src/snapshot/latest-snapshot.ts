@@ -1,6 +1,7 @@
 import type { SnapshotMeta, TermRun } from '@raft/core';
 import type { FileSystem } from '../disk/file-system.js';
-import { FileCorruptionError, withContext } from '../errors.js';
+import type { Leftovers } from '../disk/leftovers.js';
+import { FileCorruptionError } from '../errors.js';
 import { idsOf, snapshotPath } from '../format/layout.js';
 import type { StoredSnapshot, Superblock } from '../format/records.js';
 import { openSnapshotFile } from './snapshot-reader.js';
@@ -43,6 +44,7 @@ export async function findLatestSnapshot(
   directory: string,
   names: readonly string[],
   superblock: Superblock,
+  leftovers: Leftovers,
 ): Promise<LatestSnapshot | undefined> {
   const ids = idsOf(names, 'snapshot');
   const id = ids.pop() ?? 0;
@@ -52,9 +54,7 @@ export async function findLatestSnapshot(
   await reader.close();
   const { meta } = reader;
   checkLatestSnapshot(directory, id, meta, superblock);
-  for (const older of ids.map((each) => snapshotPath(directory, each))) {
-    await withContext(`remove ${older}`, () => fileSystem.remove(older));
-  }
+  for (const older of ids) await leftovers.removeEventually(snapshotPath(directory, older));
   const { corruption } = reader.header;
   const repairs = corruption ? [`${corruption.what}; used the copy at the end of the file instead`] : [];
   return { meta, stored: { id, last: { index: meta.index, term: meta.term } }, repairs };

@@ -11,6 +11,8 @@ import { temporarySuffix } from '../format/layout.js';
 import { FORMAT_VERSION, PREAMBLE_BYTES, snapshotMagic, writePreamble } from '../format/preamble.js';
 import { encodeSnapshot } from '../format/records.js';
 import { placeInSnapshot } from '../format/snapshot.js';
+import { createTemporary } from '../disk/leftovers.js';
+import type { Leftovers } from '../disk/leftovers.js';
 
 const chunkBytes = 256 * 1024;
 const chunkFrameBytes = frameBytes(chunkBytes);
@@ -34,6 +36,7 @@ export interface SnapshotWriterOptions {
   /** The file's name once it is durable. */
   readonly path: string;
   readonly failure: FailStop;
+  readonly leftovers: Leftovers;
   /** Returns the lane for a snapshot that has reached this size. */
   readonly laneAt: (bytes: number) => Lane;
   /** Called once, when the snapshot was committed or aborted. */
@@ -44,7 +47,7 @@ export async function createSnapshotFile(options: SnapshotWriterOptions): Promis
   const temporary = options.path + temporarySuffix;
   let writer: SnapshotFileWriter | undefined = undefined;
   const fileSystem = inLane(options.fileSystem, () => writer?.lane ?? options.laneAt(0));
-  const file = await writing(options.failure, `create ${temporary}`, () => fileSystem.open(temporary, 'create'));
+  const file = await writing(options.failure, `create ${temporary}`, () => createTemporary(fileSystem, temporary));
   writer = new SnapshotFileWriter({ ...options, fileSystem }, temporary, file);
   await writer.begin();
   return writer;
@@ -147,11 +150,11 @@ class SnapshotFileWriter implements SnapshotWriter {
   async #discard(): Promise<void> {
     if (this.#ended) return;
     this.#ended = true;
-    const { failure, fileSystem, ended } = this.#options;
+    const { failure, leftovers, ended } = this.#options;
     try {
       await withContext(`remove ${this.#path}`, async () => {
         await this.#file.close();
-        if (failure.error === undefined) await fileSystem.remove(this.#path);
+        if (failure.error === undefined) await leftovers.tryRemove(this.#path, this.lane);
       });
     } finally {
       // The next snapshot reuses the file name, so it must not start until this file is removed.

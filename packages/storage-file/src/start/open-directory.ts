@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { StorageIdentity } from '@raft/core';
 import type { FileSystem } from '../disk/file-system.js';
+import type { Leftovers } from '../disk/leftovers.js';
 import { createStore, openSuperblock } from '../disk/superblock-file.js';
 import type { SuperblockFile } from '../disk/superblock-file.js';
 import { FileCorruptionError, withContext } from '../errors.js';
@@ -24,6 +25,7 @@ export async function openDirectory(
   fileSystem: FileSystem,
   directory: string,
   identity: StorageIdentity,
+  leftovers: Leftovers,
 ): Promise<OpenedDirectory> {
   const list = (): Promise<string[]> => withContext(`list ${directory}`, () => fileSystem.list(directory));
   const finished = (await list()).includes(changeName) ? await finishChange(fileSystem, directory) : undefined;
@@ -36,26 +38,19 @@ export async function openDirectory(
         'the file is missing, but log or snapshot files exist',
       );
     }
-    await removeTemporary(fileSystem, directory, all);
+    await removeTemporary(leftovers, directory, all);
     const store = await createStore(fileSystem, directory, identity);
     const { superblock } = store;
     const content = { superblock, durable: superblock.durable, isMarkCorrupt: false, repairs: [] };
     return { store, content, names };
   }
   const { store, content } = await openSuperblock(fileSystem, directory, identity);
-  try {
-    // Remove files only after the superblock has confirmed that the directory belongs to this node.
-    await removeTemporary(fileSystem, directory, all);
-  } catch (error) {
-    await store.close().catch(() => undefined); // report the original error instead
-    throw error;
-  }
+  // Remove files only after the superblock has confirmed that the directory belongs to this node.
+  await removeTemporary(leftovers, directory, all);
   const repairs = [...(finished === undefined ? [] : [finished]), ...content.repairs];
   return { store, content: { ...content, repairs }, names };
 }
 
-async function removeTemporary(fileSystem: FileSystem, directory: string, names: readonly string[]): Promise<void> {
-  for (const name of names.filter(isTemporary)) {
-    await withContext(`remove ${name}`, () => fileSystem.remove(join(directory, name)));
-  }
+async function removeTemporary(leftovers: Leftovers, directory: string, names: readonly string[]): Promise<void> {
+  for (const name of names.filter(isTemporary)) await leftovers.tryRemove(join(directory, name));
 }

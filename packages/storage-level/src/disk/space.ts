@@ -1,6 +1,7 @@
 import { statfs } from 'node:fs/promises';
 import { StorageError } from '@raft/core';
 import { realTime } from '@raft/core/internal';
+import { ignoreUnsupported } from '@raft/storage-common/internal';
 
 /** `data` writes (entries, snapshots) leave space for `control` writes (terms, votes, compactions, deletions). */
 export type Purpose = 'data' | 'control';
@@ -85,8 +86,12 @@ export class Space {
 
   async #measure(): Promise<number> {
     const { directory, freeBytes } = this.#options;
-    if (freeBytes) return freeBytes();
-    const { bavail, bsize } = await statfs(directory);
-    return bavail * bsize;
+    return freeBytes ? freeBytes() : freeBytesIn(directory);
   }
+}
+
+/** Returns Infinity if the file system does not report its size, as is common with FUSE. */
+export async function freeBytesIn(directory: string): Promise<number> {
+  const space = await statfs(directory).catch(ignoreUnsupported);
+  return space === undefined || space.blocks === 0 ? Number.POSITIVE_INFINITY : space.bavail * space.bsize;
 }

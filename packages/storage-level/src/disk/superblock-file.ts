@@ -3,7 +3,13 @@ import { open, rename } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { syncName } from '@raft/storage-common';
-import { MARK_BYTES, MARK_OFFSET, SUPERBLOCK_BYTES, syncDirectory } from '@raft/storage-common/internal';
+import {
+  MARK_BYTES,
+  MARK_OFFSET,
+  retryWhileBusy,
+  SUPERBLOCK_BYTES,
+  syncDirectory,
+} from '@raft/storage-common/internal';
 import { superblockName } from '../format/layout.js';
 import { saltOf } from '../format/records.js';
 import type { StoreRecord } from '../format/records.js';
@@ -65,7 +71,7 @@ export async function createSuperblock(directory: string, store: StoreRecord): P
   } finally {
     await made.close();
   }
-  await rename(`${path}.tmp`, path);
+  await retryWhileBusy(() => rename(`${path}.tmp`, path));
   await syncDirectory(directory);
   await syncName(directory, syncDirectory);
   return new SuperblockFile(await open(path, constants.O_RDWR), superblock);

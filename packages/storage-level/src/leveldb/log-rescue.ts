@@ -1,7 +1,7 @@
 import { copyFile, link, mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ClassicLevel } from 'classic-level';
-import { syncDirectory } from '@raft/storage-common/internal';
+import { retryWhileBusy, syncDirectory } from '@raft/storage-common/internal';
 import { exists } from '../disk/file-system.js';
 import { rootKey } from '../format/keys.js';
 import { databaseName, keptLogsName, partialLogsName } from '../format/layout.js';
@@ -20,7 +20,7 @@ import type { Batch } from './write-batch.js';
 /** Saves the logs of a database that is about to be opened. */
 export async function keepLogs(directory: string): Promise<void> {
   const partial = join(directory, partialLogsName);
-  await rm(partial, { recursive: true, force: true });
+  await retryWhileBusy(() => rm(partial, { recursive: true, force: true }));
   // An earlier open failed before verifying the database. Nothing has been written since, so its copy is still valid.
   if (await exists(join(directory, keptLogsName))) return;
   const database = join(directory, databaseName);
@@ -33,7 +33,7 @@ export async function keepLogs(directory: string): Promise<void> {
       if (error.code !== 'ENOENT') await copyFile(from, to);
     });
   }
-  await rename(partial, join(directory, keptLogsName));
+  await retryWhileBusy(() => rename(partial, join(directory, keptLogsName)));
 }
 
 /** Replays writes that LevelDB skipped in this open or an earlier failed one. Returns a message if there were any. */
@@ -49,16 +49,16 @@ export async function rescueCopy(directory: string, level: ClassicLevel<Buffer, 
   await rescue(join(directory, databaseName), level);
 }
 
-/** Removes the kept logs. */
-export async function dropLogs(directory: string): Promise<void> {
+/** Removes the kept logs. If files remain that the next open can remove, calls `onLeftover` instead of failing. */
+export async function dropLogs(directory: string, onLeftover?: (error: Error) => void): Promise<void> {
   const kept = join(directory, keptLogsName);
   if (!(await exists(kept))) return;
   const partial = join(directory, partialLogsName);
-  await rm(partial, { recursive: true, force: true });
+  await retryWhileBusy(() => rm(partial, { recursive: true, force: true }));
   // Rename first to remove the logs atomically. The next open would mistake a partial set for a complete one.
-  await rename(kept, partial);
+  await retryWhileBusy(() => rename(kept, partial));
   await syncDirectory(directory);
-  await rm(partial, { recursive: true });
+  await rm(partial, { recursive: true }).catch(onLeftover);
 }
 
 async function rescue(place: string, level: ClassicLevel<Buffer, Buffer>): Promise<boolean> {

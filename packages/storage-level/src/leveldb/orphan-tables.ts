@@ -1,4 +1,4 @@
-import { readdir, readFile, rm, statfs } from 'node:fs/promises';
+import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { withContext } from '../errors.js';
 import { databaseName } from '../format/layout.js';
@@ -14,9 +14,8 @@ const enoughBytes = 64 * 1024 * 1024;
  * database, which may fail on a full disk. The caller must hold the directory lock. Returns a message if any were
  * removed.
  */
-export async function removeOrphans(path: string): Promise<string[]> {
-  const { bavail, bsize } = await withContext(`check the free space in ${path}`, () => statfs(path));
-  if (bavail * bsize >= enoughBytes) return [];
+export async function removeOrphans(path: string, freeBytes: number): Promise<string[]> {
+  if (freeBytes >= enoughBytes) return [];
   return withContext(`remove orphaned tables from ${path}`, async () => {
     const database = join(path, databaseName);
     const orphans = await orphansIn(database);

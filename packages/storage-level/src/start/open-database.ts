@@ -2,10 +2,11 @@ import { mkdir, readdir, realpath, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ClassicLevel } from 'classic-level';
 import { RaftError, StorageError } from '@raft/core';
-import type { StorageIdentity } from '@raft/core';
+import type { Logger, StorageIdentity } from '@raft/core';
 import { lockDirectory } from '@raft/storage-common';
 import { Database } from '../database.js';
 import type { DatabaseOptions, OpenedDatabase } from '../database.js';
+import { freeBytesIn } from '../disk/space.js';
 import { createSuperblock, openSuperblock } from '../disk/superblock-file.js';
 import type { OpenSuperblock } from '../disk/superblock-file.js';
 import { storageError, withContext } from '../errors.js';
@@ -32,7 +33,11 @@ export async function openDatabase(options: DatabaseOptions, identity: StorageId
   const warn = (message: string): void => options.logger('warn', message, { event: 'storage_degraded' });
   const release = await withContext(`lock ${path}`, () => lockDirectory(path, warn));
   try {
-    const opened = await openLocked(path, identity);
+    const freeBytes = await withContext(`check the free space in ${path}`, () => freeBytesIn(path));
+    if (freeBytes === Number.POSITIVE_INFINITY && options.reserveBytes > 0) {
+      warn(`the file system of ${path} does not report its free space, so a full disk will stop the node`);
+    }
+    const opened = await openLocked(path, identity, freeBytes, options.logger);
     return new Database(options, { ...opened, path, release });
   } catch (error) {
     await release();
@@ -42,33 +47,43 @@ export async function openDatabase(options: DatabaseOptions, identity: StorageId
 
 type Opened = Omit<OpenedDatabase, 'path' | 'release'>;
 
-async function openLocked(path: string, identity: StorageIdentity): Promise<Opened> {
+async function openLocked(path: string, identity: StorageIdentity, freeBytes: number, logger: Logger): Promise<Opened> {
   const finished = await finishInterrupted(path);
   const known = await withContext(`open ${join(path, superblockName)}`, () => openSuperblock(path, 'write'));
   if (known === undefined) return createDatabase(path, identity, finished);
   try {
-    return await openExisting(path, known, finished);
+    return await openExisting(path, known, finished, freeBytes, logger);
   } catch (error) {
     await known.file.close();
     throw error;
   }
 }
 
-async function openExisting(path: string, known: OpenSuperblock, finished: readonly string[]): Promise<Opened> {
+async function openExisting(
+  path: string,
+  known: OpenSuperblock,
+  finished: readonly string[],
+  freeBytes: number,
+  logger: Logger,
+): Promise<Opened> {
+  const onLeftover = (error: Error): void => {
+    const message = `cannot remove obsolete files: ${error.message}; will try again at the next start`;
+    logger('warn', message, { event: 'storage_cleanup_failed', error });
+  };
   const { file, superblock, isMarkCorrupt } = known;
   const torn = await withContext(`open ${path}`, () => checkFiles(path, isMarkCorrupt));
   await withContext(`open ${path}`, () => cutTornEdit(join(path, databaseName)));
-  const removed = await removeOrphans(path);
+  const removed = (await removeOrphans(path, freeBytes).catch(onLeftover)) ?? [];
   await withContext(`save the write-ahead logs of ${path}`, () => keepLogs(path));
   const level = await openLevel(path, false);
   return closingOnError(path, level, async () => {
     const rescued = await rescueLogs(path, level);
-    await removeScratches(path);
+    await removeScratches(path).catch(onLeftover);
     const content = await readContent(path, level, superblock, torn);
     // Record the write count: the cluster may now rely on the restored state, so losing it must be detectable.
     await file.mark(content.root.writes);
     await file.update(content.root.writes);
-    await withContext(`remove the saved write-ahead logs of ${path}`, () => dropLogs(path));
+    await withContext(`remove the saved write-ahead logs of ${path}`, () => dropLogs(path, onLeftover));
     const repairs = [...finished, ...known.repairs, ...torn, ...removed, ...rescued];
     return { level, superblock: file, content, repairs };
   });
