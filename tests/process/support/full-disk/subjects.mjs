@@ -18,7 +18,11 @@ import { memoryNetwork } from '@raft/transport-memory';
  */
 
 const timeoutMs = 30_000;
-const logger = () => {};
+const electionTimeoutMs = { min: 200, max: 250 };
+/** The events that any node has logged. */
+export const events = new Set();
+/** @type {import('@raft/core').Logger} */
+const logger = (_level, _message, fields) => void events.add(fields?.['event']);
 const keyList = defineStateMachine({
   initial: { keys: /** @type {string[]} */ ([]) },
   commands: { add: (state, /** @type {string} */ key) => state.keys.push(key) },
@@ -45,6 +49,7 @@ const backend = (make) => async (directory, onFatal) => {
     transport: memoryNetwork().transport({ nodeId: '1', clusterId: 'test' }),
     storage: make({ directory, logger }),
     stateMachine: keyList(),
+    electionTimeoutMs,
     logger,
   });
   node.on('fatal', ({ error }) => onFatal(error));
@@ -60,25 +65,39 @@ const server = (storage) => async (directory, onFatal) => {
   const main = fileURLToPath(new URL('../../../../apps/server/dist/main.js', import.meta.url));
   const peers = `1=127.0.0.1:${process.env['FULL_DISK_PORT']}`;
   const flags = ['--id', '1', '--peers', peers, '--transport', 'tcp', '--storage', storage, '--data', directory];
+  flags.push('--election-timeout', `${electionTimeoutMs.min}ms-${electionTimeoutMs.max}ms`);
   const child = spawn(process.execPath, [main, ...flags, '--log-format', 'json', '--stop-on-stdin-end']);
   let log = '';
   const exited = once(child, 'close').then(([code]) => code === 0 || onFatal(new Error(log)));
   await new Promise((resolve, reject) => {
     createInterface(child.stderr).on('line', (line) => {
       log += `${line}\n`;
-      if (line.includes('"event":"up"')) resolve(undefined);
+      const event = /"event":"(\w+)"/.exec(line)?.[1];
+      events.add(event);
+      if (event === 'up') resolve(undefined);
     });
     void exited.then(() => reject(new Error(log)));
   });
   const { kv } = await connectCluster({ peers, logger, timeoutMs });
+  return keysIn(kv, () => (kv.close(), child.kill(), exited));
+};
+
+/** @type {(shared: boolean) => Subject} */
+const threaded = (shared) => async (directory, onFatal) => {
+  const { kv, close } = await joinCluster({ directory, shared, thread: true, logger, onFatal });
+  return keysIn(kv, close);
+};
+
+/** @type {(kv: import('@raft/kv').KvClient, close: Running['close']) => Running} */
+const keysIn = (kv, close) => {
   return {
-    add: (key, signal) => kv.set(key, '', { signal }),
+    add: (key, signal) => kv.set(key, '', { timeoutMs, signal }),
     async list() {
       const keys = [];
       for await (const { key } of kv.list('')) keys.push(Buffer.from(key).toString());
       return keys;
     },
-    close: () => (kv.close(), child.kill(), exited),
+    close,
   };
 };
 
@@ -86,6 +105,8 @@ const server = (storage) => async (directory, onFatal) => {
 export const subjects = {
   joinCluster: embedded(false),
   shared: embedded(true),
+  thread: threaded(false),
+  'shared thread': threaded(true),
   simplefile: backend(fileStorage),
   level: backend(levelStorage),
   'raft-server simplefile': server('simplefile'),

@@ -1,17 +1,19 @@
-// Usage: sweep.mjs SUBJECT SCENARIO STEP, with preload.c loaded. Runs the scenario with a disk that fills up at its
+// Usage: sweep.mjs SUBJECT SCENARIO DISK STEP, with preload.c loaded. Runs the scenario with a disk that fills up at its
 // first write, then STEP writes later, and so on. Prints the number of cases.
 import assert from 'node:assert/strict';
-import { mkdtempSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
+import { cpSync, mkdtempSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { subjects } from './subjects.mjs';
 
 const { FULL_DISK_ROOT = '', FULL_DISK_CONTROL = '' } = process.env;
-const [subject = '', scenario = '', step = '1'] = process.argv.slice(2);
+const [subject = '', scenario = '', disk = '', step = '1'] = process.argv.slice(2);
 const open = /** @type {import('./subjects.mjs').Subject} */ (subjects[subject]);
 const control = openSync(FULL_DISK_CONTROL, 'r+');
 /** How long an operation may go on after the disk has filled up. This decides only which failures the sweep reaches. */
 const fullMs = 60;
+/** The scopes of preload.c. With `once`, a single call of the first scope fails. */
+const scope = Math.max(0, ['writes', 'allocations', 'reserve'].indexOf(disk));
 
 class Fault {
   #wasReached = false;
@@ -23,7 +25,7 @@ class Fault {
   }
 
   start() {
-    writeSync(control, Int32Array.of(0, this.first, this.staysFull ? 2 ** 31 - 1 : this.first), 0, 12, 0);
+    writeSync(control, Int32Array.of(0, this.first, this.staysFull ? 2 ** 31 - 1 : this.first, scope), 0, 16, 0);
   }
 
   get wasReached() {
@@ -71,6 +73,8 @@ async function startWriteStop(directory, fault, acknowledged) {
     await addOnceFree(running, 'resumed', acknowledged).catch((error) => assert.ok(hasFailed, error));
   }
   const closing = fault.attempt(running.close);
+  // The node survives these faults, and would complete its first start if space were freed before it has stopped.
+  if (scope > 0) await closing;
   // A client may wait for space to close its session.
   await fault.attempt((signal) => Promise.race([closing, sleep(60_000, undefined, { signal, ref: false })]));
   if (!hasFailed) await Promise.race([closing, sleep(fullMs)]);
@@ -108,11 +112,15 @@ function checkKeys(keys, acknowledged) {
   assert.deepEqual(keys.filter((key) => acknowledged.includes(key)).toSorted(), acknowledged.toSorted());
 }
 
+const prepared = join(FULL_DISK_ROOT, 'prepared');
+if (scenario === 'existing') await restartAndAdd(prepared, 'before', []);
+
 /** @type {Record<string, Scenario>} */
 const scenarios = {
   new: startWriteStop,
   async existing(directory, fault, acknowledged) {
-    await restartAndAdd(directory, 'before', acknowledged);
+    cpSync(prepared, directory, { recursive: true });
+    acknowledged.push('before');
     await startWriteStop(directory, fault, acknowledged);
   },
   async takeover(directory, fault, acknowledged) {
@@ -142,19 +150,18 @@ const scenarios = {
 };
 
 let cases = 0;
-for (const staysFull of [true, false]) {
-  for (let first = 1; ; first += Number(step), cases++) {
-    console.error(`write ${first} fails ${staysFull ? 'and the disk stays full' : 'once'}`);
-    const parent = mkdtempSync(join(FULL_DISK_ROOT, 'case-'));
-    const directory = join(parent, 'data');
-    const fault = new Fault(first, staysFull);
-    /** @type {string[]} */
-    const acknowledged = [];
-    await scenarios[scenario]?.(directory, fault, acknowledged);
-    fault.end();
-    await restartAndAdd(directory, 'restarted', acknowledged);
-    rmSync(parent, { recursive: true });
-    if (!fault.wasReached) break;
-  }
+const staysFull = disk !== 'once';
+for (let first = 1; ; first += Number(step), cases++) {
+  console.error(`write ${first} fails ${staysFull ? 'and the disk stays full' : 'once'}`);
+  const parent = mkdtempSync(join(FULL_DISK_ROOT, 'case-'));
+  const directory = join(parent, 'data');
+  const fault = new Fault(first, staysFull);
+  /** @type {string[]} */
+  const acknowledged = [];
+  await scenarios[scenario]?.(directory, fault, acknowledged);
+  fault.end();
+  await restartAndAdd(directory, 'restarted', acknowledged);
+  rmSync(parent, { recursive: true });
+  if (!fault.wasReached) break;
 }
 console.log(cases);
