@@ -58,6 +58,7 @@ describe('storage-file: opening a directory', () => {
     const fileSystem = {
       ...nodeFileSystem,
       remove: broken,
+      list: async () => ['store', 'store.tmp', '0000000001.snapshot'],
       open: async (...args: Parameters<typeof nodeFileSystem.open>) => {
         const file = await nodeFileSystem.open(...args);
         const close = async (): Promise<void> => file.close().then(broken);
@@ -70,7 +71,7 @@ describe('storage-file: opening a directory', () => {
         };
       },
     };
-    const failed = { code: 'RAFT_STORAGE_IO', message: /^cannot remove store\.tmp: EIO/ };
+    const failed = { code: 'RAFT_STORAGE_IO', message: /\.snapshot: ENOENT/ };
     await assert.rejects(fileStorage({ directory, fileSystem }).open(identity), failed);
     await storage.open(identity);
     await storage.close();

@@ -1,7 +1,6 @@
 import { RaftError, StorageError, TimeoutError } from '@raft/core';
 import { realTime } from '@raft/core/internal';
-import { checkDirectoryUse } from '@raft/storage-common/internal';
-import { isDenied, missingFeatureHint } from '@raft/storage-common/internal';
+import { checkDirectoryUse, isDenied, missingFeatureHint } from '@raft/storage-common/internal';
 import { instanceOf } from '../app/instance.js';
 import type { MemberCode } from '../member-code.js';
 import { startLocalMember } from '../member.js';
