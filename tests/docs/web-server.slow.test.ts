@@ -45,7 +45,7 @@ function start(port: number, index: number, edits: Record<string, string> = {}):
     code = code.replace(from, to);
   }
   const DISCOVER = [0, 1, 2].map((each) => `127.0.0.1:${port + each}`).join();
-  const env = { DISCOVER, RAFT_DIRECTORY: `scratch-${port + index}` };
+  const env = { DISCOVER, DATA_DIR: `scratch-${port + index}` };
   const program = launch(process.execPath, ['--input-type=module', '-e', code], { cwd, env });
   onTestFinished(() => program.kill('SIGKILL'));
   return { ...program, url: `http://127.0.0.1:${httpPort}` };

@@ -37,6 +37,8 @@ it.each([
   ['--discover a:1 --transport inmemory', 'use grpc or tcp'],
   ['--id 1 --peers 1=a:1 --remove-after 5m', '--remove-after requires --discover'],
   ['--id 1 --peers 1=a:1 --leave-on-stop', '--leave-on-stop requires --discover'],
+  ['--id 1 --peers 1=a:1 --ephemeral', '--ephemeral requires --discover'],
+  ['--discover a:1 --storage level --data d --ephemeral --id 1', 'remove --id'],
 ])('rejects %s', async (args, message) => {
   await expect(parse(args)).rejects.toThrow(UsageError);
   await expect(parse(args)).rejects.toThrow(message);

@@ -201,7 +201,7 @@ class SharedBackend implements Backend {
       const search = { isTakeover: true, shouldDefer, state: () => this.#state, deadline: () => this.#deadline };
       const next = await this.#roles.find(search);
       if (next.nodeId === this.id) return next;
-      // A scratch directory was discarded, and the application still has the old id.
+      // A scratch directory was discarded, and this process was set up for the old node.
       await next.release();
       throw new NodeStoppedError(`node ${this.id} has started over as node ${next.nodeId}; restart this process`);
     } catch (error) {

@@ -47,10 +47,11 @@ it('a worker fails when its member starts over with a new id', async () => {
   ];
   const options = { ...quiet, shared: true, ephemeral: true, directory, listen, discover: listen, onFatal };
   await using host = await joinCluster(options);
-  await using _guest = await joinCluster(options);
+  await using guest = await joinCluster(options);
   writeFileSync(join(directory, 'raft-scratch-v1/DISCARDED'), '');
   await host.close();
   await expect.poll(() => onFatal.mock.lastCall?.[0].message).toContain('has started over');
+  await expect(guest.ready()).rejects.toThrow('has started over');
 });
 
 it('the previous release ignores scratch data, and makes the directory permanent', async ({ skip }) => {
