@@ -158,6 +158,7 @@ const manifest: Parser<Manifest> = {
   name: 'leveldb manifest',
   make: (rng) => ({
     log: maybe(rng, () => `${String(rng.whole(1, 999_999)).padStart(6, '0')}.log`),
+    sequence: rng.whole(0, 999_999),
     tables: new Map(
       list(rng, 4, (i) => [
         i + 1,
@@ -165,7 +166,8 @@ const manifest: Parser<Manifest> = {
       ]),
     ),
   }),
-  write({ log, tables }) {
+  write({ log, sequence, tables }) {
+    if (!Number.isSafeInteger(sequence)) return undefined;
     // Skip file numbers so large that they print with an exponent, which no real database reaches.
     if (log !== undefined && !/^\d+\.log$/.test(log)) return undefined;
     const edits = [...tables].map(([number, range]) => {
@@ -174,7 +176,7 @@ const manifest: Parser<Manifest> = {
       return concatBytes([...numbers, ...text(range.smallest), ...text(range.largest)]);
     });
     const logs = log === undefined ? [] : [concatBytes([2, Number.parseInt(log)].map(varint))];
-    const file = [...logs, ...edits];
+    const file = [...logs, concatBytes([4, sequence].map(varint)), ...edits];
     return file.every(({ length }) => length < 1000) && file.length < 30 ? logOf(file) : undefined;
   },
   read: (input) => defined(readManifest(asBuffer(input))),
