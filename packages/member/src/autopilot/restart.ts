@@ -39,6 +39,11 @@ export class Restart {
     const rival = [...responses.values()].find((one) => this.#isRival(one) && (isEarly || this.#isSameDeployment(one)));
     if (rival !== undefined) return `this instance has restarted, and has found another cluster at ${rival.address}`;
     const failed = contacts.failed();
+    // The founders of such a cluster may be restarting too. At least one of them has replaced a member.
+    const down = lookups.recent.filter((address) => failed.has(address));
+    const members = Object.values(context.control.raft.configuration.addresses);
+    if (down.length >= context.settings.bootstrapExpect && down.some((address) => !members.includes(address)))
+      return `this instance has restarted, and has no response from ${down.join(', ')}, which may have a later cluster`;
     const isChecked = (address: Address): boolean => responses.has(address) || failed.has(address);
     if (!isEarly || (lookups.hasResultSince(this.#startedAt) && lookups.recent.every(isChecked))) return undefined;
     return 'this instance has restarted, and is checking whether its cluster was healed without it';
