@@ -95,8 +95,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   readonly #subscriptions = new Set<Subscription<Answer>>();
 
   #state: 'new' | 'starting' | 'running' | 'stopped' = 'new';
-  /** The fatal error that stopped the node, if any. */
   #isManaged = false;
+  /** The fatal error that stopped the node, if any. */
   #failure: RaftError | undefined;
   /** Settles when startup is no longer using the storage. */
   #startup: Promise<Startup> | undefined;

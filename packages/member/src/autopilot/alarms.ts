@@ -14,7 +14,7 @@ export class Alarms {
   #loggedReason = '';
   #waitingSince: number | undefined;
   #checkedAt = 0;
-  #resumedAt = 0;
+  #leaderlessSince = 0;
   #hasLoggedStall = false;
   #hasLoggedNoLeader = false;
 
@@ -57,9 +57,11 @@ export class Alarms {
   checkLeader(ledAt: number, obstacle: string, now: number): void {
     const { control, ephemeral, log, settings, timing } = this.#context;
     // A process that was paused has not looked for a leader in the meantime.
-    if (now - this.#checkedAt > timing.deadMs) this.#resumedAt = now;
+    if (now - this.#checkedAt > timing.deadMs) this.#leaderlessSince = now;
     this.#checkedAt = now;
-    const leaderlessMs = now - Math.max(ledAt, this.#resumedAt);
+    // `ledAt` moves back when a suspension ends, but no election was possible until then.
+    this.#leaderlessSince = Math.max(ledAt, this.#leaderlessSince);
+    const leaderlessMs = now - this.#leaderlessSince;
     const isLost = leaderlessMs >= timing.alarmMs;
     if (isLost && !this.#hasLoggedNoLeader) {
       const { voters, addresses } = control.raft.configuration;
