@@ -35,8 +35,8 @@ export class Survey {
   readonly #calledAt = new Map<Address, number>();
   /** For how many milliseconds successful lookups have omitted each address that is of interest. */
   #omittedMs = new Map<Address, number>();
-  /** The voters at whose addresses other instances have responded. */
-  readonly #replaced = new Set<NodeId>();
+  /** The voters at whose addresses other instances have responded, and from when they count as gone. */
+  readonly #replaced = new Map<NodeId, number>();
   /** The instances that have just stopped for good. Their earlier responses are still around, or still arriving. */
   readonly #stoppedAt = new Map<NodeId, number>();
   #observedAt: number | undefined;
@@ -77,7 +77,8 @@ export class Survey {
     const isGone = ([id, address]: [NodeId, Address]): boolean => {
       const { report, hasDirectory = false } = this.#members.get(id) ?? {};
       if (hasDirectory || !this.#members.isAutomatic(id)) return false;
-      return this.#replaced.has(id) || this.#isOmitted(address) || (report !== undefined && isGoneForGood(report));
+      const isReplaced = this.#context.clock.now() >= (this.#replaced.get(id) ?? Infinity);
+      return isReplaced || this.#isOmitted(address) || (report !== undefined && isGoneForGood(report));
     };
     return new Set(this.#otherVoters.filter(isGone).map(([id]) => id));
   }
@@ -158,7 +159,11 @@ export class Survey {
     for (const [id, address] of this.#otherVoters) {
       const found = address === self.address ? self : responses.get(address);
       if ([...responses.values()].some((report) => report.id === id)) this.#replaced.delete(id);
-      else if (found !== undefined) this.#replaced.add(id);
+      else if (found !== undefined && !this.#replaced.has(id)) {
+        // Instances that restart with their data may have swapped addresses, so the voter gets time to appear elsewhere.
+        const mayHaveMoved = this.#context.scratch !== undefined && found.hasLog;
+        this.#replaced.set(id, now + (mayHaveMoved ? this.#context.timing.goneMs : 0));
+      }
     }
     const suspects = new Map([...this.#suspects].map(([address, { clusterUuid }]) => [address, clusterUuid]));
     return { ...observation, suspects };

@@ -109,3 +109,21 @@ it('makes no lookups while every member responds and has been listed', async () 
   await mayLeadAfter(30_000, [b, c], all);
   expect(dns.lookups).toBe(1);
 });
+
+it.each([
+  ['an earlier', 5, false],
+  ['a later', 20, true],
+])(
+  'when its members respond as survivors of %s cluster, it counts them only if they are behind',
+  (_, lastIndex, isSuspended) => {
+    const { context } = fakeContext();
+    const lookups = { listedAt: new Map(), start() {} };
+    const sources = { context, lookups, contacts: { poll() {} }, occupants: { at() {} } };
+    const members = { isAutomatic: () => true, hasStopped: () => false, get() {} };
+    const fence = new Fence({ ...sources, members } as never, new Restart(sources as never));
+    for (const id of ['b', 'c'])
+      fence.receiveResponse(`${id}:1`, report(id, { hasLog: true, clusterUuid: 'other', lastIndex }), 7000);
+    fence.step(7000);
+    expect(context.control.suspension !== undefined).toBe(isSuspended);
+  },
+);

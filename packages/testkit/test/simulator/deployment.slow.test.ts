@@ -23,7 +23,6 @@ describe('a deployment keeps its guarantees', () => {
   });
 
   test.each([
-    ['survivors of an earlier cluster wait for restarted voters', 72],
     ['instances that have left restart during a deploy', 246],
     ['the only voter restarts while its replacement is down', 726],
   ])('with scratch directories when %s (seed %i)', async (_, seed) => {

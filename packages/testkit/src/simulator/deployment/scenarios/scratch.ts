@@ -65,6 +65,18 @@ export const scratch: Readonly<Record<string, Scenario>> = {
     await world.serving(world.bounds.healMs);
   },
 
+  /** All instances stop, and restart at each other's addresses. The one that has the last writes is late. */
+  async addressesRotate(world, rng) {
+    await world.growTo(4);
+    const old = rng.shuffled(world.running);
+    for (const instance of old) await world.stop([instance]);
+    for (const [at, instance] of old.entries()) {
+      if (at === old.length - 1) await world.sleep(rng.between(5000, 12_000));
+      world.restart(instance, old[(at + 1) % old.length]!.address, true);
+    }
+    await world.serving(world.bounds.healMs);
+  },
+
   async crashesWhileHealing(world, rng) {
     world.clusters.allowed = Infinity;
     await Promise.all(blockingVoters(world, rng).map((one) => restartInPlace(world, one, 500, false)));
