@@ -47,6 +47,7 @@ function bodyOf(message: SmallMessage): raftV1.Message.$Properties {
           storeId,
           ...versionsOf(message),
           ...(message.fromClock === true && { fromClock: true }),
+          ...(message.leaderQuery === true && { leaderQuery: true }),
         },
       };
     }
@@ -61,7 +62,9 @@ function bodyOf(message: SmallMessage): raftV1.Message.$Properties {
       return { timeoutNow: {} };
     case 'readIndex':
       checkIntegers(message.id);
-      return { readIndex: { id: message.id, lease: message.lease, ...adminOf(message) } };
+      return {
+        readIndex: { id: message.id, lease: message.lease, storeId: message.storeId ?? null, ...adminOf(message) },
+      };
     case 'readIndexResponse':
       checkIntegers(message.id, message.index ?? 0);
       return { readIndexResponse: { id: message.id, index: message.index ?? null, ...adminOf(message) } };
@@ -131,6 +134,7 @@ export function fromProto(message: raftV1.Message): Message {
       lastLogTerm,
       storeId,
       ...(body.fromClock && { fromClock: true }),
+      ...(body.leaderQuery && { leaderQuery: true }),
       ...versionsOf(body),
     };
   }
@@ -223,8 +227,15 @@ function fromRareProto(
   }
   if (message.timeoutNow) return { type: 'timeoutNow', ...header };
   if (message.readIndex) {
-    const { id, lease } = message.readIndex as raftV1.ReadIndex;
-    return { type: 'readIndex', ...header, id, lease, ...adminOf(message.readIndex) };
+    const { id, lease, storeId } = message.readIndex as raftV1.ReadIndex;
+    return {
+      type: 'readIndex',
+      ...header,
+      id,
+      lease,
+      ...(typeof storeId === 'string' && { storeId }),
+      ...adminOf(message.readIndex),
+    };
   }
   if (message.readIndexResponse) {
     const { id, index } = message.readIndexResponse as raftV1.ReadIndexResponse;

@@ -94,6 +94,7 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
     transfer: fc.boolean(),
     lastLogIndex: integer,
     lastLogTerm: integer,
+    leaderQuery: fc.constantFrom(true, undefined),
     fromClock: fc.constantFrom(true, undefined),
     memberVersions,
     storeId: text,
@@ -128,7 +129,13 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
     storeId: text,
   }),
   fc.record({ ...header, type: fc.constant('timeoutNow' as const) }),
-  fc.record({ ...header, type: fc.constant('readIndex' as const), id: integer, lease: fc.boolean() }),
+  fc.record({
+    ...header,
+    type: fc.constant('readIndex' as const),
+    id: integer,
+    lease: fc.boolean(),
+    storeId: fc.option(text, { nil: undefined }),
+  }),
   fc.record({
     ...header,
     type: fc.constant('readIndexResponse' as const),

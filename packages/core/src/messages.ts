@@ -45,6 +45,8 @@ export interface RequestVote extends Header {
   readonly memberVersions?: readonly MemberVersion[] | undefined;
   /** The sender's log is empty, and it has the option `bootstrapFromClock`. */
   readonly fromClock?: boolean | undefined;
+  /** This pre-vote only asks the leader for a heartbeat. The sender will not campaign even if it is granted. */
+  readonly leaderQuery?: boolean | undefined;
 }
 
 export interface MemberVersion {
@@ -177,6 +179,8 @@ export interface ReadIndex extends Header {
   readonly id: number;
   /** Whether the leader may rely on its lease and skip the heartbeat round. */
   readonly lease: boolean;
+  /** The sender's store ID. Without it, the request does not count toward the quorum that confirms the read. */
+  readonly storeId?: string | undefined;
   /**
    * Turns the message into an administrative call to any member, such as a forwarded membership change. Transports carry
    * it unchanged. A receiver that does not know this field responds as to a read, which tells the sender so.

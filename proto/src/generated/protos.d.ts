@@ -286,6 +286,9 @@ export namespace raft {
             /** RequestVote fromClock. */
             fromClock: boolean;
 
+            /** RequestVote leaderQuery. */
+            leaderQuery: boolean;
+
             /**
              * Encodes the specified RequestVote message. Does not implicitly {@link raft.v1.RequestVote.verify|verify} messages.
              * @param message RequestVote message or plain object to encode
@@ -330,6 +333,9 @@ export namespace raft {
 
                 /** RequestVote fromClock */
                 fromClock?: (boolean|null);
+
+                /** RequestVote leaderQuery */
+                leaderQuery?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1021,6 +1027,9 @@ export namespace raft {
             /** ReadIndex admin. */
             admin?: (string|null);
 
+            /** ReadIndex storeId. */
+            storeId?: (string|null);
+
             /**
              * Encodes the specified ReadIndex message. Does not implicitly {@link raft.v1.ReadIndex.verify|verify} messages.
              * @param message ReadIndex message or plain object to encode
@@ -1053,6 +1062,9 @@ export namespace raft {
 
                 /** ReadIndex admin */
                 admin?: (string|null);
+
+                /** ReadIndex storeId */
+                storeId?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

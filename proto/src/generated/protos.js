@@ -409,6 +409,7 @@ export const raft = $root.raft = (() => {
             RequestVote.prototype.storeId = "";
             RequestVote.prototype.memberVersions = $util.emptyArray;
             RequestVote.prototype.fromClock = false;
+            RequestVote.prototype.leaderQuery = false;
 
             RequestVote.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -432,6 +433,8 @@ export const raft = $root.raft = (() => {
                         $root.raft.v1.MemberVersion.encode(message.memberVersions[i], writer.uint32(50).fork(), _depth + 1).ldelim();
                 if (message.fromClock != null && $Object.hasOwnProperty.call(message, "fromClock") && message.fromClock !== false)
                     writer.uint32(56).bool(message.fromClock);
+                if (message.leaderQuery != null && $Object.hasOwnProperty.call(message, "leaderQuery") && message.leaderQuery !== false)
+                    writer.uint32(64).bool(message.leaderQuery);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -524,6 +527,15 @@ export const raft = $root.raft = (() => {
                                 message.fromClock = value;
                             else
                                 delete message.fromClock;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.leaderQuery = value;
+                            else
+                                delete message.leaderQuery;
                             continue;
                         }
                     }
@@ -1574,12 +1586,19 @@ export const raft = $root.raft = (() => {
             ReadIndex.prototype.id = 0;
             ReadIndex.prototype.lease = false;
             ReadIndex.prototype.admin = null;
+            ReadIndex.prototype.storeId = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(ReadIndex.prototype, "_admin", {
                 get: $util.oneOfGetter($oneOfFields = ["admin"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(ReadIndex.prototype, "_storeId", {
+                get: $util.oneOfGetter($oneOfFields = ["storeId"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -1596,6 +1615,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(16).bool(message.lease);
                 if (message.admin != null && $Object.hasOwnProperty.call(message, "admin"))
                     writer.uint32(26).string(message.admin);
+                if (message.storeId != null && $Object.hasOwnProperty.call(message, "storeId"))
+                    writer.uint32(34).string(message.storeId);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -1651,6 +1672,13 @@ export const raft = $root.raft = (() => {
                                 break;
                             message.admin = reader.stringVerify();
                             message._admin = "admin";
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.storeId = reader.stringVerify();
+                            message._storeId = "storeId";
                             continue;
                         }
                     }

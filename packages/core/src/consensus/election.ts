@@ -51,7 +51,7 @@ export function followLaterTerm(state: RaftState, message: Message): boolean {
       return true;
     default:
       // Exception 3: the remaining message types are not in the paper. TimeoutNow and forwarded commands are valid only
-      // in their own term, and a forwarded read is confirmed by a heartbeat round or a lease.
+      // in their own term, and a forwarded read from another term needs a heartbeat round or a lease.
       return false;
   }
 }
@@ -194,6 +194,7 @@ export function requestVote(state: RaftState, to: NodeId, preVote: boolean): voi
     storeId: state.options.storeId,
     ...initialVersions(state),
     ...(state.founding?.fromClock !== undefined && { fromClock: true }),
+    ...(state.founding === undefined && !state.isCandidate() && { leaderQuery: true }),
   });
 }
 
@@ -205,6 +206,7 @@ export function requestVote(state: RaftState, to: NodeId, preVote: boolean): voi
 export function receiveRequestVote(state: RaftState, request: RequestVote): void {
   const { from, preVote } = request;
   const granted = preVote ? grantsPreVote(state, request) : grantsVote(state, request);
+  if (preVote && granted) yieldToRival(state, request);
   // A candidate that is no longer a member learns it from the response.
   const removedBy = granted ? undefined : removalOf(state, request);
   // If `followLaterTerm` did not adopt the term (exception 2), ignore the candidate.
@@ -246,11 +248,27 @@ function qualifiesForVote(state: RaftState, request: RequestVote): boolean {
 
 /**
  * Pre-Vote (thesis, section 9.6): granted if this server would vote for the candidate and has no live leader. It
- * changes no state and resets no timer.
+ * changes neither the term nor the vote, and resets no timer.
  */
 function grantsPreVote(state: RaftState, request: RequestVote): boolean {
   if (isBoundByEarlierPromise(state)) return false;
   return request.term > state.currentTerm && !hasLiveLeader(state) && qualifiesForVote(state, request);
+}
+
+/**
+ * Breaks the tie between pre-votes that cross on the network. Both would succeed, and both servers would then vote for
+ * themselves. So the one with the older log, or with the higher ID if the logs are equal, abandons its pre-vote.
+ *
+ * The rival may be unable to win, for example because it can send but not receive. A server therefore yields only once
+ * per term and keeps its election deadline: if the rival does not start a new term, the next pre-vote goes ahead.
+ */
+function yieldToRival(state: RaftState, rival: RequestVote): void {
+  if (state.role !== 'preCandidate' || rival.leaderQuery === true || state.yieldedInTerm === state.currentTerm) return;
+  if (rival.from > state.id && !state.log.isBehind(rival.lastLogIndex, rival.lastLogTerm)) return;
+  const { electionDeadline } = state;
+  stepDown(state, `${rival.from} is also starting an election`);
+  state.electionDeadline = electionDeadline;
+  state.yieldedInTerm = state.currentTerm;
 }
 
 /** A candidate must not depose a live leader (section 6, at the end), unless the leader asked for the campaign. */

@@ -1,9 +1,11 @@
 import type { ReadIndex, ReadIndexResponse } from '../messages.js';
 import type { LogIndex } from '../types.js';
+import { hasOtherStorage } from './extensions/store-identity.js';
 import { quorumOf } from './followers.js';
 import { startHeartbeatRound } from './leader.js';
 import { holdsLease } from './lease.js';
 import type { ReadLevel } from './options.js';
+import { quorumValue } from './quorum.js';
 import type { Reader } from './role-state.js';
 import type { Leader, RaftState, ReadRequest } from './state.js';
 
@@ -65,12 +67,36 @@ export function failReads(state: Leader): void {
   for (const reader of readers) completeRead(state, reader, undefined);
 }
 
-export function receiveReadIndex(state: RaftState, { from, id, lease }: ReadIndex): void {
+export function receiveReadIndex(state: RaftState, request: ReadIndex): void {
+  const { from, id, lease } = request;
+  if (state.isLeader() && confirmsLeadership(state, request))
+    return completeRead(state, { from, id }, state.log.commitIndex);
   // Ignore a retry of a request that is already queued.
   const isQueued = state.leader?.waitingReads.some(
     (one) => typeof one !== 'number' && one.from === from && one.id === id,
   );
   if (isQueued !== true) read(state, { from, id }, lease ? 'lease' : 'linearizable');
+}
+
+/**
+ * Whether a follower's request can replace the heartbeat round. A round proves that each member of a quorum was still
+ * in this term at some time after the read began. No later leader was elected before the read, so this leader's commit
+ * index covers every write that the read must see. The request proves the same for its sender, and the leader knows it
+ * of itself. No clock is involved.
+ *
+ * - The proof holds only for the reads of that request, which all began before it was first sent. A retry adds no reads
+ *   and IDs are not reused (`takeRequestIds`), so a delayed or duplicate request is harmless.
+ * - A vote is durable before it counts, so a restart cannot take a voter back to this term. Losing its disk can, and
+ *   its request may arrive before any response reveals the loss. The request itself must therefore name the store.
+ * - The quorum is the one that a round needs: that of the latest configuration, committed or not, with both majorities
+ *   if it is joint. It overlaps every quorum that can elect the next leader, also after `continueAlone`.
+ * - A transfer needs no exception, unlike with a lease: its target cannot win while both nodes are in this term.
+ */
+function confirmsLeadership(state: Leader, { from, storeId, term }: ReadIndex): boolean {
+  const { configuration, leader, log } = state;
+  if (term !== state.currentTerm || log.commitIndex < leader.emptyEntryIndex) return false;
+  if (storeId === undefined || hasOtherStorage(configuration, from, storeId)) return false;
+  return quorumValue(configuration, (id) => (id === state.id || id === from ? 1 : 0)) === 1;
 }
 
 // Other nodes
@@ -110,7 +136,15 @@ function send(state: RaftState, request: ReadRequest, to: string, level: ReadLev
   } else if (state.now < request.retryAt) return;
   request.retryAt = state.now + 2 * state.options.heartbeatIntervalMs;
   const { id: from, currentTerm: term } = state;
-  state.messagesAfterHardState.push({ type: 'readIndex', from, to, term, id: request.id, lease: level === 'lease' });
+  state.messagesAfterHardState.push({
+    type: 'readIndex',
+    from,
+    to,
+    term,
+    id: request.id,
+    lease: level === 'lease',
+    storeId: state.options.storeId,
+  });
 }
 
 export function receiveReadIndexResponse(state: RaftState, { id, index }: ReadIndexResponse): void {

@@ -41,6 +41,8 @@ export class RaftState {
   storedPromiseMs: number;
   /** Until this time, a leader may rely on a promise that this node made before it restarted. */
   readonly earlierPromiseEndsAt: number;
+  /** The last term in which this node abandoned its pre-vote in favor of another node's. */
+  yieldedInTerm: Term | undefined;
   /** Consecutive failed attempts, which determine how long this node waits before the next one. */
   readonly attempts: Attempts = { candidacies: 0, campaigns: 0, leaderQueries: 0, priorityTransfers: 0 };
 

@@ -182,3 +182,42 @@ describe('ReadIndex (thesis, section 6.4)', () => {
     expect(cluster.reads.has(read)).toBe(false);
   });
 });
+
+describe("a follower's request as confirmation of leadership", () => {
+  it.each([
+    ['replaces the heartbeat round', {}, 1],
+    ['needs a round without a store ID, as earlier releases send it', { storeId: undefined }, 0],
+    ['needs a round if it is from another term', { term: 2 }, 0],
+  ])('%s', (_, changes, immediateResponses) => {
+    const cluster = new Cluster();
+    cluster.elect('1');
+    const read = cluster.read('2');
+    const [request] = cluster.wire('readIndex');
+    cluster.dropAll();
+    cluster.inject({ ...request!, ...changes });
+    expect(cluster.wire('readIndexResponse')).toHaveLength(immediateResponses);
+    cluster.settle();
+    expect(cluster.reads.get(read)).toBe(1);
+  });
+
+  it('waits until the leader has committed an entry in its term', () => {
+    const cluster = new Cluster({ preVote: false });
+    cluster.timeout('1');
+    cluster.exchange('1', '2');
+    cluster.deliver('1', '2');
+    cluster.take('2', '1');
+    const read = cluster.read('2');
+    cluster.exchange('2', '1');
+    expect(cluster.reads.has(read)).toBe(false);
+    cluster.settle();
+    expect(cluster.reads.get(read)).toBe(1);
+  });
+
+  it("does not confirm the leader's own reads, which may have begun after it was sent", () => {
+    const cluster = new Cluster();
+    cluster.elect('1');
+    const reads = [cluster.read('2'), cluster.read('1')];
+    cluster.exchange('2', '1');
+    expect(reads.map((read) => cluster.reads.has(read))).toEqual([true, false]);
+  });
+});

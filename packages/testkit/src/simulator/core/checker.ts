@@ -7,6 +7,7 @@ import type { Limits } from '../shared/profile.js';
 import { must } from '../shared/violation.js';
 import type { Disk } from './disk.js';
 import type { Host, Turn } from './host.js';
+import { PreVoteChecker } from './pre-votes.js';
 import { ReadChecker } from './reads.js';
 
 /** The per-entry overhead that the Raft core adds when it checks size limits. */
@@ -16,6 +17,7 @@ const ENTRY_OVERHEAD_BYTES = 64;
 interface Seen {
   /** The log in memory, including the entries that the node has compacted. */
   readonly log: Content;
+  readonly preVotes: PreVoteChecker;
   term: Term;
   votedFor: NodeId | undefined;
   role: Raft['role'];
@@ -62,6 +64,7 @@ export class Checker {
     for (const entry of log.entries) this.ledger.recordEntry(id, entry, log.termAt(entry.index - 1));
     this.#seen.set(id, {
       log,
+      preVotes: new PreVoteChecker(),
       acknowledged: { term: 0, matchIndex: 0 },
       matches: new Map(),
       term,
@@ -92,6 +95,8 @@ export class Checker {
     const isLeaving = turn.effects.messages.some(({ type, term }) => type === 'timeoutNow' && term === seen.term);
     for (const message of turn.effects.messages) this.#checkMessage(host, seen, message, isLeaving);
     this.#checkWindows(host);
+    seen.preVotes.turned(host, turn, seen.role);
+    if (led) this.#checkFollowerReads(host, seen, turn);
     for (const { id, index } of turn.effects.reads) {
       if (index !== undefined && turn.reads.has(id)) this.#checkLease(host);
       // If the configuration changed in this step, a quorum of the old one may have confirmed the read.
@@ -256,6 +261,26 @@ export class Checker {
     }
   }
 
+  /** Checks the followers' reads that the leader confirms in the step in which they arrive. */
+  #checkFollowerReads({ id, raft }: Host, seen: Seen, { effects, received }: Turn): void {
+    for (const request of received) {
+      if (request.type !== 'readIndex' || request.lease) continue;
+      const isConfirmed = effects.messages.some(
+        (one) =>
+          one.type === 'readIndexResponse' &&
+          one.to === request.from &&
+          one.id === request.id &&
+          one.index !== undefined,
+      );
+      if (!isConfirmed) continue;
+      must(
+        raft.termAt(raft.commitIndex) === raft.term,
+        () => `${id} confirms a read before it has committed an entry of its term ${raft.term}`,
+      );
+      this.reads.confirmed(request, { id, term: raft.term, configurations: [raft.configuration, seen.configuration] });
+    }
+  }
+
   /** No other leader may be elected while a leader serves reads under its lease (thesis, section 6.4.1). */
   #checkLease({ id, raft }: Host): void {
     must(
@@ -274,6 +299,8 @@ export class Checker {
     } else if (message.type === 'appendEntriesResponse') {
       this.reads.responded(id, message.term, message.round);
       this.#acknowledges(seen, message.term, message.matchIndex);
+    } else if (message.type === 'readIndex') {
+      this.reads.requested(message, disk.storeId);
     } else if (message.type === 'installSnapshotResponse' && message.outcome === 'installed') {
       must(
         message.index <= Math.max(disk.lastIndex, disk.snapshot?.meta.index ?? 0),

@@ -1,4 +1,4 @@
-import type { Configuration, LogIndex, NodeId, Term } from '@raft/core';
+import type { Configuration, LogIndex, NodeId, ReadIndex, Term } from '@raft/core';
 import type { ReadLevel } from '@raft/core/consensus';
 import { isQuorum } from '../shared/ledger.js';
 import { must } from '../shared/violation.js';
@@ -22,6 +22,8 @@ export class ReadChecker {
   readonly #pending = new Map<number, { ackedIndex: LogIndex; step: number; level: ReadLevel }>();
   /** For each term, its leader's latest heartbeat round, and the step in which each follower last responded. */
   readonly #rounds = new Map<Term, { latest: number; readonly responses: Map<NodeId, number> }>();
+  /** The step in which each follower's request was first sent, and the store that the follower had. */
+  readonly #requests = new Map<string, { readonly step: number; readonly storeId: string }>();
 
   began(read: number, level: ReadLevel = 'linearizable'): void {
     this.#pending.set(read, { ackedIndex: this.ackedIndex, step: this.step, level });
@@ -44,6 +46,29 @@ export class ReadChecker {
     rounds?.responses.set(id, this.step);
   }
 
+  requested({ from, id }: ReadIndex, storeId: string): void {
+    const key = `${from}/${id}`;
+    if (this.#requests.get(key)?.storeId !== storeId) this.#requests.set(key, { step: this.step, storeId });
+  }
+
+  /** A follower's request counts as its response, unless the follower has lost the store that it joined with. */
+  confirmed({ from, id }: ReadIndex, leader: Confirmer): void {
+    const request = this.#requests.get(`${from}/${id}`);
+    must(request !== undefined, () => `${leader.id} confirms a read that ${from} never requested`);
+    const isConfirmed = leader.configurations.some((one) =>
+      isQuorum(one, (voter) =>
+        voter === from
+          ? ['', request.storeId].includes(one.stores[from] ?? '')
+          : this.#hasResponded(voter, leader, request.step),
+      ),
+    );
+    must(isConfirmed, () => `${leader.id} confirms a read of ${from} without a quorum`);
+  }
+
+  #hasResponded(voter: NodeId, leader: Confirmer, afterStep: number): boolean {
+    return voter === leader.id || (this.#rounds.get(leader.term)?.responses.get(voter) ?? -1) > afterStep;
+  }
+
   /** `index` is undefined if the read failed. `leader` is undefined if a follower served the read. */
   ended(read: number, index: LogIndex | undefined, leader: Confirmer | undefined): void {
     const began = this.#pending.get(read);
@@ -55,8 +80,7 @@ export class ReadChecker {
       () => `read ${read} was confirmed at index ${index}, but ${began.ackedIndex} was acknowledged before it began`,
     );
     if (leader === undefined || began.level === 'lease') return;
-    const responses = this.#rounds.get(leader.term)?.responses;
-    const hasResponded = (voter: NodeId): boolean => voter === leader.id || (responses?.get(voter) ?? -1) > began.step;
+    const hasResponded = (voter: NodeId): boolean => this.#hasResponded(voter, leader, began.step);
     const isConfirmed = leader.configurations.some((one) => isQuorum(one, hasResponded));
     must(isConfirmed, () => `read ${read} was confirmed without a response from a quorum`);
   }
