@@ -12,7 +12,7 @@ import { licenses } from './licenses.mjs';
  * @type {Record<string, Record<string, string>>}
  */
 const programs = {
-  '@raft/embedded': { 'raft-member-thread': './src/thread/thread-backend.ts' },
+  '@raft/embedded': { 'raft-member-thread': './src/thread/start-thread.ts' },
   '@raft/testkit': { 'simulator/main': './src/simulator/main.ts', worker: './src/simulator/batch/worker.ts' },
 };
 

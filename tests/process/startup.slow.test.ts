@@ -38,7 +38,7 @@ function evaluate(source: string, ...flags: string[]): string {
   });
 }
 
-it('importing @raft/embedded loads at most 55 modules, including dependencies', () => {
+it('joinCluster loads at most 55 modules, including dependencies', () => {
   const output = evaluate(`
     import { Session } from 'node:inspector';
     const session = new Session();
@@ -46,7 +46,8 @@ it('importing @raft/embedded loads at most 55 modules, including dependencies', 
     session.connect();
     session.on('Debugger.scriptParsed', ({ params }) => urls.add(params.url));
     session.post('Debugger.enable');
-    await import('@raft/embedded');
+    const { joinCluster } = await import('@raft/embedded');
+    await (await joinCluster({ ephemeral: true, logger() {} })).close();
     console.log(JSON.stringify([...urls].filter((url) => /^file:.*js$/.test(url))));`);
   const loaded = JSON.parse(output) as string[];
   expect(loaded).toContainEqual(expect.stringContaining('/core/dist/index.js'));

@@ -1,9 +1,10 @@
 // member.ts composes a node from the other packages. `cluster.kv` reaches that node through local-connector.ts.
+// The entry points import their code when called, so that a member's thread can start before this one has loaded it.
 
 export { connectCluster } from './connect-cluster.js';
-export type { ClusterConnection, ConnectOptions } from './connect-cluster.js';
+export type { ClusterConnection, ConnectOptions } from './connection.js';
 export { joinCluster } from './join-cluster.js';
-export type { CloseOptions, Cluster, SharedCluster } from './join-cluster.js';
+export type { CloseOptions, Cluster, SharedCluster } from './cluster.js';
 export type { EmbeddedNode } from './member.js';
 export type { AnyStateMachine, App, AppStateMachine, CommandOf } from './app/types.js';
 export type { ClientTokens } from './client-tokens.js';

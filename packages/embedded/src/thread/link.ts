@@ -22,7 +22,7 @@ type Message =
   | { readonly type: 'failure'; readonly id: number; readonly error: Portable };
 
 /** Others use the port too, such as `node --watch` and monitoring agents. */
-type Envelope = { readonly raftLink?: Message } | null | undefined;
+export type Envelope = { readonly raftLink?: Message } | null | undefined;
 
 interface Pending {
   readonly resolve: (value: never) => void;

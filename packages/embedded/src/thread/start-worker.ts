@@ -3,7 +3,7 @@ import { Worker } from 'node:worker_threads';
 import type { WorkerOptions } from 'node:worker_threads';
 import { InvalidArgumentError } from '@raft/core';
 
-/** The name of thread-backend.ts in the package; see scripts/bundle-library.mjs. */
+/** The name of start-thread.ts in the package; see scripts/bundle-library.mjs. */
 const fileName = 'raft-member-thread.js';
 
 // The worker starts from source text, because a file cannot be its main script if the process has --input-type.

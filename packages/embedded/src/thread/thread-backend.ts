@@ -12,66 +12,35 @@ import { WorkerConnector } from './channel.js';
 import { JobRunner } from './job-runner.js';
 import { Link } from './link.js';
 import { fromPortable } from './portable-errors.js';
-import { withoutPreloads } from './preloads.js';
 import type { ApplicationMethods, LinkToWorker, Start } from './protocol.js';
 import { newSharedText, readText } from './shared-text.js';
 import { msUntil, newSharedTime, readClock, setFromNow } from './shared-time.js';
-import { startWorker, startWorkerWithPreloads } from './start-worker.js';
-
-export { loadStateMachine } from './load-state-machine.js';
 import { diskWaitMs, finishesWithin } from '../time-limit.js';
 
-/** The entry point of the worker. Tools that trace an application's files find the worker's code through this import. */
-export async function runMember(): Promise<object> {
-  return new (await import('./worker.js')).MemberWorker();
+/** A worker with the events that may occur before this module has loaded. */
+export interface LoadingWorker {
+  readonly worker: Worker;
+  /** Resolves when the worker listens or has exited. */
+  readonly loaded: Promise<unknown>;
+  readonly exited: Promise<{ readonly code: number; readonly cause: Error | undefined }>;
 }
 
-/** Starts the member in a worker thread. Throws like `joinCluster`. */
-export async function joinInThread(
-  options: JoinOptions,
-  resolved: ResolvedOptions,
-  { owner, stateMachineUrl }: { readonly owner: string; readonly stateMachineUrl: string | undefined },
-): Promise<Backend & { readonly renewLease: RenewalDelegate }> {
+export function startMessage(options: JoinOptions, resolved: ResolvedOptions, owner: string): Omit<Start, 'clock'> {
   const { discover, stateMachine: _stateMachine, logger: _logger, onFatal: _onFatal, ...rest } = options;
   const { logger: _guardedLogger, members, ...common } = resolved;
   const { maxBlockedMs = 60_000 } = options;
   const hasDiscoverFunction = typeof discover === 'function';
   for (const [name, value] of Object.entries(rest)) checkPlain(name, value);
-  const backend = await loadBackend(options, resolved, stateMachineUrl);
-  await backend.start({
+  return {
+    owner,
+    nameServers: customServers(),
     packageVersion,
     options: rest,
     resolved: { ...common, members: members && hasDiscoverFunction ? { ...members, discover: [] } : members },
     hasDiscoverFunction,
-    owner,
     maxBlockedMs,
-    nameServers: customServers(),
     dnsOrder: dns.getDefaultResultOrder?.(),
-  });
-  return backend;
-}
-
-/**
- * A state machine may depend on any preloaded module, such as a loader or a polyfill, and would diverge from the other
- * replicas without it. Otherwise they are skipped, because they open ports and start agents.
- */
-async function loadBackend(
-  options: JoinOptions,
-  resolved: ResolvedOptions,
-  stateMachineUrl: string | undefined,
-): Promise<ThreadBackend> {
-  const preloading = (): ThreadBackend => new ThreadBackend(startWorkerWithPreloads(), options, resolved);
-  const skipping = withoutPreloads();
-  if (skipping !== undefined && stateMachineUrl !== undefined) return preloading().load(stateMachineUrl);
-  const backend = new ThreadBackend(startWorker(skipping), options, resolved);
-  try {
-    return await backend.load(stateMachineUrl);
-  } catch (error) {
-    if (skipping === undefined) throw error;
-    // This library may need a loader too, as it does with Yarn's Plug'n'Play.
-    resolved.logger('debug', "restarting the member's thread with the preloaded modules", { error });
-    return preloading().load(stateMachineUrl);
-  }
+  };
 }
 
 /** The worker gets a copy, which would silently lack a getter's later values and a class's methods. */
@@ -88,7 +57,7 @@ function checkPlain(name: string, value: unknown): void {
 }
 
 /** The application's side of a member that runs in a worker thread. */
-class ThreadBackend implements Backend {
+export class ThreadBackend implements Backend {
   id: NodeId = '';
   token = '';
   readonly connector: WorkerConnector;
@@ -96,23 +65,20 @@ class ThreadBackend implements Backend {
   readonly #link: LinkToWorker;
   readonly #jobs: JobRunner;
   readonly #onLeaseLost = new Map<number, (reason: LeaseLostError) => void>();
-  #stopWaiting!: () => void;
-  /** Resolves when the worker listens or has exited. */
-  readonly #loaded = new Promise<void>((resolve) => (this.#stopWaiting = resolve));
+  readonly #loaded: Promise<unknown>;
   #lastLease = 0;
   #onFatal: ((error: RaftError) => void) | undefined;
   #failure: RaftError | undefined;
   #hasExited = false;
   #isStopping = false;
 
-  constructor(worker: Worker, options: JoinOptions, resolved: ResolvedOptions) {
+  constructor({ worker, loaded, exited }: LoadingWorker, options: JoinOptions, resolved: ResolvedOptions) {
+    this.#loaded = loaded;
     this.#worker = worker;
     this.#link = new Link(this.#worker, this.#methods(options, resolved));
     this.#jobs = new JobRunner(this.#link);
     this.connector = new WorkerConnector(this.#link, options.shared !== true);
-    let cause: Error | undefined;
-    this.#worker.on('error', (error: Error) => (cause = error));
-    this.#worker.on('exit', (code) => {
+    void exited.then(({ code, cause }) => {
       this.#hasExited = true;
       const error = new NodeStoppedError(`the member's thread stopped: ${cause?.message ?? `exit code ${code}`}`, {
         cause,
@@ -122,28 +88,16 @@ class ThreadBackend implements Backend {
         this.#fail(error);
       }
       this.#link.end(error);
-      this.#stopWaiting();
     });
   }
 
-  async load(stateMachineUrl: string | undefined): Promise<this> {
+  async load(stateMachineUrl: string | undefined): Promise<void> {
     await this.#loaded;
-    await this.#orTerminate(this.#link.call('load', stateMachineUrl));
-    return this;
+    await this.#link.call('load', stateMachineUrl);
   }
 
   async start(start: Omit<Start, 'clock'>): Promise<void> {
-    const starting = this.#link.call('start', { ...start, clock: readClock() });
-    ({ id: this.id, token: this.token } = await this.#orTerminate(starting));
-  }
-
-  async #orTerminate<Result>(step: Promise<Result>): Promise<Result> {
-    try {
-      return await step;
-    } catch (error) {
-      await this.#worker.terminate();
-      throw error;
-    }
+    ({ id: this.id, token: this.token } = await this.#link.call('start', { ...start, clock: readClock() }));
   }
 
   readonly renewLease: RenewalDelegate = ({ ageMs, ...grant }, onLost) => {
@@ -214,7 +168,7 @@ class ThreadBackend implements Backend {
 
   #methods({ discover }: JoinOptions, { logger }: ResolvedOptions): ApplicationMethods {
     return {
-      listening: () => this.#stopWaiting(),
+      listening() {},
       ping() {},
       log({ level, message, fields }) {
         const entries = Object.entries(fields ?? {}).map(([name, value]) => [name, fromPortable(value)] as const);

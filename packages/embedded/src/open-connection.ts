@@ -1,0 +1,69 @@
+import { InvalidArgumentError } from '@raft/core';
+import type { Address } from '@raft/core';
+import { checkInteger, checkObject, checkOptional, checkOptions, guardLogger, MAX_TIMER_MS } from '@raft/core/internal';
+import { KvClient } from '@raft/kv';
+import { tlsForDiscovery } from '@raft/net/internal';
+import { tcpConnector } from '@raft/transport-tcp';
+import { cronOf } from './cron.js';
+import { discoveringConnector, noInstance } from './discovering-connector.js';
+import { logToStderr, parsePeers } from './options.js';
+import type { JoinOptions } from './options.js';
+import type { ClusterConnection, ConnectOptions } from './connection.js';
+
+const optionNames: Readonly<Record<keyof ConnectOptions, true>> = {
+  discover: true,
+  peers: true,
+  token: true,
+  tls: true,
+  clusterId: true,
+  timeoutMs: true,
+  closeGraceMs: true,
+  owner: true,
+  logger: true,
+};
+
+/** Implements `connectCluster`. */
+export async function openConnection(options: ConnectOptions): Promise<ClusterConnection> {
+  checkOptions('connectCluster', options, Object.keys(optionNames));
+  const { discover, peers, token, clusterId, timeoutMs, closeGraceMs = 5000, tls = false } = options;
+  if ((discover === undefined) === (peers === undefined)) {
+    throw new InvalidArgumentError('connectCluster requires either discover or peers');
+  }
+  if (tls !== false) checkObject('tls', tls);
+  checkInteger('closeGraceMs', closeGraceMs, 0, MAX_TIMER_MS);
+  checkOptional('clusterId', clusterId, 'string');
+  checkOptional('logger', options.logger, 'function');
+  const logger = guardLogger(options.logger ?? logToStderr);
+
+  const tcp = tcpConnector({
+    ...(clusterId !== undefined && { clusterId }),
+    ...(tls !== false && { tls: discover === undefined ? tls : tlsForDiscovery(tls, discover) }),
+  });
+  const closed = new AbortController();
+  const servers =
+    discover === undefined
+      ? { peers: parseServers(peers!), connector: tcp }
+      : { peers: [noInstance], connector: discoveringConnector(tcp, discover, closed.signal) };
+  const kv = new KvClient({ ...servers, token, timeoutMs, logger, owner: options.owner });
+
+  const shutDown = async (): Promise<void> => {
+    try {
+      await kv.drain({ graceMs: closeGraceMs });
+      await kv[Symbol.asyncDispose]();
+    } finally {
+      closed.abort();
+    }
+  };
+  let closing: Promise<void> | undefined;
+  const close = (): Promise<void> => (closing ??= shutDown());
+  const cron = cronOf(kv, closeGraceMs, logger, () => closing !== undefined);
+  return { kv, cron, close, [Symbol.asyncDispose]: close };
+}
+
+/** A client needs no ids, so it also accepts a list of plain addresses. */
+function parseServers(peers: NonNullable<ConnectOptions['peers']>): Record<string, Address> | Address[] {
+  const list: unknown =
+    typeof peers === 'string' && !peers.includes('=') ? peers.split(/\s*,\s*/).filter(Boolean) : peers;
+  if (!Array.isArray(list)) return parsePeers(peers as NonNullable<JoinOptions['peers']>);
+  return Object.values(parsePeers(Object.fromEntries(list.map((address: Address, index) => [index + 1, address]))));
+}
