@@ -38,6 +38,7 @@ export type { MembershipControl, MembershipManager } from './node/membership/con
 export { checkLevelFields } from './node/options/read-level.js';
 export { checkSettingName } from './node/options/settings.js';
 export { escapeControls } from './escape-controls.js';
+export type { ServedReadOptions } from './node/reads/reads.js';
 export { OutOfOrderError } from './node/sessions/order.js';
 export type { OrderedPosition } from './node/sessions/order.js';
 export { checkedChunk } from './node/snapshots/framing.js';

@@ -197,3 +197,12 @@ it('serves a lock, a guarded transaction and the reads through the unary methods
   expect(await call('revokeLease', { id: lease })).toMatchObject({ existed: true });
   expect(await call('renewLeases', { ids: [lease] })).toMatchObject({ missing: [lease] });
 });
+
+it('redirects a read when its node loses the leader, without a signal per read', async () => {
+  const { network, follower, service, reads } = await cluster();
+  const { id } = follower.status();
+  network.block(({ from, to }) => from === id || to === id);
+  const call = ask(service, kvV1.Request.encode({ timeoutMs: 60_000, get: { key: Buffer.from('k') } }).finish());
+  expect(await outcome(call)).toBe('RAFT_NOT_LEADER');
+  expect(reads.mock.calls.find(([query]) => query.type === 'get')![1]!.signal).toBeUndefined();
+});

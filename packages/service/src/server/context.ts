@@ -16,6 +16,7 @@ import {
   guardLogger,
   instrumentsOf,
   requireSync,
+  type ServedReadOptions,
 } from '@raft/core/internal';
 import type { ServerStatus } from '../status.js';
 import { Access } from './access.js';
@@ -166,9 +167,12 @@ export class ServiceContext {
   ): Promise<Answer> {
     if (level !== 'local') this.role.checkMember();
     const granted = level === 'lease' && this.options.leaseReads !== true ? 'linearizable' : level;
-    if (forward === false && signal === undefined && needsLeader(level))
-      return this.role.whileLeaderKnown((leaderKnown) => read({ timeoutMs, signal: leaderKnown, level: granted }));
-    const options = { timeoutMs, signal, level: granted };
+    const options: ServedReadOptions = {
+      timeoutMs,
+      signal,
+      level: granted,
+      needsLeader: forward === false && needsLeader(level),
+    };
     // Only the leader checks the index: a follower may simply lag, and must be able to wait without a leader.
     if (typeof level === 'object' && 'atLeast' in level && this.role.isLeader && !this.history.has(level.atLeast)) {
       return this.barrier('linearizable', options).then(() => {

@@ -1,4 +1,4 @@
-import { AbortedError, NotLeaderError, type ReadLevel } from '@raft/core';
+import { NotLeaderError, type ReadLevel } from '@raft/core';
 import type { ClusterNode } from './node.js';
 
 export const needsLeader = (level: ReadLevel): boolean => level === 'linearizable' || level === 'lease';
@@ -13,8 +13,6 @@ export class NodeRole {
   #isLeader: boolean | undefined;
   #hasLeader = false;
   #isRemoved = false;
-  /** Aborted and replaced whenever the node loses its leader. */
-  #leaderKnown = new AbortController();
 
   constructor(node: ClusterNode) {
     this.#node = node;
@@ -49,14 +47,6 @@ export class NodeRole {
     if (!this.#hasLeader && needsLeader(level)) throw this.notLeader();
   }
 
-  /** Runs a read that has passed {@link checkHasLeader}, and rejects in the same way if the leader is lost meanwhile. */
-  whileLeaderKnown<Answer>(read: (signal: AbortSignal) => Promise<Answer>): Promise<Answer> {
-    const { signal } = this.#leaderKnown;
-    return read(signal).catch((error: unknown) => {
-      throw signal.aborted && error instanceof AbortedError ? this.notLeader() : error;
-    });
-  }
-
   notLeader(): NotLeaderError {
     const { leaderId, membership } = this.#node.status();
     return new NotLeaderError(leaderId, leaderId === undefined ? undefined : membership.addresses[leaderId]);
@@ -66,9 +56,6 @@ export class NodeRole {
     this.#node.on('role', ({ role, leaderId }) => {
       this.#isLeader = role === 'leader';
       this.#hasLeader = leaderId !== undefined;
-      if (this.#hasLeader) return;
-      this.#leaderKnown.abort();
-      this.#leaderKnown = new AbortController();
     });
     const updateRemoved = (): void => {
       this.#isRemoved = this.#node.status().removed;

@@ -51,6 +51,18 @@ export class PriorityQueue<T extends Cancellable> {
     return undefined;
   }
 
+  /** Removes and returns the items that match. */
+  takeWhere(matches: (item: T) => boolean): T[] {
+    const taken: T[] = [];
+    this.#cancelled = 0;
+    for (const item of this.#heap.clear()) {
+      if (item.isCancelled) continue;
+      if (matches(item)) taken.push(item);
+      else this.#heap.add(item);
+    }
+    return taken;
+  }
+
   clear(): void {
     this.#heap.clear();
     this.#cancelled = 0;

@@ -3,7 +3,7 @@ import type { Raft } from '../../consensus/raft.js';
 import { AbortedError, TimeoutError } from '../../errors.js';
 import type { NotLeaderError, RaftError } from '../../errors.js';
 import type { LogIndex } from '../../types.js';
-import type { CallOptions, ReadLevel } from '../api.js';
+import type { ReadLevel, ReadOptions } from '../api.js';
 import { LeaderBackoff } from '../calls/leader-backoff.js';
 import type { Expiry, PendingCall, PendingCalls } from '../calls/pending-calls.js';
 import { PriorityQueue } from '../calls/priority-queue.js';
@@ -29,9 +29,16 @@ export interface ReadsOptions {
   readonly retryDelayMs: number;
 }
 
+/** The options of a read that a service performs for a client. */
+export interface ServedReadOptions extends ReadOptions {
+  /** Rejects with `NotLeaderError` if the node loses its leader. Unlike a signal, this costs nothing per read. */
+  readonly needsLeader?: boolean;
+}
+
 /** A class rather than an object literal, to avoid V8 pretenuring (see `Proposal`). */
 class Read<Query, Answer> {
   readonly query: Query;
+  readonly needsLeader: boolean;
   /** Assigned right after construction. */
   call!: PendingCall<Answer>;
   /** The read index request that this read is waiting for; undefined once it is confirmed or if none is needed. */
@@ -40,8 +47,9 @@ class Read<Query, Answer> {
   index: LogIndex = 0;
   isCancelled = false;
 
-  constructor(query: Query) {
+  constructor(query: Query, needsLeader: boolean) {
     this.query = query;
+    this.needsLeader = needsLeader;
   }
 }
 
@@ -84,8 +92,8 @@ export class Reads<Query, Answer> {
     return this.#next.size === 0 ? Number.POSITIVE_INFINITY : this.#backoff.retryAt;
   }
 
-  add(query: Query, level: ReadLevel, options: CallOptions, caller: PendingCall<Answer>): void {
-    const read = new Read<Query, Answer>(query);
+  add(query: Query, level: ReadLevel, options: ServedReadOptions, caller: PendingCall<Answer>): void {
+    const read = new Read<Query, Answer>(query, options.needsLeader === true);
     read.call = this.#calls.add(caller, options, (why) => this.#expired(read, why));
     if (level === 'local') this.#runQuery(read);
     else if (level === 'linearizable' || level === 'lease') join(this.#nextRequest(level), read);
@@ -208,6 +216,19 @@ export class Reads<Query, Answer> {
     return new TimeoutError(
       index > 0 ? `timed out waiting for this node to apply index ${index}; try again` : 'the query timed out',
     );
+  }
+
+  /** Rejects the waiting reads whose clients would rather try another server. */
+  leaderLost(): void {
+    const rejected = this.#confirmed.takeWhere((read) => read.needsLeader);
+    for (const { reads } of [...this.#inflight.values(), ...this.#next.values()]) {
+      for (const read of reads) {
+        if (!read.needsLeader) continue;
+        reads.delete(read);
+        rejected.push(read);
+      }
+    }
+    for (const { call } of rejected) call.reject(this.#host.notLeader());
   }
 
   stop(): void {

@@ -375,6 +375,7 @@ export class Driver<Command, Result, Query, Answer> {
     const before = this.#announced;
     if (this.#isStopped && role === before.role && term === before.term && leaderId === before.leaderId) return;
     this.#announced = { role, term, leaderId };
+    if (leaderId === undefined) this.reads.leaderLost();
     this.#host.events.emit('role', { role, term, leaderId, reason });
   }
 
