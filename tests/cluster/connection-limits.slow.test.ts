@@ -212,6 +212,7 @@ test('grpc: an incomplete unary request is canceled, and the connection stays op
     ':method': 'POST',
     ':path': '/grpc.health.v1.Health/Check',
     'content-type': 'application/grpc',
+    'user-agent': 'test',
     te: 'trailers',
   });
   half.on('error', () => {});
@@ -237,6 +238,7 @@ describe.each(['tcp', 'grpc'] as const)('%s: frameTimeoutMs', (kind) => {
       ':method': 'POST',
       ':path': '/kv.v1.KV/Pipeline',
       'content-type': 'application/grpc',
+      'user-agent': 'test',
       te: 'trailers',
     });
     stream.on('error', () => {});

@@ -20,7 +20,13 @@ export class CancelingClient {
   }
 
   open(path: string): ClientHttp2Stream {
-    const headers = { ':method': 'POST', ':path': path, 'content-type': 'application/grpc', te: 'trailers' };
+    const headers = {
+      ':method': 'POST',
+      ':path': path,
+      'content-type': 'application/grpc',
+      'user-agent': 'test',
+      te: 'trailers',
+    };
     return this.session.request(headers).on('error', () => {});
   }
 

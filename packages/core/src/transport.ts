@@ -130,6 +130,12 @@ export interface Call {
    * receive them. `ready` is never called after the client disconnects. Not all transports implement this method.
    */
   whenRoom?(bytes: number, ready: () => void): void;
+  /**
+   * Call this before waiting for something that another call must do, as a long poll does. If it returns false, respond
+   * without waiting: the rest of the connection's capacity is kept for other calls. Not all transports implement this
+   * method.
+   */
+  mayWait?(): boolean;
   /** Optionally set by the handler. Called at most once, if the client cancels or disconnects before the response. */
   oncancel: (() => void) | undefined;
 }

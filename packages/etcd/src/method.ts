@@ -20,6 +20,8 @@ export interface EtcdCall {
    * Await it before building a large response. Rejects if the call ends first.
    */
   whenRoom(bytes: number): Promise<void>;
+  /** Returns the capacity that {@link whenRoom} reserved. Call it before a wait, unless a response was sent since. */
+  releaseRoom?(): void;
 }
 
 /** The response side of a streaming call. */

@@ -1,12 +1,13 @@
 import { expect, it } from 'vitest';
-import { CampaignRequest, LeaderResponse } from '../src/concurrency/schema.js';
+import { CampaignRequest, LeaderResponse, UnlockRequest } from '../src/concurrency/schema.js';
+import type { EtcdOptions } from '../src/index.js';
 import { Client, frame, messages, post, serve } from './port-support.js';
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 const name = base64('job');
 
-async function scene() {
-  const server = await serve();
+async function scene(options: Partial<EtcdOptions> = {}) {
+  const server = await serve(options);
   const call = async (path: string, body: object, signal?: AbortSignal) =>
     (await post(server, `/v3/${path}`, body, { signal })).body;
   const contenders = async () =>
@@ -86,4 +87,25 @@ it('lets an observer see each value of each leader', async () => {
   await call('election/resign', { leader });
   expect([await next(), await next(), await next()]).toEqual(['a', 'b', 'second']);
   expect(await call('election/proclaim', { leader })).toMatchObject({ message: 'election: not leader' });
+});
+
+it.each([
+  { limits: { maxClientReplyBytes: 1024 * 1024 }, sent: 270, admitted: 270 },
+  { limits: { maxClientRequests: 8 }, sent: 10, admitted: 7 },
+  { limits: { maxClientRequestBytes: 8192 }, sent: 10, admitted: 6 },
+])('serves an Unlock on a connection that is full of waiters: $limits', async ({ limits, sent, admitted }) => {
+  const { server, contenders, grant, queue } = await scene({ limits });
+  const holder = await queue(await grant());
+  const client = new Client(server);
+  await client.sync();
+  const call = async (method: string, body: Buffer) => client.call('', body, { ':path': `/v3lockpb.Lock/${method}` });
+  const waiters = Array.from({ length: sent }, async () =>
+    call('Lock', frame(CampaignRequest, { name: Buffer.from('job') })),
+  );
+  await expect.poll(contenders, { timeout: 20_000 }).toBe(1 + admitted);
+  for (const refused of waiters.splice(admitted)) expect(await refused).toMatchObject({ code: 8 });
+  expect(await call('Unlock', frame(UnlockRequest, { key: Buffer.from(holder.key, 'base64') }))).toMatchObject({
+    code: 0,
+  });
+  expect(await Promise.race(waiters)).toMatchObject({ code: 0 });
 });

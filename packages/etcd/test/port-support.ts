@@ -70,7 +70,12 @@ export class Client {
   }
 
   open(name: string, headers: OutgoingHttpHeaders = {}): { stream: ClientHttp2Stream; outcome: Promise<Outcome> } {
-    const path = { ':method': 'POST', ':path': `/etcdserverpb.${name}`, 'content-type': 'application/grpc' };
+    const path = {
+      ':method': 'POST',
+      ':path': `/etcdserverpb.${name}`,
+      'content-type': 'application/grpc',
+      'user-agent': 'test',
+    };
     const stream = this.session.request({ ...path, ...headers }).on('error', () => {});
     const outcome = new Promise<Outcome>((resolve) => {
       const settle = (fields: Record<string, unknown>): void => {

@@ -37,3 +37,4 @@ export { drainBeforeResetLimit } from './server/reset-limit.js';
 export { maxBytesPerIteration, ServedClient } from './server/served-client.js';
 export type { ClientContext } from './server/served-client.js';
 export { isStranger, maxStrangerBytes, strangerIdleMs } from './server/unauthenticated.js';
+export { WaitingCalls } from './server/waiting-calls.js';

@@ -3,11 +3,11 @@ import type { ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
 import type { Writable } from 'node:stream';
 import type { Clock } from '@raft/core';
-import { checksPerTimeout, strangerIdleMs } from '@raft/net/internal';
+import { checksPerTimeout, strangerIdleMs, WaitingCalls } from '@raft/net/internal';
 import type { ThrottledLog } from '@raft/net/internal';
 import { Activity, isWriteBlocked } from './activity.js';
 import type { MethodKind } from './internals.js';
-import type { ResolvedLimits } from './limits.js';
+import { maxStreams, type ResolvedLimits } from './limits.js';
 import { RequestProgress } from './request-progress.js';
 
 /**
@@ -61,6 +61,8 @@ export class AcceptedConnection {
   isKnown = false;
   /** See {@link reportOn}. */
   reportStream: Writable | undefined;
+  /** Unary calls only. A pipelined stream has separate limits. */
+  readonly waitingCalls: WaitingCalls;
   readonly #name: string;
   readonly #context: ConnectionContext;
   readonly #activity: Activity;
@@ -78,6 +80,7 @@ export class AcceptedConnection {
 
   constructor(socket: Socket, name: string, context: ConnectionContext) {
     this.socket = socket;
+    this.waitingCalls = new WaitingCalls(maxStreams, context.limits.maxClientRequestBytes);
     this.#name = name;
     this.#context = context;
     this.#usedAt = context.clock.now();

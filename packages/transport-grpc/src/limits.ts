@@ -21,6 +21,9 @@ export interface GrpcLimits extends ConnectionLimits {
 
 export type ResolvedLimits = Limits & Required<GrpcLimits>;
 
+/** Maximum concurrent streams per connection, including unary calls. */
+export const maxStreams = 1024;
+
 const MiB = 1024 * 1024;
 
 /** Throws {@link InvalidArgumentError} for a limit that is not a positive number. */

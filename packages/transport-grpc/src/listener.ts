@@ -22,14 +22,12 @@ import { afterFirstFrames } from './first-frames.js';
 import { windowBytes } from './flow-control.js';
 import { http2ServerOf, methodKind } from './internals.js';
 import { peerPath } from './method.js';
-import type { ResolvedLimits } from './limits.js';
+import { maxStreams, type ResolvedLimits } from './limits.js';
 
 /** Connections for peers and unary callers, in addition to those for pipelining clients and pending handshakes. */
 const spareConnections = 1024;
 /** The portion of {@link spareConnections} that is reserved for peers. */
 const peerConnections = 256;
-/** Maximum concurrent streams per connection, including unary calls. */
-const maxStreams = 1024;
 /** Connections checked per event-loop iteration, so that checking thousands does not block other work. */
 const checksPerIteration = 32;
 

@@ -37,7 +37,7 @@ function openSession(address: string): ClientHttp2Session {
 
 function open(session: ClientHttp2Session, path: string, headers = {}): ClientHttp2Stream {
   return session
-    .request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc', ...headers })
+    .request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc', 'user-agent': 'test', ...headers })
     .on('error', () => {});
 }
 
@@ -295,7 +295,7 @@ describe('a stream that ends in an error', () => {
 
   test('is reset if it is a HEAD request, whose response ends before headers are sent', async () => {
     const { session } = await start();
-    const headers = { ':method': 'HEAD', ':path': unaryPath, 'content-type': 'application/grpc' };
+    const headers = { ':method': 'HEAD', ':path': unaryPath, 'content-type': 'application/grpc', 'user-agent': 'test' };
     const stream = session.request(headers, { endStream: false }).on('error', () => {});
     await until(() => stream.closed, 'the stream is reset');
     expect(session.destroyed).toBe(false);

@@ -38,6 +38,10 @@ export const get = (range: Partial<RangeRequest>): RequestOp => ({
   requestRange: { ...RangeRequest.create(), ...range },
 });
 
+/** Omits the values, which a waiter would otherwise keep in memory. */
+export const keysOnly = (...reads: RequestOp[]): RequestOp[] =>
+  reads.map(({ requestRange }) => get({ ...requestRange, keysOnly: true }));
+
 /** Gets the oldest contender, or with `before`, the newest one that was created before that revision. */
 export function getContender(name: Uint8Array, before?: number): RequestOp {
   const order =

@@ -7,7 +7,7 @@ import { grantLease } from '../lease.js';
 import type { EtcdCall } from '../method.js';
 import type { TxnRequest } from '../wire/schema.js';
 import type { ChangeWaits } from './changes.js';
-import { found, get, getContender, keyOf, modifiedAt, put, remove, transaction } from './operations.js';
+import { found, get, getContender, keyOf, keysOnly, modifiedAt, put, remove, transaction } from './operations.js';
 import type { CampaignRequest, LeaderKey } from './schema.js';
 
 /** The TTL in seconds of the lease that etcd grants to a request without one. */
@@ -32,7 +32,8 @@ export class Queues {
 
   constructor(context: EtcdContext, txn: RunTxn, changes: ChangeWaits) {
     this.#context = context;
-    this.#txn = txn;
+    // These results are not sent, and the call may then wait for an Unlock that needs the connection's capacity.
+    this.#txn = (request, call) => txn(request, call).finally(() => call.releaseRoom?.());
     this.#changes = changes;
   }
 
@@ -41,7 +42,7 @@ export class Queues {
     const name = Uint8Array.from(request.name);
     const lease = request.lease === 0 ? await grantLease(this.#context, defaultTtl, call) : request.lease;
     const key = keyOf(name, lease);
-    const join = transaction([put(key, request.value, lease), get({ key }), getContender(name)]);
+    const join = transaction([put(key, request.value, lease), ...keysOnly(get({ key }), getContender(name))]);
     const { revision: joinedAt, responses } = await this.#txn(join, call).catch((error: unknown) => {
       // Joining twice does no harm, so clients should retry after an unknown outcome.
       throw error instanceof RaftError && error.maybeDone ? etcdError('timeout') : error;
@@ -64,7 +65,10 @@ export class Queues {
   async #waitForPredecessors({ name, key, rev }: LeaderKey, call: EtcdCall): Promise<LogIndex> {
     for (;;) {
       // One linearizable read sees both keys, so a lease that has ended never gets the lock.
-      const { revision, responses } = await this.retry(transaction([get({ key }), getContender(name, rev)]), call);
+      const { revision, responses } = await this.retry(
+        transaction(keysOnly(get({ key }), getContender(name, rev))),
+        call,
+      );
       if (found(responses[0])?.createRevision !== rev) throw new EtcdError(Code.unknown, 'mutex: session is expired');
       const predecessor = found(responses[1]);
       if (predecessor === undefined) return revision;

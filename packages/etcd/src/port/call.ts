@@ -97,6 +97,10 @@ export class Call implements EtcdStream<unknown>, RequestConsumer {
     return this.#responses.whenRoom(bytes, this.#host.context.service.answers);
   }
 
+  releaseRoom(): void {
+    this.#responses.releaseRoom();
+  }
+
   send(response: unknown): void {
     if (this.#isEnded || !this.#checkRole()) return;
     this.#responses.write(this.#protocol.encode(this.#method.response, response));
@@ -170,6 +174,7 @@ export class Call implements EtcdStream<unknown>, RequestConsumer {
     const method = this.#method;
     const fail = (error: unknown): void => this.reject(error);
     try {
+      if (!this.#admitIfWaiting()) throw etcdError('tooManyRequests');
       const request = message ? this.#protocol.decode(method.request, message) : method.request.create();
       if ('handle' in method) {
         this.timeoutMs = Math.min(this.timeoutMs, Math.ceil(this.#deadline - realTime.now()));
@@ -185,6 +190,14 @@ export class Call implements EtcdStream<unknown>, RequestConsumer {
     } catch (error) {
       fail(error);
     }
+  }
+
+  /** A stream holds no request while it waits. Lease renewals are exempt, because a lock's holder depends on them. */
+  #admitIfWaiting(): boolean {
+    const method = this.#method;
+    const { waitingCalls } = this.#connection;
+    if ('open' in method) return method.isUrgent === true || waitingCalls.admit(this, 0);
+    return method.isWaiting !== true || waitingCalls.admit(this, this.#requests.reservedBytes);
   }
 
   #respond(response: unknown): void {

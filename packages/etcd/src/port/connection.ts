@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { ConnectionLimits } from '@raft/net';
-import { maxStrangerBytes, remoteName } from '@raft/net/internal';
+import { maxStrangerBytes, remoteName, WaitingCalls } from '@raft/net/internal';
 import { etcdError } from '../errors.js';
 import { type HttpRequest, OpenRequests } from './open-requests.js';
 
@@ -30,6 +30,7 @@ export class Connection {
   readonly name: string;
   readonly limits: PortLimits;
   readonly calls: Set<OpenCall> = new Set();
+  readonly waitingCalls: WaitingCalls;
   /** False until the client has made a request with a valid token, if tokens are required. */
   isAdmitted = false;
   /** When a call was last seen open. */
@@ -52,6 +53,7 @@ export class Connection {
     this.socket = socket;
     this.name = remoteName(socket);
     this.limits = limits;
+    this.waitingCalls = new WaitingCalls(limits.maxClientRequests, limits.maxClientRequestBytes);
     this.activeAt = now;
     socket.once('close', () => {
       for (const call of this.calls) call.closed();
@@ -110,6 +112,7 @@ export class Connection {
 
   remove(call: OpenCall): void {
     this.calls.delete(call);
+    this.waitingCalls.delete(call);
     this.#waitingToRead.delete(call);
     this.#waitingToWrite.delete(call);
     this.#wakeSoon();

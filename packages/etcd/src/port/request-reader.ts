@@ -47,6 +47,11 @@ export class RequestReader {
     });
   }
 
+  /** What the current request counts toward the connection's limit. */
+  get reservedBytes(): number {
+    return this.#reservedBytes;
+  }
+
   /** Releases the memory of the current request, and reads the next one. */
   handled(): void {
     this.#state = 'reading';
@@ -114,13 +119,16 @@ export class RequestReader {
         return this.#call.onRequestsEnd();
       }
     }
+    // The size of a JSON request may have been an upper bound, which a call that waits must not keep.
+    const excess = this.#reservedBytes - requestOverheadBytes - (message?.length ?? 0);
+    if (excess > 0) this.#release(excess);
     this.#state = 'busy';
     this.#silentSince = this.#incompleteSince = undefined;
     this.#call.onRequest(message);
   }
 
-  #release(): void {
-    this.#connection.release(this.#reservedBytes);
-    this.#reservedBytes = 0;
+  #release(bytes: number = this.#reservedBytes): void {
+    this.#connection.release(bytes);
+    this.#reservedBytes -= bytes;
   }
 }

@@ -48,6 +48,10 @@ export class ResponseWriter {
     } while (this.#isStopped || this.#connection.isBacklogged);
   }
 
+  releaseRoom(): void {
+    this.#reserve(0);
+  }
+
   write(bytes: Buffer): void {
     this.#addUnread(bytes.length);
     this.#reserve(0);

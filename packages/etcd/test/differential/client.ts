@@ -75,6 +75,7 @@ export class Client {
       ':method': 'POST',
       ':path': `/${methods[method][0]}/${method}`,
       'content-type': 'application/grpc',
+      'user-agent': 'test',
       te: 'trailers',
     });
     const checkStatus = ({ 'grpc-status': code = '0', 'grpc-message': text }: IncomingHttpHeaders): void => {

@@ -1,3 +1,4 @@
+import { OverloadedError } from '@raft/core';
 import { checkObject, checkType, fromDecimal, wrongNumber } from '@raft/core/internal';
 import { decodeMessage, kvV1 } from '@raft/proto';
 import { clusterRoutes, type Route, type RouteOptions, type Routes, ServiceContext } from '@raft/service/internal';
@@ -46,12 +47,14 @@ export function kvRoutes(
   const delays = new LockDelays(node, context);
   const writes = writeRoutes(node, context, limits, memory, delays, extension);
 
-  async function watch(body: Uint8Array, { timeoutMs, signal, call, caller }: RouteOptions): Promise<Body> {
+  async function watch(body: Uint8Array, routeOptions: RouteOptions): Promise<Body> {
+    const { timeoutMs, signal, call, caller } = routeOptions;
     const request = decodeMessage(kvV1.WatchRequest, body, 'watch request');
     const select = selectionOf(request);
     if (select !== undefined && 'key' in select) checkKeyBytes(select.key.length, limits);
     else if (select !== undefined) checkStartKey(select.prefix.length, limits);
-    const { fromRevision: from, waitMs } = request;
+    const from = request.fromRevision;
+    const waitMs = allowedWaitMs(request.waitMs, routeOptions);
     if (!context.history.has(from - 1)) {
       // This revision is ahead of the log. Waiting for it would silently skip all changes in between.
       context.role.checkHasLeader('linearizable');
@@ -63,19 +66,24 @@ export function kvRoutes(
     const changes = await watches.next({ select, from, waitMs }, { timeoutMs, signal, call });
     // The watch may have waited for a minute, and its token may have been revoked since.
     context.access.check({ role: 'read' }, caller);
+    const hasNews = from === 0 || changes.encoded !== undefined || changes.changes.length > 0;
+    if (!hasNews && waitMs < request.waitMs) throw tooManyWaiting();
     return changes.encoded ? { encoded: changes.encoded } : changesBody(changes);
   }
 
-  async function waitForLock(body: Uint8Array, { timeoutMs, signal, forward, caller }: RouteOptions): Promise<Body> {
-    const { lease, waitMs } = decodeMessage(kvV1.WaitForLockRequest, body, 'wait for lock request');
+  async function waitForLock(body: Uint8Array, routeOptions: RouteOptions): Promise<Body> {
+    const { timeoutMs, signal, forward, caller } = routeOptions;
+    const { lease, waitMs: requestedMs } = decodeMessage(kvV1.WaitForLockRequest, body, 'wait for lock request');
     if (!forward) context.role.checkHasLeader('linearizable');
     context.role.checkMember();
+    const waitMs = allowedWaitMs(requestedMs, routeOptions);
     const until = context.clock.now() + Math.min(waitMs, timeoutMs ?? waitMs);
     const holdsLock =
       (await lockWaits.wait(lease, waitMs, { timeoutMs, signal })) &&
       (await delays.hasEnded(lease, until - context.clock.now(), { signal }));
     // As for a watch, the token may have been revoked during the wait.
     context.access.check({ role: 'read' }, caller);
+    if (!holdsLock && waitMs < requestedMs) throw tooManyWaiting();
     return { waitForLock: { holdsLock } };
   }
 
@@ -106,6 +114,15 @@ export function kvRoutes(
     waitForLock: { ...readRoute(BodyTag.waitForLock, waitForLock), abort: (controller) => watches.cancel(controller) },
   };
   return { context, routes, batch: writes.batch };
+}
+
+/** A request that may not wait still gets a result that is ready, or the next holder of a lock might never learn of it. */
+function allowedWaitMs(waitMs: number, { call, mayWait }: RouteOptions): number {
+  return waitMs > 0 && (call?.mayWait?.() ?? mayWait?.() ?? true) ? waitMs : 0;
+}
+
+function tooManyWaiting(): OverloadedError {
+  return new OverloadedError('too many watches and lock requests are waiting on this connection; try again later');
 }
 
 function selectionOf({ key, prefix }: kvV1.WatchRequest.$Properties): KvSelection | undefined {

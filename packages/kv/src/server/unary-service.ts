@@ -10,8 +10,14 @@ import { kvRoutes } from './routes.js';
 /**
  * Takes a serialized request and resolves with the serialized response. Rejects with a `RaftError`; any other
  * error is an internal error. `signal` aborts when the client stops waiting, and `caller` identifies the client.
+ * `mayWait` works like `Call.mayWait`.
  */
-export type UnaryMethod = (payload: Uint8Array, signal?: AbortSignal, caller?: Caller) => Promise<Uint8Array>;
+export type UnaryMethod = (
+  payload: Uint8Array,
+  signal?: AbortSignal,
+  caller?: Caller,
+  mayWait?: () => boolean,
+) => Promise<Uint8Array>;
 
 /** A service that a gRPC server can offer. This package does not depend on gRPC. */
 export interface UnaryService {
@@ -33,10 +39,10 @@ export function kvUnaryService(node: KvNode, options: KvServiceOptions = {}): Un
   const methods: Record<string, UnaryMethod> = {};
   for (const [name, route] of Object.entries(routes)) {
     const timeoutMs = longRequests.has(name) ? longTimeoutMs : context.timeout(0);
-    methods[name.charAt(0).toUpperCase() + name.slice(1)] = async (payload, signal, caller) => {
+    methods[name.charAt(0).toUpperCase() + name.slice(1)] = async (payload, signal, caller, mayWait) => {
       context.access.check(route, caller);
       try {
-        const reply = await perform(context, route, payload, { timeoutMs, signal, caller, forward: true });
+        const reply = await perform(context, route, payload, { timeoutMs, signal, caller, mayWait, forward: true });
         return onlyFieldOf(route.encode(reply));
       } catch (error) {
         throw error instanceof DecodeError ? new InvalidArgumentError(error.message) : error;

@@ -1,4 +1,4 @@
-import type { ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
+import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import { realTime } from '@raft/core/internal';
 
 /** Half of what nghttp2 allows, because it also counts resets that arrive after their stream has closed. */
@@ -17,8 +17,9 @@ export function drainBeforeResetLimit(session: ServerHttp2Session): void {
   let countedAt = realTime.now();
   let isDraining = false;
   let openStreams = 0;
-  session.on('stream', (stream: ServerHttp2Stream) => {
+  session.on('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
     openStreams++;
+    const mayResetLater = mayResetFinishedCall(headers);
     let isCounted = false;
     const count = (): void => {
       if (isCounted || isDraining || session.destroyed) return;
@@ -33,7 +34,7 @@ export function drainBeforeResetLimit(session: ServerHttp2Session): void {
     stream.on('aborted', count);
     // Clients reset a stream whose response ends before the request, with a code that looks like a normal end.
     stream.on('finish', () => {
-      if (!stream.readableEnded && !stream.endAfterHeaders) count();
+      if (mayResetLater || (!stream.readableEnded && !stream.endAfterHeaders)) count();
     });
     stream.on('close', () => {
       if (stream.rstCode) count();
@@ -41,4 +42,13 @@ export function drainBeforeResetLimit(session: ServerHttp2Session): void {
       if (--openStreams === 0 && isDraining) realTime.setImmediate(() => session.close());
     });
   });
+}
+
+/**
+ * Old versions of grpc-js reset every stream after its trailers. nghttp2 counts those resets, but Node.js has no event for
+ * a stream that has closed, so we have to predict them. A gRPC client that does not name itself may do the same.
+ */
+function mayResetFinishedCall({ 'user-agent': agent, 'content-type': type }: IncomingHttpHeaders): boolean {
+  if (agent === undefined) return type?.startsWith('application/grpc') === true;
+  return /grpc-node-js\/(?:0|1\.(?:\d|10))\./.test(agent);
 }

@@ -2,6 +2,7 @@ import { BusyMap } from '@raft/core';
 import type { Call, Caller, CallHandler } from '@raft/core';
 import { guard, guardLogger, logFailure } from '@raft/core/internal';
 import { DecodeError } from '@raft/proto';
+import type { WaitingCalls } from './waiting-calls.js';
 
 /** Called once when the handler has ended a call. Exactly one of `payload` and `error` is set. */
 export type CallEnded = (id: number, payload: Uint8Array | undefined, error: string | undefined) => void;
@@ -24,6 +25,7 @@ export class ServedCalls {
   readonly #ended: CallEnded;
   readonly #unsentBytes: () => number;
   readonly #caller: Caller | undefined;
+  readonly #longPolls: WaitingCalls | undefined;
   readonly #calls = new BusyMap<number, ServedCall>();
   /** The call whose handler is currently running, unless it has already ended. */
   #starting: ServedCall | undefined;
@@ -43,6 +45,7 @@ export class ServedCalls {
       this.#ended(call.id, payload, error);
       this.#releaseReservation(call);
     },
+    mayWait: (call) => this.#longPolls?.admit(call, call.payload.length) ?? true,
     requestsSpace: (call) => {
       this.#waiting.add(call);
       this.grantRoom();
@@ -50,7 +53,14 @@ export class ServedCalls {
   };
 
   /** `unsentBytes` returns the response bytes that the connection has not sent yet. */
-  constructor(onCall: CallHandler, ended: CallEnded, unsentBytes: () => number, caller?: Caller) {
+  constructor(
+    onCall: CallHandler,
+    ended: CallEnded,
+    unsentBytes: () => number,
+    caller?: Caller,
+    longPolls?: WaitingCalls,
+  ) {
+    this.#longPolls = longPolls;
     this.#onCall = onCall;
     this.#ended = ended;
     this.#unsentBytes = unsentBytes;
@@ -121,7 +131,10 @@ export class ServedCalls {
     this.#waiting.clear();
     this.#bytes = 0;
     this.#reservedBytes = 0;
-    for (const call of calls) call.cancel();
+    for (const call of calls) {
+      this.#longPolls?.delete(call);
+      call.cancel();
+    }
   }
 
   /** Releases the buffer space reserved by a call that has ended. */
@@ -132,6 +145,7 @@ export class ServedCalls {
   }
 
   #forget(call: ServedCall): void {
+    this.#longPolls?.delete(call);
     if (call === this.#starting) this.#starting = undefined;
     else if (this.#calls.delete(call.id)) this.#bytes -= call.payload.length;
   }
@@ -139,6 +153,7 @@ export class ServedCalls {
 
 interface CallEvents {
   ended(call: ServedCall, payload: Uint8Array | undefined, error: string | undefined): void;
+  mayWait(call: ServedCall): boolean;
   requestsSpace(call: ServedCall): void;
 }
 
@@ -161,6 +176,10 @@ class ServedCall implements Call {
     this.payload = payload;
     this.caller = caller;
     this.#events = events;
+  }
+
+  mayWait(): boolean {
+    return !this.#hasEnded && this.#events.mayWait(this);
   }
 
   whenRoom(bytes: number, ready: () => void): void {

@@ -6,6 +6,7 @@ import { callBytes } from '../link/bytes.js';
 import { decodeCallBatch } from './call-batch.js';
 import { ServedCalls } from './served-calls.js';
 import { strangerIdleMs } from './unauthenticated.js';
+import { WaitingCalls } from './waiting-calls.js';
 
 /** Bytes that are read from one client per event-loop iteration, so that heartbeats do not wait behind requests. */
 export const maxBytesPerIteration: number = 256 * 1024;
@@ -47,6 +48,7 @@ export abstract class ServedClient {
       (id, payload, error) => this.#onEnded(id, payload, error),
       () => this.pendingBytes,
       context.caller,
+      new WaitingCalls(this.limits.maxClientRequests, this.limits.maxClientRequestBytes),
     );
     context.clients.add(this);
   }

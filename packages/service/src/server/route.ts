@@ -17,6 +17,8 @@ export interface RouteOptions extends CallOptions {
   /** The client's call. Its connection applies backpressure to large responses. */
   readonly call?: Call | undefined;
   readonly caller?: Caller | undefined;
+  /** Replaces `call.mayWait` for a unary request, which has no `call`. */
+  readonly mayWait?: (() => boolean) | undefined;
 }
 
 /** A transport-independent handler for one request type. */

@@ -11,9 +11,14 @@ import { interruptedStatus, statusFrom } from '../status.js';
 /**
  * Takes a serialized request and resolves with the serialized response. `signal` aborts when the caller stops waiting.
  * A rejection becomes the call's status: a `RaftError` is mapped by its code, which is also sent in the `raft-code`
- * metadata, and any other error becomes INTERNAL.
+ * metadata, and any other error becomes INTERNAL. `mayWait` works like `Call.mayWait`.
  */
-export type UnaryMethod = (payload: Uint8Array, signal: AbortSignal, caller: Caller) => Promise<Uint8Array>;
+export type UnaryMethod = (
+  payload: Uint8Array,
+  signal: AbortSignal,
+  caller: Caller,
+  mayWait?: () => boolean,
+) => Promise<Uint8Array>;
 
 export interface UnaryService {
   /** The fully qualified service name, such as `kv.v1.KV`. */
@@ -69,8 +74,10 @@ export class UnaryCalls {
     this.#inFlight.add(end);
     call.on('cancelled', () => end('the client canceled the call'));
     const caller = new ConnectedCaller({ log: this.#log, remote: call.getPeer(), token: tokenFrom(call.metadata) });
+    const waiting = this.#connection(call.getPeer())?.waitingCalls;
+    const mayWait = (): boolean => this.#inFlight.has(end) && waiting?.admit(call, call.request.length) !== false;
     try {
-      const response = await run(call.request, abort.signal, caller);
+      const response = await run(call.request, abort.signal, caller, mayWait);
       const unsentBytes =
         response.length > smallResponseBytes ? (this.#connection(call.getPeer())?.unsentBytes ?? 0) : 0;
       if (unsentBytes > this.#maxReplyBytes)
@@ -78,6 +85,8 @@ export class UnaryCalls {
       else if (this.#inFlight.delete(end)) callback(null, response);
     } catch (error) {
       if (this.#inFlight.delete(end)) callback(statusFrom(error));
+    } finally {
+      waiting?.delete(call);
     }
   }
 }

@@ -1,0 +1,34 @@
+/** The part of a connection's limits that waiting calls may use. */
+const share = 7 / 8;
+
+/**
+ * The calls of one connection that wait for other calls, such as watches and lock requests. If they could fill the
+ * connection, the write or unlock that they wait for would never be read.
+ */
+export class WaitingCalls {
+  readonly #maxCalls: number;
+  readonly #maxBytes: number;
+  readonly #requestBytes = new Map<object, number>();
+  #bytes = 0;
+
+  /** Takes the connection's limits for calls of all kinds. */
+  constructor(maxCalls: number, maxBytes: number) {
+    this.#maxCalls = Math.floor(share * maxCalls);
+    this.#maxBytes = share * maxBytes;
+  }
+
+  /** Returns whether the call may wait. If so, it counts until {@link delete}. */
+  admit(call: object, requestBytes: number): boolean {
+    if (this.#requestBytes.has(call)) return true;
+    if (this.#requestBytes.size >= this.#maxCalls || this.#bytes + requestBytes > this.#maxBytes) return false;
+    this.#requestBytes.set(call, requestBytes);
+    this.#bytes += requestBytes;
+    return true;
+  }
+
+  delete(call: object): void {
+    if (this.#requestBytes.size === 0) return;
+    this.#bytes -= this.#requestBytes.get(call) ?? 0;
+    this.#requestBytes.delete(call);
+  }
+}
