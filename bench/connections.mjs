@@ -1,8 +1,7 @@
-import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startCluster } from './harness/cluster.mjs';
 import { count, positive, toggle, transportFlag } from './harness/flags.mjs';
-import { kill, openFiles, residentMiB, start, workerProgram } from './harness/processes.mjs';
+import { kill, openFiles, residentMiB, startWorker } from './harness/processes.mjs';
 import { failuresOf, sum } from './harness/report.mjs';
 
 export const description = `Eight callers write to three servers, first alone and then next to thousands of connections that are idle,
@@ -43,11 +42,15 @@ export async function run({ transport, idle, half, readers, values, seconds, 'no
    * @param {number} size
    */
   async function startCrowd(kind, size) {
-    const args = [workerProgram('crowd'), kind, transport, size, values, ...cluster.addresses];
-    const child = start(process.execPath, args, ['ignore', 'ignore', 'inherit', 'ipc']);
-    const [connected] = await Promise.race([once(child, 'message'), once(child, 'exit')]);
-    if (!child.connected) throw new Error(`the process with the ${kind} connections exited`);
-    return { child, connected: Number(connected) };
+    /** @type {import('../scripts/child.mjs').Child<{ connect: () => number }>} */
+    const { child, call } = await startWorker('crowd', {
+      kind,
+      transport,
+      count: size,
+      values,
+      addresses: cluster.addresses,
+    });
+    return { child, connected: await call('connect') };
   }
 
   for (let index = 0; index < values; index++) await cluster.client(['set', `long/${index}`, 'x'.repeat(100_000)]);

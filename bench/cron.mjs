@@ -2,8 +2,7 @@ import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { counts } from './harness/flags.mjs';
-import { startWorker } from './harness/instances.mjs';
-import { cpuMs, freeAddresses, kill, waitFor } from './harness/processes.mjs';
+import { cpuMs, freeAddresses, kill, startWorker, waitFor } from './harness/processes.mjs';
 import { failuresOf, median, sum } from './harness/report.mjs';
 
 /** @import { Commands } from './workers/cron-instance.mjs' */

@@ -4,23 +4,20 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { startCluster } from './harness/cluster.mjs';
 import { againstFlag, checkoutsOf, comparisonOf, rotated } from './harness/compare.mjs';
 import { count, positive, someOf } from './harness/flags.mjs';
-import { startWorker } from './harness/instances.mjs';
-import { freeAddresses, kill, listenSilently, waitFor } from './harness/processes.mjs';
-import { coldSeconds, warmUp, warmUpFlags } from './harness/warm-up.mjs';
+import { freeAddresses, kill, listenSilently, startWorker, waitFor } from './harness/processes.mjs';
+import { warmUp, warmUpFlags } from './harness/warm-up.mjs';
 
 /** @import { Commands } from './workers/deploy-instance.mjs' */
 /** @typedef {import('./harness/flags.mjs').Values<typeof flags>} Values */
 /** @typedef {Awaited<ReturnType<typeof startInstances>>[number]} Instance */
 /** @typedef {{ name: string, checkout: string, note: (figure: keyof typeof figures, value: number) => void }} Build */
 
-/** @satisfies {Record<string, { title: string, max?: number, target?: string }>} */
+/** @satisfies {Record<string, { title: string, max?: number }>} */
 const figures = {
   form: { title: 'first write of three discovered instances, ms', max: 1500 },
   join: { title: 'a new member is ready after a long log, ms' },
   replace: { title: 'a learner replaces a crashed voter, ms', max: 2500 },
   reconnect: { title: "an idle client's call after all addresses changed, ms", max: 1000 },
-  burst: { title: "requests for a new client's first 200 writes", max: 5 },
-  cold: { title: "writes/s in a server's first seconds", target: '≥ 0.95 × 1eaaa8ee' },
   'lock, same name': { title: 'lock without awaiting release, same name, in writes', max: 1.8 },
   'lock, different names': { title: 'lock without awaiting release, different names, in writes', max: 1.8 },
   withLock: { title: 'withLock, in writes' },
@@ -28,7 +25,7 @@ const figures = {
   quiet: { title: 'idle CPU of the leader with a 2.5 s election timeout, %' },
 };
 const lockOperations = /** @type {const} */ (['lock, same name', 'lock, different names', 'withLock']);
-const memberRows = ['form', 'join', 'replace', 'reconnect', 'burst'];
+const memberRows = ['form', 'join', 'replace', 'reconnect'];
 
 export const description = `Measures how long users wait during a deploy, what a lock costs, and what an idle member costs. The rows:
 
@@ -36,17 +33,14 @@ export const description = `Measures how long users wait during a deploy, what a
   join       a fourth instance, from joinCluster until it is ready and has read a key, after many writes to 100 keys
   replace    from the crash of a follower until that fourth instance has its vote
   reconnect  the first call of an idle connectCluster client after a rollout; the old addresses never respond
-  burst      the requests that a new client sends for 200 concurrent writes, without those for its session and the members
-  cold       writes of 256 callers in the first five seconds of three new servers
   lock       one caller's writes per second divided by its locks per second, on three warm servers
   idle       the CPU time of an embedded leader, with the default election timeout and with 2.5 to 5 s
 
-Figures are medians. Fails if this build exceeds a maximum. The target for cold refers to another commit and is not
-checked; measure it with --rows cold --against 1eaaa8ee.`;
+Figures are medians. Fails if this build exceeds a maximum.`;
 
 export const flags = {
   against: againstFlag,
-  rows: someOf([...memberRows, 'cold', 'lock', 'idle'], 'the rows to measure'),
+  rows: someOf([...memberRows, 'lock', 'idle'], 'the rows to measure'),
   rounds: count(2, 'rounds with new clusters, for all rows but lock and idle'),
   samples: count(4, 'measurements of lock and idle on the same cluster'),
   writes: count(90_000, 'writes before the fourth instance joins'),
@@ -76,7 +70,6 @@ export async function run(values, directory) {
   for (let round = 0; round < rounds; round++) {
     for (const build of rotated(builds, round)) {
       if (rows.some((row) => memberRows.includes(row))) await measureMembers(build, values);
-      if (rows.includes('cold')) await measureCold(build, values, directory);
     }
   }
   if (rows.includes('lock')) for (const build of builds) await measureLocks(build, values, directory);
@@ -85,14 +78,14 @@ export async function run(values, directory) {
     await measureIdle(builds, 'quiet', { min: 2500, max: 5000 }, values, directory);
   }
 
-  /** @type {[string, { title: string, max?: number, target?: string }][]} */
+  /** @type {[string, { title: string, max?: number }][]} */
   const measured = Object.entries(figures).filter(([figure]) => figure in samples);
   /** @type {string[]} */
   const failures = [];
-  const results = measured.map(([figure, { title, max, target }]) => {
+  const results = measured.map(([figure, { title, max }]) => {
     const columns = comparisonOf(samples[figure]);
     if (max !== undefined && Number(columns.this) > max) failures.push(`${title}: over the target of ${max}`);
-    return { figure: title, target: max === undefined ? target : `≤ ${max}`, ...columns };
+    return { figure: title, target: max === undefined ? undefined : `≤ ${max}`, ...columns };
   });
   return { results, tables: [results], failures };
 }
@@ -140,9 +133,6 @@ async function measureMembers({ checkout, note }, { rows, writes }) {
   if (rows.includes('form')) note('form', formMs);
   const leader = await leaderOf(founders);
 
-  if (rows.includes('burst'))
-    note('burst', await client.call('countRequests', { leader: leader.address, writes: 200 }));
-
   if (rows.includes('join'))
     await leader.call('write', { callers: 256, calls: writes, keys: 100, seconds: 0, warmUp: 0 });
   if (rows.includes('join') || rows.includes('replace')) {
@@ -182,14 +172,6 @@ async function measureMembers({ checkout, note }, { rows, writes }) {
 /** @type {(checkout: string, directory: string) => ReturnType<typeof startCluster>} */
 const startServers = (checkout, directory) =>
   startCluster({ directory: join(directory, 'data'), transport: 'tcp', storage: 'simplefile', checkout });
-
-/** @type {(build: Build, values: Values, directory: string) => Promise<void>} */
-async function measureCold({ checkout, note }, values, directory) {
-  const cluster = await startServers(checkout, directory);
-  const load = { callers: 256, keys: 100_000, seconds: coldSeconds(values), warmUp: 0 };
-  note('cold', (await cluster.libraryLoad(load)).perSecond);
-  await cluster.stop();
-}
 
 /** @type {(build: Build, values: Values, directory: string) => Promise<void>} */
 async function measureLocks({ checkout, note }, values, directory) {

@@ -1,4 +1,3 @@
-import { on } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -239,12 +238,7 @@ async function countMissing(pods, written) {
 }
 
 /** @param {Pod} pod */
-async function listKeys({ child, address }) {
-  if (child) {
-    child.send('list keys');
-    for await (const [{ keys }] of on(child, 'message', { close: ['exit'], signal: AbortSignal.timeout(30_000) })) {
-      if (keys) return new Set(keys);
-    }
-  }
-  throw new Error(`cannot list the keys: ${address} has exited`);
+async function listKeys({ worker, address }) {
+  if (!worker) throw new Error(`cannot list the keys: ${address} has exited`);
+  return new Set(await worker.call('listKeys'));
 }

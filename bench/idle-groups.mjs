@@ -1,12 +1,11 @@
-import { on } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { count, oneOf, positive } from './harness/flags.mjs';
-import { freeAddresses, kill, start, waitFor, workerProgram } from './harness/processes.mjs';
+import { freeAddresses, kill, startWorker, waitFor } from './harness/processes.mjs';
 import { failuresOf, sum } from './harness/report.mjs';
 
 /** @import { Commands, MemberOptions } from './workers/group-member.mjs' */
-/** @typedef {ReturnType<typeof startMember>} Member */
+/** @typedef {import('../scripts/child.mjs').Child<Commands> & { id: string }} Member */
 /** @typedef {Map<number, { id: string, term: number }>} Leaders */
 
 export const description = `Runs many Raft groups in three processes, each with one transport and one database. Measures them once they
@@ -29,9 +28,9 @@ export async function run({ groups, storage, heartbeat, seconds }, directory) {
   /** @type {Member[]} */
   const members = [];
   /** @param {string} id */
-  const add = (id) => {
-    const member = startMember({ id, bootstrap, directory: join(directory, id), groups, storage, heartbeat });
-    members.push(member);
+  const add = async (id) => {
+    const member = await startMember({ id, bootstrap, directory: join(directory, id), groups, storage, heartbeat });
+    members[Number(id) - 1] = { id, ...member };
     return member.call('start');
   };
   const phases = {
@@ -119,17 +118,5 @@ async function measureIdle(members, seconds) {
 /** @param {Member[]} members */
 const usageOf = (members) => Promise.all(members.map(({ call }) => call('usage')));
 
-/** @param {MemberOptions} options */
-function startMember(options) {
-  const args = [workerProgram('group-member'), JSON.stringify(options)];
-  const child = start(process.execPath, args, ['ignore', 'ignore', 'inherit', 'ipc']);
-  const responses = on(child, 'message', { close: ['exit'] });
-  /** @type {<Name extends keyof Commands>(command: Name) => Promise<Awaited<ReturnType<Commands[Name]>>>} */
-  const call = async (command) => {
-    child.send(command);
-    const { done, value } = await responses.next();
-    if (done) throw new Error(`process ${options.id} exited`);
-    return value[0];
-  };
-  return { id: options.id, child, call };
-}
+/** @type {(options: MemberOptions) => ReturnType<typeof startWorker<Commands>>} */
+const startMember = (options) => startWorker('group-member', options);

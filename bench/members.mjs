@@ -39,11 +39,11 @@ export async function run({ members, disk, ...values }, directory) {
   async function add(count) {
     const added = await Promise.all(Array.from({ length: count }, () => startInstance('@raft/embedded')));
     instances.push(...added);
-    await Promise.all(instances.map((instance) => instance.run('discover', addresses.slice(0, instances.length))));
+    await Promise.all(instances.map((instance) => instance.call('discover', addresses.slice(0, instances.length))));
     const joins = added.map((instance) => {
       const at = instances.indexOf(instance);
       const storage = disk ? { directory: join(directory, String(at)) } : { ephemeral: true };
-      return instance.run('joinDiscovered', { ...storage, listen: addresses[at], bootstrapExpect: founders });
+      return instance.call('joinDiscovered', { ...storage, listen: addresses[at], bootstrapExpect: founders });
     });
     return Math.max(...(await Promise.all(joins)));
   }
@@ -81,18 +81,18 @@ async function measure(instances, { seconds, idle, ...values }) {
   const cpu = () => instances.map(({ child }) => cpuMs(child));
   /** @param {number[]} before */
   const cpuSince = (before) => cpu().map((ms, at) => ms - before[at]);
-  const cold = await newest.run('latency', { operation: 'set', seconds });
+  const cold = await newest.call('latency', { operation: 'set', seconds });
   for (const instance of [leader, newest])
-    await warmUp(values, (load) => instance.run('warmUp', { ...load, names: ['set'] }));
+    await warmUp(values, (load) => instance.call('warmUp', { ...load, names: ['set'] }));
   await sleep(1000);
 
   const beforeIdle = cpu();
   await sleep(1000 * idle);
   const [leaderIdle, ...othersIdle] = cpuSince(beforeIdle).map((ms) => ms / (10 * idle));
   const beforeWrites = cpu();
-  const onLeader = await leader.run('latency', { operation: 'set', seconds });
+  const onLeader = await leader.call('latency', { operation: 'set', seconds });
   const [leaderPerWrite, ...othersPerWrite] = cpuSince(beforeWrites).map((ms) => ms / (onLeader.perSecond * seconds));
-  const onNewest = await newest.run('latency', { operation: 'set', seconds });
+  const onNewest = await newest.call('latency', { operation: 'set', seconds });
   return {
     'idle CPU of the leader, %': leaderIdle,
     'idle CPU of another member, %': median(othersIdle),

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { startChild } from '../scripts/child.mjs';
 import { buildFlag, count, counts, oneOf, positive } from './harness/flags.mjs';
-import { freeAddresses, importFrom, kill, peakMiB, root, start, workerProgram } from './harness/processes.mjs';
+import { freeAddresses, importFrom, kill, peakMiB, root, track, workerProgram } from './harness/processes.mjs';
 import { failuresOf } from './harness/report.mjs';
 
 export const description = `Measures the peak resident memory and the longest event-loop pause of one server with file storage.
@@ -88,27 +88,16 @@ async function measure({ name, serverFlags = [], load }, checkout, directory) {
   const { tcpConnector } = await importFrom('@raft/transport-tcp');
   const [address] = await freeAddresses(1);
   const data = join(directory, 'data');
-  const program = ['--import', workerProgram('pauses'), join(checkout, 'apps/server/dist/main.js')];
+  const program = join(checkout, 'apps/server/dist/main.js');
   const cluster = ['--id', 1, '--peers', `1=${address}`, '--transport', 'tcp', '--log-level', 'error'];
-  const args = [
-    ...program,
-    ...cluster,
-    '--storage',
-    'simplefile',
-    '--data',
-    data,
-    '--stop-on-stdin-end',
-    ...serverFlags,
-  ];
-  const server = start(process.execPath, args, ['pipe', 'ignore', 'inherit', 'ipc']);
+  const args = [...cluster, '--storage', 'simplefile', '--data', data, ...serverFlags];
+  const { child, call } = startChild(program, args.map(String), { execArgv: ['--import', workerProgram('pauses')] });
+  const server = track(child);
   /** @type {Client} */
   const client = new KvClient({ peers: [address], connector: tcpConnector(), timeoutMs: 120_000 });
   // Fail the pending calls now, instead of retrying them until they time out.
   server.on('exit', () => client.close());
-  const longestPauseMs = async () => {
-    server.send('report');
-    return Number((await once(server, 'message'))[0]);
-  };
+  const longestPauseMs = async () => Number(await call('longestPauseMs'));
   try {
     await client.set('ready', '');
     // Discard the pauses of startup.

@@ -53,7 +53,7 @@ which the leader holds when the fault begins.
   reset      resets all connections
 
 Each figure is for the slowest member: the seconds until the work succeeds again and keeps succeeding without delays.
-They count from the election of the new leader. Without an election, and for the old leader when it returns, they count
+They count from the fault, so they include the election. After a stall, and when the old leader returns, they count
 from the end of the fault. 0 means that no call failed or was slow after that.
 
 Fails if a figure is over --limit. The shared lock and job of a lost leader can pass on only when its leases expire, so
@@ -100,8 +100,8 @@ async function startCluster(values, directory) {
   async function start(id) {
     const member = { id, ...(await startInstance(import.meta.resolve('@raft/embedded'))) };
     running.set(id, member);
-    await member.run('join', { id, peers: network.peers, listen: listeners[id], directory: join(directory, id) });
-    await member.run('startSteadyWork', values.rate);
+    await member.call('join', { id, peers: network.peers, listen: listeners[id], directory: join(directory, id) });
+    await member.call('startSteadyWork', values.rate);
   }
 
   async function stop() {
@@ -119,12 +119,12 @@ async function startCluster(values, directory) {
  */
 async function shareJobOfLeader(cluster, name) {
   const [leader, ...followers] = /** @type {Member[]} */ (await leaderFirst(cluster.members()));
-  await leader.run('replaceSharedJob', name);
+  await leader.call('replaceSharedJob', name);
   const from = now();
   await waitFor('a run of the shared cron job', async () =>
-    (await leader.run('steadyWorkSince', from)).samples.some(({ work }) => work === 'shared cron'),
+    (await leader.call('steadyWorkSince', from)).samples.some(({ work }) => work === 'shared cron'),
   );
-  await Promise.all(followers.map((follower) => follower.run('replaceSharedJob', name)));
+  await Promise.all(followers.map((follower) => follower.call('replaceSharedJob', name)));
   // The followers join the job's queue at its next scheduled time.
   await sleep(2000);
   return leader;
@@ -155,7 +155,7 @@ async function loseLeader({ members, values }, fault, leader, remove, restore) {
   const back = await observe(members(), endedAt);
   return [
     summarize(`${fault}, majority`, away, { from: beganAt, limit, expiresAt: beganAt + ttlMs }),
-    summarize(`${fault}, return`, back, { from: endedAt, limit, ignoresElections: true }),
+    summarize(`${fault}, return`, back, { from: endedAt, limit }),
   ];
 }
 
@@ -166,7 +166,7 @@ async function loseLeader({ members, values }, fault, leader, remove, restore) {
  */
 async function observe(members, from) {
   const until = now();
-  const records = await Promise.all(members.map((member) => member.run('steadyWorkSince', from)));
+  const records = await Promise.all(members.map((member) => member.call('steadyWorkSince', from)));
   /** @param {Work} work */
   function recovered(work) {
     const byMember = records.map(({ samples }) => samples.filter((sample) => sample.work === work));
@@ -188,28 +188,23 @@ async function observe(members, from) {
 /**
  * @param {string} fault
  * @param {Observation} observation
- * @param {{ from: number, limit: number, expiresAt?: number, ignoresElections?: boolean }} expected
+ * @param {{ from: number, limit: number, expiresAt?: number }} expected
  * @returns {Result}
  */
-function summarize(
-  fault,
-  { electedAt, recovered, lastError },
-  { from, limit, expiresAt = 0, ignoresElections = false },
-) {
+function summarize(fault, { electedAt, recovered, lastError }, { from, limit, expiresAt = 0 }) {
   /** @param {number} ms */
   const seconds = (ms) => Math.round(Math.max(0, ms) / 100) / 10;
-  // A second election counts as part of the recovery.
-  const start = electedAt.length === 0 || ignoresElections ? from : Math.max(from, Math.min(...electedAt));
+  const newLeader = electedAt.length === 0 ? undefined : seconds(Math.min(...electedAt) - from);
   /** @type {Result} */
-  const result = { row: { fault, elections: electedAt.length, 'new leader, s': seconds(start - from) }, failures: [] };
+  const result = { row: { fault, elections: electedAt.length, 'new leader, s': newLeader }, failures: [] };
   for (const work of works) {
     const at = recovered(work);
-    const dueAt = Math.max(start, work.startsWith('shared') ? expiresAt : 0) + 1000 * limit;
-    result.row[`${work}, s`] = at === Infinity ? 'never' : seconds(at - start);
+    const dueAt = Math.max(from, work.startsWith('shared') ? expiresAt : 0) + 1000 * limit;
+    result.row[`${work}, s`] = at === Infinity ? 'never' : seconds(at - from);
     if (at <= dueAt) continue;
-    const outcome = at === Infinity ? 'did not recover' : `took ${seconds(at - start)} s to recover`;
+    const outcome = at === Infinity ? 'did not recover' : `took ${seconds(at - from)} s to recover`;
     const cause = lastError(work) === undefined ? '' : `; last error: ${lastError(work)}`;
-    result.failures.push(`${fault}: ${work} ${outcome} (the limit is ${seconds(dueAt - start)} s)${cause}`);
+    result.failures.push(`${fault}: ${work} ${outcome} (the limit is ${seconds(dueAt - from)} s)${cause}`);
   }
   return result;
 }

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { requireEtcd, startCluster, startEmbedded, startEtcd } from './harness/cluster.mjs';
+import { requireEtcd, startCluster, startEtcd } from './harness/cluster.mjs';
 import { againstFlag, checkoutsOf, differenceOf, formatSpread, pairedRatios, rotated } from './harness/compare.mjs';
-import { count, counts, oneOf, positive, storageFlag, toggle, transportFlag } from './harness/flags.mjs';
+import { count, counts, oneOf, positive, someOf, storageFlag, toggle, transportFlag } from './harness/flags.mjs';
 import { cpuMs } from './harness/processes.mjs';
 import { median, medianAndRange, sum } from './harness/report.mjs';
 import { coldSeconds, warmUp, warmUpFlags } from './harness/warm-up.mjs';
@@ -19,12 +19,11 @@ import { coldSeconds, warmUp, warmUpFlags } from './harness/warm-up.mjs';
  * @property {boolean} [oneClient] Writes and reads by number of callers, who share a client.
  * @property {string[]} [separateClients] Writes with a client per caller, for the tables of these transports.
  * @property {string | undefined} [cold] The name of the operation in the table of the first seconds. Default: no row.
- * @property {boolean} [inProcess] Calls of `node.propose`.
  */
 
 export const description = `Measures durable writes and linearizable reads of 256-byte values, with three servers and the
-client on this machine. Further tables show writes from separate clients with one call each, over TCP and gRPC, and
-node.propose in the leader's process. The first five seconds, on cold servers, have their own tables.
+client on this machine. Further tables show writes from separate clients with one call each, over TCP and gRPC.
+The first five seconds, on cold servers, have their own tables.
 The clusters that are compared alternate in each round, and ratios are computed per round, so
 that changes in the speed of the machine cancel out. For a first look, use --rounds 1 --seconds 1 --warm-up 1.`;
 
@@ -34,16 +33,16 @@ export const flags = {
   tls: toggle('compare with mutual TLS'),
   transport: transportFlag,
   storage: storageFlag,
+  operations: someOf(['writes', 'reads'], 'operations of the callers that share a client'),
   callers: counts([1, 16, 64, 256, 1000], 'numbers of concurrent callers that share a client'),
-  clients: count(256, 'number of separate clients, and of callers in process'),
+  clients: count(256, 'number of separate clients'),
   keys: count(100_000, 'distinct keys, all of which are written before measuring'),
-  only: oneOf(['all', 'one-client', 'separate-clients', 'in-process', 'cold'], 'tables to measure'),
+  only: oneOf(['all', 'one-client', 'separate-clients', 'cold'], 'tables to measure'),
   rounds: count(3, 'rounds, each with new clusters'),
   seconds: positive(4, 'duration of each measurement'),
   ...warmUpFlags,
 };
 
-const operations = ['writes', 'reads'];
 const transports = ['tcp', 'grpc'];
 
 /**
@@ -55,9 +54,7 @@ export async function run({ against, etcd, tls, transport, storage, rounds, only
   const checkouts = checkoutsOf(against, directory);
 
   const data = join(directory, 'data');
-  const [oneClient, separate, inProcess] = ['one-client', 'separate-clients', 'in-process'].map((table) =>
-    ['all', table].includes(only),
-  );
+  const [oneClient, separate] = ['one-client', 'separate-clients'].map((table) => ['all', table].includes(only));
   /** @type {Subject[]} */
   const subjects = [];
   for (const used of [transport, ...transports.filter((other) => separate && other !== transport)]) {
@@ -72,9 +69,6 @@ export async function run({ against, etcd, tls, transport, storage, rounds, only
     const separateClients = separate ? transports : [];
     if (etcd) subjects.push({ cluster: 'etcd', start: () => startEtcd(data), oneClient, separateClients, cold });
   }
-  if (only === 'in-process') subjects.length = 0;
-  for (const [cluster, checkout] of inProcess ? checkouts : [])
-    subjects.push({ cluster, start: () => startEmbedded(data, checkout), inProcess, cold: 'node.propose' });
 
   /** @type {Result[]} */
   const results = [];
@@ -109,15 +103,15 @@ async function startServers(options) {
 /**
  * @param {Target} target
  * @param {Subject} subject
- * @param {{ callers: number[], clients: number, keys: number, seconds: number } & import('./harness/warm-up.mjs').WarmUpValues} sizes
+ * @param {{ operations: string[], callers: number[], clients: number, keys: number, seconds: number } & import('./harness/warm-up.mjs').WarmUpValues} sizes
  */
-async function* sweep(target, { oneClient, separateClients = [], inProcess, cold }, sizes) {
+async function* sweep(target, { oneClient, separateClients = [], cold }, sizes) {
   const { clients, keys, seconds } = sizes;
   const measured = { keys, seconds, warmUp: Math.min(0.25, seconds) };
   /** @param {string} operation */
   const warm = (operation) => warmUp(sizes, (load) => target.load({ ...load, operation, keys }));
 
-  const isColdOnly = !oneClient && !inProcess && separateClients.length === 0;
+  const isColdOnly = !oneClient && separateClients.length === 0;
   const fill = {
     operation: isColdOnly ? 'writes' : 'fill',
     callers: 256,
@@ -128,16 +122,7 @@ async function* sweep(target, { oneClient, separateClients = [], inProcess, cold
   const { perSecond, p50Ms, p99Ms } = await target.load(fill);
   if (cold !== undefined)
     yield { operation: `first ${fill.seconds} s, ${cold}`, callers: fill.callers, perSecond, p50Ms, p99Ms };
-  if (inProcess) {
-    await warm('writes');
-    yield {
-      operation: 'node.propose',
-      callers: clients,
-      ...(await measure(target, { ...measured, callers: clients })),
-    };
-    return;
-  }
-  for (const operation of oneClient ? operations : []) {
+  for (const operation of oneClient ? sizes.operations : []) {
     await warm(operation);
     for (const callers of sizes.callers)
       yield { operation, callers, ...(await measure(target, { ...measured, operation, callers })) };

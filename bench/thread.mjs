@@ -2,8 +2,7 @@ import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { count, someOf } from './harness/flags.mjs';
-import { startWorker } from './harness/instances.mjs';
-import { freeAddresses, kill, residentMiB, waitFor } from './harness/processes.mjs';
+import { freeAddresses, kill, residentMiB, startWorker, waitFor } from './harness/processes.mjs';
 import { median } from './harness/report.mjs';
 import { warmUp, warmUpFlags } from './harness/warm-up.mjs';
 
@@ -18,7 +17,8 @@ export const description = `Measures what thread: true protects and what it cost
 
   block   the leader computes inside a cron job with the default TTL, while the others write every 10 ms
   shared  the same, and the leader's member has a second process, which writes too
-  cost    write latency on a follower, resident memory, and the time to a single instance's first write
+  cost    write latency on a follower
+  start   a single instance's time from the import to its first write, and its resident memory
 
 After the cron job, a holder with maxBlockedMs ${maxBlockedMs} blocks until another process should have its lock.
 
@@ -26,9 +26,9 @@ Fails if there is an election, the job does not run exactly once, another proces
 the hung holder keeps its lock.`;
 
 export const flags = {
-  scenarios: someOf(['block', 'shared', 'cost'], 'the scenarios to run'),
+  scenarios: someOf(['block', 'shared', 'cost', 'start'], 'the scenarios to run'),
   seconds: count(30, 'how long the cron job blocks'),
-  rounds: count(5, 'paired rounds for the cost'),
+  rounds: count(5, 'paired rounds for cost and start'),
   writes: count(3000, 'writes per round'),
   ...warmUpFlags,
 };
@@ -39,9 +39,10 @@ export const flags = {
  */
 export async function run(values, directory) {
   const blocks = [];
-  for (const name of values.scenarios.filter((one) => one !== 'cost'))
+  for (const name of values.scenarios.filter((one) => one === 'block' || one === 'shared'))
     blocks.push(await block(name, values, directory));
   const costs = values.scenarios.includes('cost') ? await cost(values, directory) : [];
+  if (values.scenarios.includes('start')) costs.push(...(await startup(values)));
   const failures = blocks
     .filter(
       (row) =>
@@ -55,8 +56,12 @@ export async function run(values, directory) {
   return { results: [...blocks, ...costs], tables: [blocks, costs].filter((rows) => rows.length > 0), failures };
 }
 
-/** @type {(options: object) => ReturnType<typeof startWorker<Commands>>} */
-const startInstance = (options) => startWorker('blocking-instance', options);
+/** @param {object} options */
+async function startInstance(options) {
+  /** @type {import('../scripts/child.mjs').Child<Commands>} */
+  const worker = await startWorker('blocking-instance', options);
+  return { ...worker, options };
+}
 
 /**
  * Returns the leader, followed by the followers.
@@ -121,31 +126,37 @@ async function block(scenario, { seconds }, directory) {
  */
 async function cost({ rounds, writes, ...values }, directory) {
   const clusters = [await startThree({}, directory), await startThree({ thread: true }, directory)];
-  /** @type {{ coldMs: number[], writeMs: number[], startMs: number[], idleMiB: number[] }[]} */
-  const samples = clusters.map(() => ({ coldMs: [], writeMs: [], startMs: [], idleMiB: [] }));
-  for (const [at, [, follower]] of clusters.entries()) {
-    samples[at].coldMs.push(await follower.call('medianWriteMs', Math.min(500, writes)));
-    await warmUp(values, (load) => follower.call('write', load));
-  }
+  for (const [, follower] of clusters) await warmUp(values, (load) => follower.call('write', load));
+  /** @type {number[][]} */
+  const writeMs = [[], []];
   for (let round = 0; round < rounds; round++) {
-    for (const [at, [, follower]] of clusters.entries()) {
-      samples[at].writeMs.push(await follower.call('medianWriteMs', writes));
-      const single = await startInstance({ ephemeral: true, thread: at === 1 });
-      await single.call('ready');
-      samples[at].startMs.push((await single.call('state')).startMs);
-      samples[at].idleMiB.push(residentMiB(single.child));
-      await kill([single.child]);
-    }
+    for (const [at, [, follower]] of clusters.entries()) writeMs[at].push(await follower.call('medianWriteMs', writes));
   }
   await kill(clusters.flat().map(({ child }) => child));
-  const names = /** @type {const} */ ([
-    ['writeMs', 'median write on a follower, ms'],
-    ['startMs', 'import to first write, ms'],
-    ['idleMiB', 'resident memory after the start, MiB'],
-    ['coldMs', 'cold: median write on a follower, ms'],
-  ]);
-  return names.map(([key, measure]) => {
-    const [without, threaded] = samples.map((sample) => median(sample[key]));
-    return { measure, without, 'with thread': threaded, ratio: threaded / without };
-  });
+  return [rowOf('median write on a follower, ms', writeMs)];
+}
+
+/** @param {Values} values */
+async function startup({ rounds }) {
+  /** @type {Record<string, number[][]>} */
+  const { startMs, idleMiB } = { startMs: [[], []], idleMiB: [[], []] };
+  for (let round = 0; round < rounds; round++) {
+    for (const [at, thread] of [false, true].entries()) {
+      const { child, call } = await startInstance({ ephemeral: true, thread });
+      await call('ready');
+      startMs[at].push((await call('state')).startMs);
+      idleMiB[at].push(residentMiB(child));
+      await kill([child]);
+    }
+  }
+  return [rowOf('import to first write, ms', startMs), rowOf('resident memory after the start, MiB', idleMiB)];
+}
+
+/**
+ * @param {string} measure
+ * @param {number[][]} samples Without a thread, then with one.
+ */
+function rowOf(measure, samples) {
+  const [without, threaded] = samples.map(median);
+  return { measure, without, 'with thread': threaded, ratio: threaded / without };
 }

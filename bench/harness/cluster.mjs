@@ -1,21 +1,9 @@
-// Clusters on loopback: `raft-server`, etcd, or processes that embed a node.
+// Clusters on loopback: `raft-server` or etcd.
 import { spawnSync } from 'node:child_process';
-import { on } from 'node:events';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from './flags.mjs';
-import { startWorker } from './instances.mjs';
-import {
-  clientProgram,
-  cpuMs,
-  freeAddresses,
-  kill,
-  root,
-  runNode,
-  start,
-  waitFor,
-  workerProgram,
-} from './processes.mjs';
+import { clientProgram, cpuMs, freeAddresses, kill, root, runNode, start, startWorker, waitFor } from './processes.mjs';
 
 /**
  * Closed-loop load with 256-byte values: each caller waits for its response before it sends the next request.
@@ -185,42 +173,6 @@ export async function startEtcd(directory) {
     load: (load) => generator.run(leader, load),
     async stop() {
       await generator.stop();
-      await kill(processes);
-      rmSync(directory, { recursive: true, force: true });
-    },
-  };
-}
-
-/**
- * Starts three processes that embed a node, with TCP and file storage. The callers run in the leader's process.
- * @param {string} directory
- */
-export async function startEmbedded(directory, checkout = root) {
-  const bootstrap = Object.fromEntries((await freeAddresses(size)).map((address, index) => [index + 1, address]));
-  const processes = Object.keys(bootstrap).map((id) => {
-    const options = JSON.stringify({ id, bootstrap, directory: join(directory, id), checkout });
-    return start(process.execPath, [workerProgram('embedded-member'), options], ['ignore', 'ignore', 'inherit', 'ipc']);
-  });
-  const inboxes = processes.map((child) => on(child, 'message', { close: ['exit'] }));
-  /** @type {() => Promise<(LoadResult | false)[]>} */
-  const responses = () =>
-    Promise.all(
-      inboxes.map(async (inbox) => {
-        const { done, value } = await inbox.next();
-        if (done) throw new Error('a member exited; see its log above');
-        return value[0];
-      }),
-    );
-  await responses();
-  return {
-    processes,
-    /** @type {(load: Load) => Promise<LoadResult>} */
-    load: (load) =>
-      waitFor('a leader', async () => {
-        for (const child of processes) child.send(load);
-        return (await responses()).find(Boolean);
-      }),
-    async stop() {
       await kill(processes);
       rmSync(directory, { recursive: true, force: true });
     },

@@ -1,11 +1,11 @@
 // A model of a Kubernetes Deployment with maxSurge 1 and maxUnavailable 0, whose pods are real processes.
 import { randomUUID } from 'node:crypto';
-import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freeAddresses, kill, listenSilently, now, start, workerProgram } from './processes.mjs';
+import { startChild } from '../../scripts/child.mjs';
+import { freeAddresses, kill, listenSilently, now, track, workerProgram } from './processes.mjs';
 
-/** @import { Message, Settings, Success } from '../workers/pod.mjs' */
+/** @import { Commands, Message, Settings, Success } from '../workers/pod.mjs' */
 
 /**
  * @typedef {object} Release
@@ -20,7 +20,7 @@ import { freeAddresses, kill, listenSilently, now, start, workerProgram } from '
  * @property {string} name Unique, unlike the address. It names the pod's scratch directory.
  * @property {Release} release
  * @property {'starting' | 'ready' | 'terminating'} state
- * @property {import('node:child_process').ChildProcess} [child]
+ * @property {import('../../scripts/child.mjs').Child<Commands>} [worker]
  * @property {NodeJS.Timeout} [timer] Its next crash, restart or forced stop.
  * @property {boolean} [isLeader]
  * @property {string | undefined} [lastError]
@@ -99,7 +99,7 @@ export class Deployment {
    */
   crash(pod) {
     this.log(`${pod.address} crashes`);
-    pod.child?.kill('SIGKILL');
+    void pod.worker?.kill();
   }
 
   /**
@@ -108,7 +108,7 @@ export class Deployment {
    */
   async destroy(pod) {
     this.#terminate(pod, 'SIGKILL');
-    if (pod.child) await once(pod.child, 'exit');
+    await pod.worker?.kill();
   }
 
   async stop() {
@@ -118,7 +118,7 @@ export class Deployment {
       clearTimeout(pod.timer);
       pod.state = 'terminating';
     }
-    await kill(pods.flatMap(({ child }) => child ?? []));
+    await kill(pods.flatMap(({ worker }) => worker?.child ?? []));
     for (const cleanup of this.#cleanups) cleanup();
   }
 
@@ -135,26 +135,26 @@ export class Deployment {
       directory: scratchRoot && join(scratchRoot, pod.name),
     };
     this.log(`${pod.address} starts`);
-    const args = [workerProgram('pod'), JSON.stringify(settings)];
-    const child = start(process.execPath, args, ['ignore', 'ignore', 'inherit', 'ipc']);
-    Object.assign(pod, { child, state: 'starting', isLeader: false });
     const { crashAfterMs } = pod.release;
     if (crashAfterMs) pod.timer = setTimeout(() => this.crash(pod), crashAfterMs());
 
-    child.on('message', (/** @type {Message} */ { success, log, event, error, isLeader, isReady }) => {
+    const onEvent = (/** @type {Message} */ { success, log, event, error, isLeader, isReady }) => {
       if (success) this.successes.push({ ...success, pod });
       if (log) this.log(`${pod.address} ${log}`);
       if (event === 'cluster_formed' || event === 'cluster_healed') this.historyBeganAt = now();
       pod.lastError = error ?? pod.lastError;
       pod.isLeader = isLeader ?? pod.isLeader === true;
-      if (isReady && pod.child === child && pod.state === 'starting') {
+      if (isReady && pod.worker?.child === child && pod.state === 'starting') {
         this.log(`${pod.address} is ready`);
         pod.state = 'ready';
       }
-    });
+    };
+    const worker = startChild(workerProgram('pod'), [JSON.stringify(settings)], { onEvent });
+    const child = track(worker.child);
+    Object.assign(pod, { worker, state: 'starting', isLeader: false });
     child.on('exit', (code) => {
       clearTimeout(pod.timer);
-      delete pod.child;
+      delete pod.worker;
       if (!child.killed || code) this.unexpectedExits.push(`${pod.address} exited with code ${code}`);
       if (pod.state === 'terminating') return this.#delete(pod);
       pod.state = 'starting';
@@ -170,8 +170,8 @@ export class Deployment {
     this.log(`${pod.address} gets ${signal}`);
     pod.state = 'terminating';
     clearTimeout(pod.timer);
-    if (!pod.child) return this.#delete(pod);
-    pod.child.kill(signal);
+    if (!pod.worker) return this.#delete(pod);
+    void pod.worker.kill(signal);
     pod.timer = setTimeout(() => this.crash(pod), gracePeriodMs);
   }
 
@@ -187,9 +187,9 @@ export class Deployment {
   #publish(pods) {
     this.pods = pods;
     const addresses = pods.map(({ address }) => address);
-    // Sending fails if the process has just died. Its successor gets the addresses when it starts.
-    for (const { child, address } of pods) {
-      child?.send(addresses, (error) => error && this.log(`${address} ${error.message}`));
+    // The call fails if the process has just died. Its successor gets the addresses when it starts.
+    for (const { worker, address } of pods) {
+      worker?.call('discover', addresses).catch((error) => this.log(`${address} ${error.message}`));
     }
   }
 }

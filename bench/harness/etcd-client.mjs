@@ -14,7 +14,6 @@ const renewalSliceMs = 100;
 export function etcdClient(url) {
   const session = connect(url);
   let lastLease = 0;
-  let lostLeases = 0;
   /** @type {{ id: number, intervalMs: number, dueAt: number }[]} */
   const renewed = [];
 
@@ -57,7 +56,7 @@ export function etcdClient(url) {
 
   // Like etcd's own client, renew each lease after a third of its TTL, all on one stream.
   const keepAlive = open('/etcdserverpb.Lease/LeaseKeepAlive', (response) => {
-    if (numberIn(response, 3) === 0) lostLeases++;
+    if (numberIn(response, 3) === 0) throw new Error('an etcd lease has expired');
   });
   const timer = setInterval(() => {
     const now = performance.now();
@@ -74,8 +73,6 @@ export function etcdClient(url) {
   }
 
   return {
-    holdLease,
-    lostLeases: () => lostLeases,
     async contender(name, inBackground) {
       // The lock's key is derived from the lease. With one lease, a pending Unlock could delete the next Lock's key.
       const leases = await Promise.all(Array.from({ length: inBackground ? 2 : 1 }, () => holdLease(60_000)));
@@ -88,25 +85,6 @@ export function etcdClient(url) {
         await (inBackground ? inBackground(release) : release);
       };
     },
-    async setBoth(keys, value, revision) {
-      const modRevision = 2;
-      const compare = { 1: encode({ 2: modRevision, 3: keys[0], 6: revision }) };
-      const puts = keys.map((key) => ({ 2: encode({ 2: encode({ 1: key, 2: value }) }) }));
-      const response = await call('/etcdserverpb.KV/Txn', compare, ...puts);
-      return { succeeded: numberIn(response, 2) === 1, revision: numberIn(bytesIn(response, 1)[0], 3) };
-    },
-    setWithTtl: async (key, ttlMs) => call('/etcdserverpb.KV/Put', { 1: key, 3: await grant(ttlMs) }),
-    watchDeletes: (prefix, onDelete) =>
-      new Promise((resolve) => {
-        const stream = open('/etcdserverpb.Watch/Watch', (response) => {
-          // The first response confirms the watch.
-          resolve();
-          for (const event of bytesIn(response, 11)) {
-            if (numberIn(event, 1) === 1) onDelete(bytesIn(bytesIn(event, 2)[0], 1)[0].toString());
-          }
-        });
-        stream.write(grpcMessage(encode({ 1: encode({ 1: prefix, 2: `${prefix}~` }) })));
-      }),
     close() {
       clearInterval(timer);
       session.destroy();

@@ -1,7 +1,7 @@
 // A wide-area network on loopback: one TCP proxy in front of each member, which adds latency and injects faults.
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate as nextIteration, setTimeout as sleep } from 'node:timers/promises';
 import { addressOf } from './processes.mjs';
 
 /** @import { Socket } from 'node:net' */
@@ -9,6 +9,21 @@ import { addressOf } from './processes.mjs';
 /** Linux's first retransmission timeout for a SYN, and what it adds to the round-trip time for data. */
 const synTimeoutMs = 1000;
 const minRetransmitMs = 200;
+
+const neverNotified = new Int32Array(new SharedArrayBuffer(4));
+
+/**
+ * A timer takes at least 1 ms, which would double a round trip of 1 ms. A short wait therefore blocks in small slices,
+ * and handles I/O between them.
+ * @param {number} time
+ */
+async function sleepUntil(time) {
+  if (time - performance.now() >= 2) return sleep(time - performance.now());
+  while (performance.now() < time) {
+    Atomics.wait(neverNotified, 0, 0, 0.02);
+    await nextIteration();
+  }
+}
 
 /**
  * A proxy tells who is connecting by searching the handshake for the ids, so they must be distinctive.
@@ -28,8 +43,7 @@ export async function startNetwork(listeners, roundTripMs) {
    * @type {(ends: string[], sentAt: number, retransmitMs: number) => Promise<void>}
    */
   async function travel(ends, sentAt, retransmitMs) {
-    const leftMs = sentAt + roundTripMs / 2 - performance.now();
-    if (leftMs > 0) await sleep(leftMs);
+    await sleepUntil(sentAt + roundTripMs / 2);
     await stalled;
     for (let waitMs = retransmitMs; ends.some((id) => id === isolated); waitMs *= 2) {
       await sleep(waitMs, undefined, { ref: false });
@@ -95,6 +109,8 @@ export async function startNetwork(listeners, roundTripMs) {
      * @param {number} durationMs
      */
     stall: (durationMs) => (stalled = sleep(durationMs)),
+    /** @param {number} ms */
+    setRoundTrip: (ms) => void (roundTripMs = ms),
     /** @param {string} id */
     isolate: (id) => void (isolated = id),
     heal: () => void (isolated = undefined),

@@ -8,9 +8,11 @@ import { join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
+import { startChild } from '../../scripts/child.mjs';
 import { UsageError } from './flags.mjs';
 
 /** @import { ChildProcess, StdioOptions } from 'node:child_process' */
+/** @import { AnyCommands, Child } from '../../scripts/child.mjs' */
 
 export const root = resolve(import.meta.dirname, '../..');
 export const clientProgram = join(root, 'apps/client/dist/main.js');
@@ -43,7 +45,29 @@ const running = new Set();
  * @param {StdioOptions} stdio
  */
 export function start(program, args, stdio = ['pipe', 'ignore', 'inherit']) {
-  const child = spawn(program, args.map(String), { stdio });
+  return track(spawn(program, args.map(String), { stdio }));
+}
+
+/**
+ * Starts a program in `workers/`, passes it `options` as JSON, and waits until it accepts calls.
+ * @template {AnyCommands} Commands
+ * @param {string} name
+ * @param {object} options
+ * @returns {Promise<Child<Commands>>}
+ */
+export async function startWorker(name, options) {
+  /** @type {Child<Commands>} */
+  const worker = startChild(workerProgram(name), [JSON.stringify(options)], { execArgv: ['--expose-gc'] });
+  track(worker.child);
+  await worker.ready();
+  return worker;
+}
+
+/**
+ * Registers a process for {@link kill} and {@link killAll}.
+ * @param {ChildProcess} child
+ */
+export function track(child) {
   running.add(child);
   child.on('exit', () => running.delete(child));
   return child;

@@ -1,6 +1,6 @@
 // An application that blocks its event loop when its parent says so:   node blocking-instance.mjs OPTIONS-JSON
 import { setTimeout as sleep } from 'node:timers/promises';
-import { serve } from '../harness/instances.mjs';
+import { serve } from '../../scripts/child.mjs';
 import { now } from '../harness/processes.mjs';
 import { runClosedLoop } from './closed-loop.mjs';
 

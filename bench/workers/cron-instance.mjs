@@ -1,6 +1,6 @@
 // An application with one cron job per customer:   node --expose-gc cron-instance.mjs OPTIONS-JSON
 import { joinCluster } from '@raft/embedded';
-import { serve } from '../harness/instances.mjs';
+import { serve } from '../../scripts/child.mjs';
 
 /** @type {string[]} */
 const warnings = [];

@@ -1,5 +1,5 @@
 // Opens misbehaving connections for the connections benchmark, and tells its parent how many are open:
-//   node crowd.mjs idle|half|reader TRANSPORT COUNT VALUES ADDRESS…
+//   node crowd.mjs OPTIONS-JSON
 // `idle` sends only the handshake, `half` stalls in the middle of a request, and `reader` requests large values and never
 // reads the responses.
 import { once } from 'node:events';
@@ -8,17 +8,19 @@ import { connect, createServer } from 'node:net';
 import { constants, setPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { encodeCalls, kvV1 } from '@raft/proto';
+import { serve } from '../../scripts/child.mjs';
 import { addressOf } from '../harness/processes.mjs';
 import { grpcMessage, pipelineHeaders, tcpFrame, tcpHello, tcpKinds } from './frames.mjs';
 
 // Real clients run on other machines, so these must not take CPU time from the servers.
 setPriority(constants.priority.PRIORITY_LOW);
 
-const [kind, transport, count, values, ...addresses] = process.argv.slice(2);
+/** @type {{ kind: string, transport: string, count: number, values: number, addresses: string[] }} */
+const { kind, transport, count, values, addresses } = JSON.parse(process.argv[2]);
 const concurrentConnects = 100;
 /** @param {number} id */
 const request = (id) =>
-  kvV1.Request.encode({ timeoutMs: 60_000, get: { key: Buffer.from(`long/${id % Number(values)}`) } }).finish();
+  kvV1.Request.encode({ timeoutMs: 60_000, get: { key: Buffer.from(`long/${id % values}`) } }).finish();
 const calls = encodeCalls(Array.from({ length: 20 }, (_, id) => ({ id, payload: request(id) })));
 
 const greeting = transport === 'tcp' ? tcpHello : await recordHttp2();
@@ -26,14 +28,17 @@ const message = transport === 'tcp' ? tcpFrame(tcpKinds.calls, calls) : http2Mes
 /** @type {Record<string, Buffer[]>} */
 const bytesByKind = { idle: [greeting], half: [greeting, message.subarray(0, -10)], reader: [greeting, message] };
 
-process.on('disconnect', () => process.exit());
 let open = 0;
-for (let first = 0; first < Number(count); first += concurrentConnects) {
-  const length = Math.min(concurrentConnects, Number(count) - first);
-  await Promise.all(Array.from({ length }, (_, offset) => dial(addresses[(first + offset) % addresses.length])));
-  await sleep(20);
-}
-process.send?.(open);
+serve({
+  async connect() {
+    for (let first = 0; first < count; first += concurrentConnects) {
+      const length = Math.min(concurrentConnects, count - first);
+      await Promise.all(Array.from({ length }, (_, offset) => dial(addresses[(first + offset) % addresses.length])));
+      await sleep(20);
+    }
+    return open;
+  },
+});
 
 /** @param {string} address */
 async function dial(address) {

@@ -1,7 +1,6 @@
 // A member or a client for `pnpm bench deploy`, from any built checkout:   node deploy-instance.mjs OPTIONS-JSON
 import { setTimeout as sleep } from 'node:timers/promises';
-import { kvV1 } from '@raft/proto';
-import { serve } from '../harness/instances.mjs';
+import { serve } from '../../scripts/child.mjs';
 import { importFrom, now } from '../harness/processes.mjs';
 import { runClosedLoop, value } from './closed-loop.mjs';
 
@@ -94,34 +93,5 @@ const commands = {
         return connection.kv.set('client', value, limits);
       }),
     ),
-
-  /**
-   * Returns the number of requests that a new client sends for its first concurrent writes, apart from opening its session
-   * and listing the members.
-   * @param {{ leader: string, writes: number }} options
-   */
-  async countRequests({ leader, writes }) {
-    /** @type {typeof import('@raft/kv')} */
-    const { KvClient } = await importFrom('@raft/kv', checkout);
-    /** @type {typeof import('@raft/transport-tcp')} */
-    const { tcpConnector } = await importFrom('@raft/transport-tcp', checkout);
-    const tcp = tcpConnector();
-    let requests = 0;
-    /** @type {import('@raft/core').Connector['connect']} */
-    const connect = (...target) => {
-      const channel = tcp.connect(...target);
-      const request = channel.request.bind(channel);
-      channel.request = (...args) => {
-        const { body = '' } = kvV1.Request.decode(args[0]);
-        if (!['openSession', 'status'].includes(body)) requests++;
-        return request(...args);
-      };
-      return channel;
-    };
-    const client = new KvClient({ peers: [leader], connector: { connect } });
-    await Promise.all(Array.from({ length: writes }, (_, at) => client.set(`burst/${at}`, value)));
-    client.close();
-    return requests;
-  },
 };
 serve(commands);

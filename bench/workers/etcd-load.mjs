@@ -2,7 +2,7 @@
 // It calls KV.Put, or the linearizable KV.Range, directly over node:http2. @grpc/grpc-js needs six times the CPU time,
 // which would dominate the result when the client shares a machine with the servers.
 import { connect } from 'node:http2';
-import { serve } from '../harness/instances.mjs';
+import { serve } from '../../scripts/child.mjs';
 import { runClosedLoop, value } from './closed-loop.mjs';
 import { grpcHeaders, grpcMessage } from './frames.mjs';
 

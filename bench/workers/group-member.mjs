@@ -4,6 +4,7 @@ import { createNode } from '@raft/core';
 import { levelDatabase } from '@raft/storage-level';
 import { memoryStorage } from '@raft/storage-memory';
 import { tcpTransport } from '@raft/transport-tcp';
+import { serve } from '../../scripts/child.mjs';
 
 /**
  * @typedef {object} MemberOptions
@@ -63,10 +64,7 @@ const commands = {
   },
 };
 
-/** @param {keyof Commands} name */
-const respond = async (name) => process.send?.(await commands[name]());
-process.on('message', (name) => void respond(/** @type {keyof Commands} */ (name)));
-process.on('disconnect', () => process.exit());
+serve(commands);
 
 /** @param {string} groupId */
 function createMember(groupId) {

@@ -1,6 +1,6 @@
 // Loads a cluster through the KvClient of any built checkout:   node kv-load.mjs OPTIONS-JSON
 import { readFileSync } from 'node:fs';
-import { serve } from '../harness/instances.mjs';
+import { serve } from '../../scripts/child.mjs';
 import { importFrom } from '../harness/processes.mjs';
 import { runClosedLoop, value } from './closed-loop.mjs';
 

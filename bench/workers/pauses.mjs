@@ -1,10 +1,16 @@
-// Preloaded into a server with --import. Responds to each IPC message with the longest event-loop pause since the
-// previous one, in milliseconds.
+// Preloaded into a server with --import. Reports the longest event-loop pause since the previous call.
 import { monitorEventLoopDelay } from 'node:perf_hooks';
+import { isMainThread } from 'node:worker_threads';
+import { serve } from '../../scripts/child.mjs';
 
 const delays = monitorEventLoopDelay({ resolution: 1 });
 delays.enable();
-process.on('message', () => {
-  process.send?.(delays.max / 1e6);
+
+function longestPauseMs() {
+  const { max } = delays;
   delays.reset();
-});
+  return max / 1e6;
+}
+
+// Worker threads can inherit --import.
+if (isMainThread) serve({ longestPauseMs });

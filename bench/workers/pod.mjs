@@ -2,12 +2,13 @@
 //   node pod.mjs SETTINGS-AS-JSON
 // It follows the recipe in docs/deploying.md, and reports each success immediately, because it may be killed.
 import { joinCluster } from '@raft/embedded';
+import { emit, serve } from '../../scripts/child.mjs';
 import { now } from '../harness/processes.mjs';
 
 /** @typedef {'writes' | 'lock' | 'cron' | 'own cron'} Work */
 /** @typedef {{ work: Work, at: number, key?: string, token?: number }} Success */
 /** @typedef {{ listen: string, addresses: string[], bootstrapExpect: number, clusterToken: string, rate: number, directory: string | undefined }} Settings */
-/** @typedef {{ isReady?: true, isLeader?: boolean, success?: Success, log?: string, event?: unknown, error?: string, keys?: string[] }} Message */
+/** @typedef {{ isReady?: true, isLeader?: boolean, success?: Success, log?: string, event?: unknown, error?: string }} Message */
 
 /** @type {Settings} */
 const { addresses, rate, ...options } = JSON.parse(process.argv[2]);
@@ -15,18 +16,16 @@ const locksPerSecond = 2;
 const name = `${process.pid}-${Math.round(now())}`;
 let discovered = addresses;
 
-/** @param {Message} message */
-const send = (message) => void (process.connected && process.send?.(message));
+/** @type {(message: Message) => void} */
+const send = emit;
 /** @type {(work: Work, details?: { key?: string, token?: number }) => void} */
 const succeeded = (work, details) => send({ success: { work, at: now(), ...details } });
 /** @param {unknown} error */
 const failed = (error) => send({ error: String(error) });
 
-process.on('disconnect', () => process.exit());
-process.on('message', (/** @type {string[] | 'list keys'} */ message) => {
-  if (message === 'list keys') void listKeys();
-  else discovered = message;
-});
+/** @typedef {typeof commands} Commands */
+const commands = { listKeys, discover: (/** @type {string[]} */ listed) => void (discovered = listed) };
+serve(commands);
 
 const cluster = await joinCluster({
   ...options,
@@ -42,7 +41,7 @@ node.on('role', ({ role }) => send({ isLeader: role === 'leader' }));
 async function listKeys() {
   const keys = [];
   for await (const { key } of kv.list('writes/')) keys.push(new TextDecoder().decode(key));
-  send({ keys });
+  return keys;
 }
 
 /** @type {(perSecond: number, call: (index: number) => Promise<unknown>) => NodeJS.Timeout} */

@@ -1,11 +1,11 @@
-import { fork } from 'node:child_process';
-import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { startChild } from '../../scripts/child.mjs';
+import type { Child } from '../../scripts/child.mjs';
 import { freeBasePort } from '../support/ports.js';
 import { isLong } from '../support/tier.js';
 
@@ -22,7 +22,7 @@ const CLEANUP_MS = 30;
 const STALL_MS = 40;
 
 interface Report {
-  readonly type: 'ready' | 'start' | 'write' | 'unblocked' | 'end' | 'synced' | 'stopped' | 'timeoutNow';
+  readonly type: 'start' | 'write' | 'unblocked' | 'end' | 'stopped' | 'timeoutNow';
   readonly id: string;
   /** Milliseconds on the machine's monotonic clock. */
   readonly at: number;
@@ -52,7 +52,7 @@ class JobCluster {
   readonly resource = new FencedResource();
   /** Every report except writes. */
   readonly reports: Report[] = [];
-  readonly #children = new Map<string, ChildProcess>();
+  readonly #children = new Map<string, Child>();
   readonly #directory = mkdtempSync(join(tmpdir(), 'raft-jobs-'));
   readonly #peers: Record<string, string>;
 
@@ -64,20 +64,18 @@ class JobCluster {
     return this.reports.filter(({ type }) => type === 'start').toSorted((a, b) => a.at - b.at);
   }
 
-  child(id: string): ChildProcess {
+  child(id: string): Child {
     return this.#children.get(id)!;
   }
 
   async start(id: string): Promise<void> {
-    const since = now();
     const options = { id, peers: this.#peers, directory: join(this.#directory, id) };
-    const child = fork(program, [JSON.stringify(options)], { execArgv: [] });
-    this.#children.set(id, child);
-    child.on('message', (message: Omit<Report, 'id'>) => {
+    const onEvent = (message: Omit<Report, 'id'>) => {
       if (message.type === 'write') this.resource.write({ ...message, id });
       else this.reports.push({ ...message, id });
-    });
-    await this.next('ready', since, (report) => report.id === id);
+    };
+    this.#children.set(id, startChild(program, [JSON.stringify(options)], { onEvent }));
+    await this.child(id).ready();
   }
 
   next(type: Report['type'], since: number, matches: (report: Report) => boolean): Promise<Report> {
@@ -91,31 +89,25 @@ class JobCluster {
 
   /** Waits until every node follows the leader, and returns the run that is writing to the resource. */
   async settle(): Promise<Report> {
-    for (const id of ids) {
-      const since = now();
-      this.child(id).send({ command: 'sync' });
-      await this.next('synced', since, (report) => report.id === id);
-    }
+    for (const id of ids) await this.child(id).call('sync');
     return this.next('start', 0, ({ id, token }) => this.resource.holders.at(-1) === `${id}:${token}`);
   }
 
   async close(): Promise<void> {
-    const running = [...this.#children.values()].filter((child) => child.exitCode === null && !child.signalCode);
-    await Promise.all(running.map((child) => (child.kill('SIGKILL'), once(child, 'exit'))));
+    await Promise.all([...this.#children.values()].map(({ kill }) => kill()));
     rmSync(this.#directory, { recursive: true, force: true });
   }
 }
 
 /** Injects a fault into the node that runs the job, and returns the function that repairs it. */
 function inject(cluster: JobCluster, kind: Kind, { id, at, token }: Report): () => unknown {
-  const child = cluster.child(id);
+  const { child, call, kill } = cluster.child(id);
   const isolate = (node?: string): void => {
-    for (const each of ids) cluster.child(each).send({ command: 'isolate', id: node });
+    for (const each of ids) void cluster.child(each).call('isolate', { id: node });
   };
   switch (kind) {
     case 'kill': {
-      const exited = once(child, 'exit');
-      child.kill('SIGKILL');
+      const exited = kill();
       return () => exited.then(() => cluster.start(id));
     }
     case 'partition':
@@ -125,17 +117,17 @@ function inject(cluster: JobCluster, kind: Kind, { id, at, token }: Report): () 
       child.kill('SIGSTOP');
       return () => child.kill('SIGCONT');
     case 'blocked event loop':
-      child.send({ command: 'block', ms: BLOCK_MS });
+      void call('block', { ms: BLOCK_MS });
       return async () =>
         expect(await cluster.next('unblocked', at, (report) => report.token === token)).toMatchObject({
           isHeld: false,
         });
     case 'transfer':
-      child.send({ command: 'transfer', cleanupMs: CLEANUP_MS });
+      void call('transfer', { cleanupMs: CLEANUP_MS });
       return () => {};
     case 'graceful stop': {
       const exited = once(child, 'exit');
-      child.send({ command: 'stop', cleanupMs: CLEANUP_MS });
+      void call('stop', { cleanupMs: CLEANUP_MS });
       return async () => {
         expect(await exited).toEqual([0, null]);
         await cluster.start(id);

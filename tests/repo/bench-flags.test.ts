@@ -19,9 +19,10 @@ it.each([
   ['table --against nothing', 'commit nothing is not in this clone'],
   ['deploy --against docs', 'docs is not a built checkout'],
   ['table --quik', "Unknown option '--quik'; see --help"],
+  ['embedded --round-trips 0,,1', 'invalid --round-trips "0,,1": must be non-negative integers separated by commas'],
   ['overload --seconds x', 'invalid --seconds "x": must be a positive number'],
-  ['cost --warm-up 0', 'invalid --warm-up "0": must be a positive number'],
-  ['cost --build docs', 'docs is not a built checkout'],
+  ['table --warm-up 0', 'invalid --warm-up "0": must be a positive number'],
+  ['micro --build docs', 'docs is not a built checkout'],
 ])('pnpm bench %s fails with one line, before it measures anything', (line, message) => {
   expect(bench(line)).toMatchObject({ status: 2, stderr: `bench: ${message}\n` });
 });

@@ -1,42 +1,31 @@
-import { fork } from 'node:child_process';
-import type { ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { startChild } from '../../../scripts/child.mjs';
+import type { Child } from '../../../scripts/child.mjs';
 import { freePeers, temporaryDirectory } from './support.js';
 
 const modes = [{}, { thread: true }, { shared: true }];
 
 it.for(modes)('a rolling deploy adds a command, with a rollback halfway: %o', { timeout: 240_000 }, async (mode) => {
   const [peers, directory] = await Promise.all([freePeers(3), temporaryDirectory()]);
-  const instances = new Map<string, { child: ChildProcess; exited: Promise<unknown[]> }>();
+  const instances = new Map<string, Child>();
   onTestFinished(async () => {
-    for (const { child } of instances.values()) child.kill('SIGKILL');
-    await Promise.all([...instances.values()].map(({ exited }) => exited));
+    await Promise.all([...instances.values()].map(({ kill }) => kill()));
   });
-
-  async function nextMessage(id: string): Promise<unknown> {
-    const { child, exited } = instances.get(id)!;
-    const [message] = await Promise.race([once(child, 'message'), exited.then(() => ['crashed'])]);
-    return message;
-  }
 
   /** Replaces the instance, which must not have crashed. */
   async function deploy(id: string, release: number): Promise<unknown> {
     const previous = instances.get(id);
-    previous?.child.kill('SIGTERM');
-    expect(await previous?.exited).toEqual(previous && [0, null]);
+    expect(await previous?.kill('SIGTERM')).toBe(previous && 0);
     const options = JSON.stringify({ ...mode, id, peers, directory: join(directory, id) });
     const env = { ...process.env, RELEASE: String(release) };
-    const child = fork(new URL('deploy-worker.mjs', import.meta.url), [options], { env, execArgv: [] });
-    instances.set(id, { child, exited: once(child, 'exit') });
-    return nextMessage(id);
+    const instance = startChild(new URL('deploy-worker.mjs', import.meta.url), [options], { env });
+    instances.set(id, instance);
+    return instance.call('join').then(() => 'ready', String);
   }
 
-  function propose(id: string, name: string): Promise<unknown> {
-    instances.get(id)!.child.send(name);
-    return nextMessage(id);
-  }
+  const propose = (id: string, name: string): Promise<string> =>
+    instances.get(id)!.call('propose', name).then(String, String);
 
   let total = 0;
   async function step(id: string, release: number): Promise<void> {

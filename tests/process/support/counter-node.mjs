@@ -1,9 +1,9 @@
 // One node of a replicated counter, run as a separate process with TCP, file storage and periodic snapshots. The parent
-// passes the options as JSON and sends IPC requests {id, call, options, …}, which get a response of {id, value} or {id,
-// error}.
+// passes the options as JSON.
 import { createNode } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
 import { tcpTransport } from '@raft/transport-tcp';
+import { serve } from '../../../scripts/child.mjs';
 
 const { id, peers, directory, snapshotThresholdEntries } = JSON.parse(process.argv[2]);
 const encoder = new TextEncoder();
@@ -46,17 +46,9 @@ node.on('fatal', ({ error }) => {
 await transport.start();
 await node.start();
 
-const calls = {
+serve({
   register: ({ options }) => node.registerSession(options),
   propose: ({ command, options }) => node.propose(command, options),
   commands: ({ options }) => node.read(undefined, options),
   status: async () => node.status(),
-};
-process.on('message', (message) => {
-  calls[message.call](message).then(
-    (value) => process.send({ id: message.id, value }),
-    ({ code, message: text }) => process.send({ id: message.id, error: { code, message: text } }),
-  );
 });
-process.on('disconnect', () => process.exit());
-process.send({ ready: true });

@@ -2,7 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom } from '@raft/core';
 import { seed } from '../../support/seed.js';
 import { until } from '../../support/until.js';
-import { CallError, CounterCluster } from './counter-cluster.js';
+import { CallError } from '../../../scripts/child.mjs';
+import { CounterCluster } from './counter-cluster.js';
 import type { CounterOptions } from './counter-cluster.js';
 
 export interface ExactlyOnceOptions extends CounterOptions {

@@ -4,11 +4,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { defineStateMachine, startNode } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
 import { tcpTransport } from '@raft/transport-tcp';
+import { emit, serve } from '../../../scripts/child.mjs';
 
 const { id, peers, directory } = JSON.parse(process.argv[2]);
 /** Every process on the machine reads the same monotonic clock. */
 const now = () => Number(process.hrtime.bigint()) / 1e6;
-const report = (type, fields) => new Promise((resolve) => process.send({ type, at: now(), ...fields }, resolve));
+const report = (type, fields) => emit({ type, at: now(), ...fields });
 
 /** Messages from and to this node are dropped, without closing a connection, as in a real partition. */
 let isolated;
@@ -20,7 +21,7 @@ function partitionable(options) {
   const send = transport.send.bind(transport);
   transport.send = (group, messages) => {
     const passing = messages.filter(({ from, to }) => from !== isolated && to !== isolated);
-    if (passing.some(({ type }) => type === 'timeoutNow')) void report('timeoutNow');
+    if (passing.some(({ type }) => type === 'timeoutNow')) report('timeoutNow');
     if (passing.length > 0) send(group, passing);
   };
   return transport;
@@ -41,22 +42,22 @@ const node = await startNode({
 });
 
 node.whileLeader(async ({ signal, token, isHeld }) => {
-  void report('start', { token });
+  report('start', { token });
   cleanupMs = 0;
   let sleptAt = now();
   while (!signal.aborted) {
     if (blockMs > 0) {
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, blockMs);
       blockMs = 0;
-      void report('unblocked', { token, isHeld: isHeld() });
+      report('unblocked', { token, isHeld: isHeld() });
     }
     // The job writes even if it has just been paused. Only the token protects the resource from that.
     sleptAt = now();
-    void report('write', { token });
+    report('write', { token });
     await sleep(5);
   }
   if (cleanupMs > 0) await sleep(cleanupMs);
-  void report('end', { token, lateMs: now() - sleptAt - 5 - cleanupMs });
+  report('end', { token, lateMs: now() - sleptAt - 5 - cleanupMs });
 });
 
 const commands = {
@@ -69,18 +70,14 @@ const commands = {
   async stop(message) {
     cleanupMs = message.cleanupMs;
     await node.stop();
-    await report('stopped');
+    report('stopped');
     // The process must exit on its own once the channel is closed.
-    process.off('disconnect', exit).disconnect();
+    setImmediate(disconnect);
   },
   // A write through this node proves that it has rejoined the cluster and caught up.
   async sync() {
     await node.barrier({ timeoutMs: 60_000 });
     await node.propose(['count'], { timeoutMs: 60_000 });
-    await report('synced');
   },
 };
-const exit = () => process.exit();
-process.on('message', (message) => void commands[message.command](message));
-process.on('disconnect', exit);
-await report('ready');
+const disconnect = serve(commands);
