@@ -14,6 +14,7 @@ export const grpcHeaders = (path) => ({
   ':path': path,
   'content-type': 'application/grpc',
   te: 'trailers',
+  'user-agent': 'bench',
 });
 export const pipelineHeaders = grpcHeaders('/kv.v1.KV/Pipeline');
 
