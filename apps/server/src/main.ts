@@ -22,7 +22,6 @@ import { createLog } from './node/log.js';
 import { describeRisks, program as server, readOptions } from './node/options.js';
 import { runServer } from './node/run.js';
 import { program as storage, readStorageOptions } from './storage/options.js';
-import { runStorage } from './storage/run.js';
 import { describeError, exitCodes, reportLostOutput, UsageError } from './usage-error.js';
 import { version } from './version.js';
 
@@ -94,6 +93,7 @@ async function inspectStorage(line: CommandLine): Promise<number> {
   try {
     const options = readStorageOptions(line, new Date().toISOString().replaceAll(/[:.]/g, '-'));
     const directory = resolve((await settleDirectory(line, hasData))?.directory ?? options.directory);
+    const { runStorage } = await import('./storage/run.js');
     return await runStorage({ ...options, directory }, async (text) => void (await print(text)));
   } finally {
     stopShowing?.();

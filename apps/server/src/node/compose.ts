@@ -9,7 +9,6 @@ import { hostOf, Readiness } from '@raft/monitor/internal';
 import type { TlsConfig } from '@raft/net';
 import { openTokenFile } from '../auth/token-file.js';
 import { commandStyle } from './client-command.js';
-import { prepareData } from './data-directory.js';
 import { hasData } from './earlier-data.js';
 import { openEtcd } from './etcd.js';
 import { maxViewers } from './http-connections.js';
@@ -59,7 +58,9 @@ const names = {
 export async function startServer(options: ComposeOptions): Promise<RunningServer> {
   const { clusterId, discovery, limits, logger, version } = options;
   const certificates = await openCertificates(options, logger);
-  const scratch = options.storage.needsData ? await prepareData(options) : undefined;
+  const scratch = options.storage.needsData
+    ? await (await import('./data-directory.js')).prepareData(options)
+    : undefined;
   const directory = scratch?.path ?? options.directory;
   // `--id` may stay on the command line of a node that switches from `--peers`, but it cannot name a new node.
   if (discovery !== undefined && options.id !== '' && !(await hasData(directory))) {
