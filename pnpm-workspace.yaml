@@ -22,3 +22,7 @@ allowBuilds:
 
 # Run scripts without an intermediate shell, so that they receive Ctrl-C and SIGTERM and their exit codes are preserved.
 shellEmulator: true
+
+# Keyv's test suite declares this native module, but never imports it.
+overrides:
+  '@keyv/test-suite>sqlite3': '-'
