@@ -111,6 +111,16 @@ describe('writes', () => {
     expect((await run(`delete c --if-revision ${revision}`))[0]).toBe(4);
   });
 
+  it('expire sets the TTL that ttl prints', async () => {
+    const [notFound] = await run('get renewed');
+    for (const line of ['ttl renewed', 'expire renewed 1h']) expect((await run(line))[0]).toBe(notFound);
+    await run('set renewed v');
+    expect(await run('ttl renewed')).toEqual([0, 'none\n', '']);
+    for (const line of ['expire renewed', 'expire renewed 0s']) expect((await run(line))[0]).toBe(2);
+    expect(await run('expire renewed 1h')).toEqual([0, 'ok\n', '']);
+    expect(await run('ttl renewed')).toEqual([0, expect.stringMatching(/^\d{7}\n$/), '']);
+  });
+
   it('increment --ttl sets the TTL of a key that it creates', async () => {
     await run('increment rate --ttl 1m');
     expect(await run('increment rate --ttl 2m')).toEqual([0, '2\n', '']);

@@ -34,6 +34,7 @@ export type {
   SetCondition,
   SetOptions,
 } from './client/writes.js';
+export type { ExpireResult } from './client/ttls.js';
 export type { MirrorItem } from './client/mirror-items.js';
 export type { KvMirror, MirrorOptions } from './client/mirror.js';
 export type { KvWatch, WatchOptions, WatchSelection } from './client/watch.js';

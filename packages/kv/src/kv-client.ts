@@ -1,6 +1,7 @@
 import { type CallOptions, type Logger, type LogIndex, type ReadOptions } from '@raft/core';
 import {
   callOptionNames,
+  checkInteger,
   checkLevelFields,
   checkOptions,
   isArrayCallback,
@@ -60,6 +61,7 @@ import { clientParts } from './client/parts.js';
 import { Shutdown } from './client/shutdown.js';
 import { stoppable, type UnlessStopped } from './client/stoppable.js';
 import { detachedValue, type Transaction, Transactions } from './client/transactions.js';
+import { type ExpireResult, Ttls } from './client/ttls.js';
 import { Updates } from './client/updates.js';
 import { WatchCursor } from './client/watch-cursor.js';
 import { type KvWatch, Watch, type WatchOptions, type WatchSelection } from './client/watch.js';
@@ -110,6 +112,7 @@ export class KvClient extends ClusterClient {
   readonly #logger: Logger;
   readonly #arguments: Arguments;
   readonly #transactions: Transactions;
+  readonly #ttls: Ttls;
   readonly #updates: Updates;
   readonly #shutdown: Shutdown;
   readonly #leases: Leases;
@@ -123,6 +126,7 @@ export class KvClient extends ClusterClient {
     this.#logger = dispatcher.options.logger;
     this.#arguments = new Arguments(resolveLimits(options));
     this.#transactions = new Transactions(dispatcher, this.#arguments);
+    this.#ttls = new Ttls(dispatcher, this.#arguments);
     this.#updates = new Updates(dispatcher);
     this.#shutdown = new Shutdown(dispatcher);
     this.#leases = new Leases(dispatcher, this.#shutdown, resolveOwner(options.owner));
@@ -230,6 +234,26 @@ export class KvClient extends ClusterClient {
     options = checkCall('increment', options, incrementOptionNames);
     checkBytes('key', key);
     return increment(this.#dispatcher, this.#transactions, key, by, options);
+  }
+
+  /**
+   * Resolves with the milliseconds that the key's TTL or lease has left, Infinity if it has neither, or undefined if the
+   * key is absent. A server of an earlier release reports the full TTL instead.
+   */
+  async ttl(key: Bytes, options: ReadOptions = noOptions): Promise<number | undefined> {
+    options = checkCall('ttl', options, readOptionNames);
+    checkLevelFields(options.level);
+    return this.#ttls.remainingMs(this.#arguments.key(key), options);
+  }
+
+  /**
+   * Sets or restarts the TTL of an existing key, in call order with the client's other writes of that key. It never undoes
+   * another write. The key gets a new revision, and watches see a put. Rejects with `RAFT_INVALID_ARGUMENT` if the key
+   * is attached to a lease.
+   */
+  async expire(key: Bytes, ttlMs: number, options: CallOptions = noOptions): Promise<ExpireResult> {
+    options = checkCall('expire', options, callOptionNames);
+    return this.#ttls.expire(this.#arguments.key(key), checkInteger('ttlMs', ttlMs, 1), options);
   }
 
   /**

@@ -225,7 +225,7 @@ export type StoreAnswer =
       readonly lease: { ttlMs: number; remainingMs: number; keyCount: number; keys: Uint8Array[] } | undefined;
     }
   /** `remainingMs` is Infinity for a permanent key, and 0 for an absent one. */
-  | { readonly type: 'keyTime'; readonly remainingMs: number }
+  | { readonly type: 'keyTime'; readonly remainingMs: number; readonly isAbsent?: true }
   /** `delayMs` is undefined for a lease of an earlier history. `markerTtlMs` is the TTL of a marker to create, or 0. */
   | { readonly type: 'lockDelay'; readonly delayMs: number | undefined; readonly markerTtlMs: number }
   /** `leases` is undefined if the changes are no longer known, so any lease may be affected. */

@@ -5900,6 +5900,9 @@ export namespace kv {
             /** ListRequest level. */
             level?: (kv.v1.ReadLevel.$Properties|null);
 
+            /** ListRequest timeOnly. */
+            timeOnly: boolean;
+
             /**
              * Encodes the specified ListRequest message. Does not implicitly {@link kv.v1.ListRequest.verify|verify} messages.
              * @param message ListRequest message or plain object to encode
@@ -5936,6 +5939,9 @@ export namespace kv {
                 /** ListRequest level */
                 level?: (kv.v1.ReadLevel.$Properties|null);
 
+                /** ListRequest timeOnly */
+                timeOnly?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -5946,6 +5952,7 @@ export namespace kv {
               limit?: number|null;
               after?: Uint8Array|null;
               level?: kv.v1.ReadLevel.$Shape|null;
+              timeOnly?: boolean|null;
               $unknowns?: Uint8Array[];
             };
         }
@@ -5977,6 +5984,9 @@ export namespace kv {
 
             /** ListResponse revision. */
             revision: number;
+
+            /** ListResponse remainingMs. */
+            remainingMs?: (number|null);
 
             /**
              * Encodes the specified ListResponse message. Does not implicitly {@link kv.v1.ListResponse.verify|verify} messages.
@@ -6010,6 +6020,9 @@ export namespace kv {
 
                 /** ListResponse revision */
                 revision?: (number|null);
+
+                /** ListResponse remainingMs */
+                remainingMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -8622,6 +8622,7 @@ export const kv = $root.kv = (() => {
             ListRequest.prototype.limit = 0;
             ListRequest.prototype.after = $util.newBuffer([]);
             ListRequest.prototype.level = null;
+            ListRequest.prototype.timeOnly = false;
 
             ListRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -8638,6 +8639,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(26).bytes(message.after);
                 if (message.level != null && $Object.hasOwnProperty.call(message, "level"))
                     $root.kv.v1.ReadLevel.encode(message.level, writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.timeOnly != null && $Object.hasOwnProperty.call(message, "timeOnly") && message.timeOnly !== false)
+                    writer.uint32(40).bool(message.timeOnly);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -8703,6 +8706,15 @@ export const kv = $root.kv = (() => {
                             message.level = $root.kv.v1.ReadLevel.decode(reader, reader.size(), $undefined, _depth + 1, message.level);
                             continue;
                         }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.timeOnly = value;
+                            else
+                                delete message.timeOnly;
+                            continue;
+                        }
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
@@ -8732,6 +8744,15 @@ export const kv = $root.kv = (() => {
             ListResponse.prototype.items = $util.emptyArray;
             ListResponse.prototype.more = false;
             ListResponse.prototype.revision = 0;
+            ListResponse.prototype.remainingMs = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(ListResponse.prototype, "_remainingMs", {
+                get: $util.oneOfGetter($oneOfFields = ["remainingMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             ListResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -8747,6 +8768,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(16).bool(message.more);
                 if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(24).uint64(message.revision);
+                if (message.remainingMs != null && $Object.hasOwnProperty.call(message, "remainingMs"))
+                    writer.uint32(32).uint64(message.remainingMs);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -8803,6 +8826,13 @@ export const kv = $root.kv = (() => {
                                 message.revision = value;
                             else
                                 delete message.revision;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            message.remainingMs = $readUint64(reader);
+                            message._remainingMs = "remainingMs";
                             continue;
                         }
                     }

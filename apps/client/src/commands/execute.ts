@@ -6,7 +6,7 @@ import { bench } from './bench.js';
 import { check } from './check.js';
 import { configure } from './configure.js';
 import { jobs, removeJob, runJob } from './jobs.js';
-import { compareAndSet, get, increment, remove, set } from './keys.js';
+import { compareAndSet, expire, get, increment, remove, set, ttl } from './keys.js';
 import { lease } from './lease.js';
 import { list } from './list.js';
 import { lock } from './lock.js';
@@ -41,6 +41,10 @@ export async function execute(
       return set(request, client, options);
     case 'delete':
       return remove(request, client, options);
+    case 'ttl':
+      return ttl(request, client, options);
+    case 'expire':
+      return expire(request, client, options);
     case 'increment':
       return increment(request, client, options);
     case 'transaction':

@@ -67,6 +67,26 @@ export async function increment(
   return result(options, `${counter.value}\n`, { done: true, ...counter });
 }
 
+export async function ttl({ key }: RequestOf<'ttl'>, client: KvClient, options: CommonOptions): Promise<Result> {
+  const leftMs = await client.ttl(key);
+  if (leftMs === undefined) return absent(key, options);
+  const remainingMs = leftMs === Infinity ? null : leftMs;
+  return result(options, `${remainingMs ?? 'none'}\n`, {
+    found: true,
+    ...jsonOf({ key }, options.encoding),
+    remainingMs,
+  });
+}
+
+export async function expire(
+  { key, ttlMs }: RequestOf<'expire'>,
+  client: KvClient,
+  options: CommonOptions,
+): Promise<Result> {
+  const { existed, revision } = await client.expire(key, ttlMs);
+  return existed ? done(revision, options) : absent(key, options);
+}
+
 function done(revision: number, options: CommonOptions): Result {
   return result(options, 'ok\n', { done: true, revision });
 }

@@ -146,6 +146,25 @@ const commands: Readonly<Record<Request['command'], ClientCommand>> = {
       ttlMs: line.get(counterTtl),
     }),
   },
+  ttl: {
+    usage: 'KEY',
+    describe: 'Print the milliseconds until a key expires, or "none"',
+    operands: [key],
+    flags: [],
+    read: (line, bytes) => ({ command: 'ttl', key: readKey(line, bytes) }),
+  },
+  expire: {
+    usage: 'KEY TTL',
+    describe: 'Set or restart the TTL of a key',
+    operands: [key, ttl],
+    flags: [noSession],
+    read(line, bytes) {
+      const target = readKey(line, bytes);
+      const ttlMs = line.get(ttl);
+      if (ttlMs === undefined) throw new UsageError('missing TTL, such as 30m');
+      return { command: 'expire', key: target, ttlMs };
+    },
+  },
   transaction: {
     usage: '[FILE]',
     describe: 'Apply several operations atomically, given as JSON in a file or on stdin',

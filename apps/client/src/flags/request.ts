@@ -21,6 +21,8 @@ export type Request =
       readonly by: number;
       readonly ttlMs?: number | undefined;
     }
+  | { readonly command: 'ttl'; readonly key: Uint8Array }
+  | { readonly command: 'expire'; readonly key: Uint8Array; readonly ttlMs: number }
   /** `-` is stdin. */
   | { readonly command: 'transaction'; readonly file: string }
   | ({ readonly command: 'lease' } & LeaseRequest)

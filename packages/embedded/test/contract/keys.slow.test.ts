@@ -60,6 +60,41 @@ describe.each(modes)('$name', ({ start }) => {
       expect(await read(b, 'ttl/kept')).toBe('kept');
     });
 
+    it('ttl tells absent, permanent and expiring keys apart, and expire sets a TTL', async () => {
+      const store = a.kv.json('left/');
+      await store.set('key', 1);
+      expect(await store.expire('k', forever)).toMatchObject({ existed: false });
+      expect([await store.ttl('k'), await store.ttl('key')]).toEqual([undefined, Infinity]);
+      const watch = store.watch();
+      const { revision } = await store.expire('key', forever);
+      expect(await take(watch, 1)).toMatchObject([{ type: 'put', value: 1, revision }]);
+      expect(Math.ceil((await store.ttl('key'))! / forever)).toBe(1);
+      await expect(store.expire('key', 0)).rejects.toMatchObject(invalid);
+      expect(await b.kv.expire('left/key', 1)).toMatchObject({ existed: true });
+      await vi.waitFor(async () => expect(await store.ttl('key')).toBeUndefined());
+    });
+
+    it('ttl reports the lease of a key, and expire does not detach it', async () => {
+      await using lease = await a.kv.lease({ ttlMs: 60_000 });
+      await a.kv.set('leased', '', { lease });
+      await expect(a.kv.expire('leased', forever)).rejects.toMatchObject(invalid);
+      expect(Math.ceil((await a.kv.ttl('leased'))! / 60_000)).toBe(1);
+    });
+
+    it('expire keeps call order and undoes no write', async () => {
+      const { kv } = a;
+      const [, { existed }] = await Promise.all([
+        kv.set('renew', ''),
+        kv.expire('renew', forever),
+        kv.set('renew', '0'),
+      ]);
+      expect([existed, await kv.ttl('renew')]).toEqual([true, Infinity]);
+      await Promise.all([a, b, a, b].flatMap((one) => [one.kv.expire('renew', forever), c.kv.increment('renew')]));
+      expect(await read(b, 'renew')).toBe('4');
+      await Promise.all([kv.expire('renew', forever), c.kv.delete('renew')]);
+      expect(await read(b, 'renew')).toBeUndefined();
+    });
+
     it('increment sets a TTL only if the key has none, and does not extend it', async () => {
       await a.kv.set('rate/old', '5');
       const results = await Promise.all([

@@ -3,6 +3,7 @@ import type { InvalidValueError } from '../errors.js';
 import type { DeleteResult, KvValue, SetResult } from '../types.js';
 import type { StandardSchema } from './json-codec.js';
 import type { KvMirror, MirrorOptions } from './mirror.js';
+import type { ExpireResult } from './ttls.js';
 import type { WatchOptions } from './watch.js';
 import type { ConditionalDeleteResult, DeleteCondition, SetCondition, SetOptions } from './writes.js';
 
@@ -68,6 +69,8 @@ export interface JsonStore<Value, Input = Value> {
   ): Promise<{ readonly value: Value; readonly revision: LogIndex }>;
   delete(key: string, options: CallOptions & DeleteCondition): Promise<ConditionalDeleteResult>;
   delete(key: string, options?: CallOptions): Promise<DeleteResult>;
+  ttl(key: string, options?: ReadOptions): Promise<number | undefined>;
+  expire(key: string, ttlMs: number, options?: CallOptions): Promise<ExpireResult>;
   list(options?: JsonListOptions): AsyncGenerator<JsonItem<Value>, void, void>;
   watch(options?: WatchOptions): JsonWatch<Value>;
   /** The mirror's `onError`, if set, also receives the invalid values. */

@@ -22,6 +22,7 @@ import { checkMirrorOptions, type KvMirror, type MirrorOptions, type Prepare } f
 import { errorReporter } from './report-errors.js';
 import { stoppable } from './stoppable.js';
 import type { KeyLifetime } from './transactions.js';
+import type { ExpireResult } from './ttls.js';
 import type { Updates } from './updates.js';
 import type { KvWatch, WatchOptions, WatchSelection } from './watch.js';
 import {
@@ -42,6 +43,8 @@ interface Backend {
     get(key: string, options?: ReadOptions): Promise<KvValue | undefined>;
     set(key: string, value: string, options?: AnySetOptions): Promise<SetResult | ConditionalSetResult>;
     delete(key: string, options?: CallOptions): Promise<DeleteResult>;
+    ttl(key: string, options?: ReadOptions): Promise<number | undefined>;
+    expire(key: string, ttlMs: number, options?: CallOptions): Promise<ExpireResult>;
     list(prefix: string, options: ByteListOptions): AsyncGenerator<KvItem, void, void>;
     watch(select: WatchSelection, options?: WatchOptions): KvWatch;
   };
@@ -119,6 +122,14 @@ export class PrefixedJson<Value, Input> implements JsonStore<Value, Input> {
   delete(key: string, options?: CallOptions): Promise<DeleteResult>;
   async delete(key: string, options?: CallOptions): Promise<DeleteResult> {
     return this.#backend.client.delete(this.#whole(key), options);
+  }
+
+  async ttl(key: string, options?: ReadOptions): Promise<number | undefined> {
+    return this.#backend.client.ttl(this.#whole(key), options);
+  }
+
+  async expire(key: string, ttlMs: number, options?: CallOptions): Promise<ExpireResult> {
+    return this.#backend.client.expire(this.#whole(key), ttlMs, options);
   }
 
   list(options: JsonListOptions = {}): AsyncGenerator<JsonItem<Value>, void, void> {

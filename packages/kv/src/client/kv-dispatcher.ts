@@ -3,6 +3,7 @@ import type { ClientOptions } from '@raft/service';
 import { type Command, Dispatcher, type History } from '@raft/service/internal';
 import type { KeyValueResponse } from '../wire/response.js';
 import { kvProtocol } from './protocol.js';
+import { WriteOrder } from './write-order.js';
 
 type Base = Dispatcher<KeyValueResponse>;
 
@@ -17,6 +18,7 @@ interface WriteNode {
 
 /** A dispatcher that can tell at which revisions the writes that overlap a read were applied. */
 export class KvDispatcher extends Dispatcher<KeyValueResponse> {
+  readonly order: WriteOrder = new WriteOrder(this.options);
   #readers = 0;
   #last: WriteNode = {};
 
@@ -25,15 +27,32 @@ export class KvDispatcher extends Dispatcher<KeyValueResponse> {
   }
 
   override submit<Result>(command: Command<Result>, options: CallOptions): Promise<Result> {
+    if (this.order.isIdle) return this.submitNow(command, options);
+    return this.order.run(command, options, (rest) => this.submitNow(command, rest));
+  }
+
+  /** Bypasses {@link order}, for the call that has reserved the key. */
+  submitNow<Result>(command: Command<Result>, options: CallOptions): Promise<Result> {
     const result = super.submit(command, options);
     return this.#readers === 0 ? result : this.#record(result);
   }
 
   override readonly call: Base['call'] = (request, options, origin) => {
-    const result = super.call(request, options, origin);
     const changesKeys = request.type === 'revokeLease' || request.type === 'transaction';
-    return this.#readers > 0 && changesKeys ? this.#record(result) : result;
+    if (!changesKeys) return super.call(request, options, origin);
+    return this.order.run(request, options, (rest) => {
+      const result = super.call(request, rest, origin);
+      return this.#readers > 0 ? this.#record(result) : result;
+    });
   };
+
+  /** The session ends after the writes that are still waiting to be sent. The empty prefix matches every reserved key. */
+  override endSession(timeoutMs: number): Promise<void> {
+    if (this.order.isIdle) return super.endSession(timeoutMs);
+    const end = (): Promise<void> => super.endSession(timeoutMs);
+    // If the wait times out, the writes report their own failures when the client closes.
+    return this.order.run({ prefixes: [''] }, { timeoutMs }, async () => {}).then(end, end);
+  }
 
   /**
    * Runs `read`, and waits for the writes that this client issues before it completes. Resolves with the lowest revision

@@ -48,12 +48,14 @@ export interface Transaction {
   readonly failure?: readonly Operation[] | undefined;
 }
 
+type Submitter = Pick<Dispatcher<KeyValueResponse>, 'history' | 'submit'>;
+
 /** Validates and sends transactions. */
 export class Transactions {
-  readonly #dispatcher: Dispatcher<KeyValueResponse>;
+  readonly #dispatcher: Submitter;
   readonly #arguments: Arguments;
 
-  constructor(dispatcher: Dispatcher<KeyValueResponse>, args: Arguments) {
+  constructor(dispatcher: Submitter, args: Arguments) {
     this.#dispatcher = dispatcher;
     this.#arguments = args;
   }
@@ -80,11 +82,22 @@ export class Transactions {
       success: checkItems('success', success).map((operation) => builder.operation(operation)),
       failure: checkItems('failure', failure).map((operation) => builder.operation(operation)),
     };
-    const { history, keys: scopes } = builder;
+    const { history, keys: scopes, compared, prefixes } = builder;
     const { length, write } = protoCommand({ transaction: body });
     const result = (answer: Answer) => answer as KeyValueResponse & { readonly type: 'transaction' };
     const hasSmallResult = !body.success.some(isGet) && !body.failure.some(isGet);
-    const command = { type: 'transaction', length, hasSmallResult, write, result, scopes, history, needsUpgrade: true };
+    const command = {
+      type: 'transaction',
+      length,
+      hasSmallResult,
+      write,
+      result,
+      scopes,
+      compared,
+      prefixes,
+      history,
+      needsUpgrade: true,
+    };
     return this.#dispatcher.submit(command, options);
   }
 }
@@ -121,6 +134,8 @@ type Fields = Readonly<Record<string, unknown>>;
 class RequestBuilder {
   /** The key of each operation so far. */
   readonly keys: Uint8Array[] = [];
+  readonly compared: Uint8Array[] = [];
+  readonly prefixes: Uint8Array[] = [];
   /** The oldest history that any log index so far belongs to. */
   history: History | undefined;
   readonly #arguments: Arguments;
@@ -137,6 +152,7 @@ class RequestBuilder {
     const key = this.#arguments.key(
       kind === 'token' ? checkName('lock name', fields['lock']) : checkName('key', fields['key']),
     );
+    if (kind !== 'token') this.compared.push(key);
     if (kind === 'value') return { key, value: this.#arguments.value(checkBytes('value', expected)) };
     if (kind === 'version') return { key, version: checkInteger(kind, expected, 0) };
     if (kind === 'token') return { key, token: this.#index(checkInteger(kind, expected, 1), leaseScope) };
@@ -150,6 +166,7 @@ class RequestBuilder {
     const { [kind]: target, value, ttlMs, lease, by = 1 } = fields as Fields;
     const key = this.#arguments.key(checkName(kind === 'deletePrefix' ? 'prefix' : 'key', target));
     this.keys.push(key);
+    if (kind === 'deletePrefix') this.prefixes.push(key);
     if (kind === 'increment') return { increment: { key, by: checkInteger('increment', by, Number.MIN_SAFE_INTEGER) } };
     if (kind !== 'set') return { [kind]: key };
     rejectUndefined(fields, 'lease');

@@ -22,9 +22,12 @@ export class Updates {
   readonly #dispatcher: KvDispatcher;
   /** By key: resolves when all updates so far have ended. */
   readonly #tails = new Map<string, Promise<unknown>>();
+  readonly #subject: string;
   #pending = 0;
 
-  constructor(dispatcher: KvDispatcher) {
+  /** `subject` names the change in error messages. */
+  constructor(dispatcher: KvDispatcher, subject: string = 'update') {
+    this.#subject = subject;
     this.#dispatcher = dispatcher;
   }
 
@@ -36,7 +39,7 @@ export class Updates {
   ): Promise<Result> {
     const { maxInFlight } = this.#dispatcher.options;
     if (this.#pending >= maxInFlight)
-      throw new OverloadedError(`too many pending updates (maxInFlight is ${maxInFlight})`);
+      throw new OverloadedError(`too many pending ${this.#subject}s (maxInFlight is ${maxInFlight})`);
     this.#pending++;
     const previous = this.#tails.get(key);
     const result = this.#retry(previous, options, attempt);
@@ -63,7 +66,7 @@ export class Updates {
     const timer = clock.setTimer(deadline, () => stop.abort(undefined));
     let conflicts = 0;
     const timeout = (): TimeoutError =>
-      new TimeoutError(`the update was not applied within ${timeoutMs} ms (conflicts: ${conflicts})`);
+      new TimeoutError(`the ${this.#subject} was not applied within ${timeoutMs} ms (conflicts: ${conflicts})`);
     const context: Attempt = {
       limits() {
         const leftMs = Math.ceil(deadline - clock.now());

@@ -64,13 +64,23 @@ export class KvReads {
   }
 
   list(body: Uint8Array, { call, ...options }: RouteOptions): Promise<Body> {
-    const { prefix, after, limit, level: levelField } = decodeMessage(kvV1.ListRequest, body, 'list request');
+    const { prefix, after, limit, timeOnly, level: levelField } = decodeMessage(kvV1.ListRequest, body, 'list request');
     checkStartKey(prefix.length, this.#limits);
     checkStartKey(after.length, this.#limits);
     const level = readLevelFrom(levelField);
     if (!options.forward) this.#context.role.checkHasLeader(level);
+    if (timeOnly) return this.#keyTime(prefix, level, options);
     const query = { type: 'list' as const, prefix, after: after.length === 0 ? undefined : after };
     return this.#listPage(limit === 0 ? query : { ...query, limit }, level, options, call);
+  }
+
+  async #keyTime(key: Uint8Array, level: ReadLevel, options: CallOptions): Promise<Body> {
+    const answer = await this.#read({ type: 'keyTime', key }, level, options);
+    const { remainingMs, isAbsent } = answer as StoreAnswer & { type: 'keyTime' };
+    if (isAbsent) return { list: {} };
+    return {
+      list: remainingMs === Infinity ? { items: [{ key }] } : { items: [{ key, ephemeral: true }], remainingMs },
+    };
   }
 
   getMany(body: Uint8Array, { call, ...options }: RouteOptions): Promise<Body> {

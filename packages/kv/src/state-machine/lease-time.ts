@@ -20,7 +20,7 @@ export function leaseTime(store: KvStore, { id, withKeys }: StoreQuery & { type:
 /** The time that a key's TTL or lease has left on this node's clock. */
 export function keyTime({ expirations, map }: KvStore, { key }: StoreQuery & { type: 'keyTime' }): StoreAnswer {
   const stored = map.find(key, 0, key.length);
-  if (stored === undefined) return { type: 'keyTime', remainingMs: 0 };
+  if (stored === undefined) return { type: 'keyTime', remainingMs: 0, isAbsent: true };
   if (stored.lease === noLease) return { type: 'keyTime', remainingMs: Infinity };
   const record = expirations.get(stored.lease === ownTtl ? stored.key : stored.lease)!;
   const remainingMs = Math.ceil(expirations.listener?.remainingMs?.(record) ?? record.ttlMs);

@@ -46,7 +46,8 @@ export type AppliedResult = Exclude<StoreResult, { type: 'malformed' | 'rejected
 /** A decoded response to a key-value request. */
 export type KeyValueResponse =
   | AppliedResult
-  | Extract<StoreAnswer, { type: 'get' | 'list' | 'getMany' | 'listLeases' | 'listLocks' }>
+  | Extract<StoreAnswer, { type: 'get' | 'getMany' | 'listLeases' | 'listLocks' }>
+  | ({ readonly type: 'list'; readonly remainingMs?: number } & KvPage)
   | ({ readonly type: 'watch' } & KvChanges)
   | { readonly type: 'waitForLock'; readonly holdsLock: boolean };
 
@@ -292,7 +293,10 @@ export function decodeResponse(bytes: Uint8Array): KvResponse {
     return { type: 'delete', existed: response.delete.existed ?? false, revision: response.delete.revision ?? 0 };
   }
   if (response.compareAndSet) return { type: 'compareAndSet', ...compareAndSetFrom(response.compareAndSet) };
-  if (response.list) return { type: 'list', ...pageFrom(response.list) };
+  if (response.list) {
+    const { remainingMs } = response.list;
+    return { type: 'list', ...pageFrom(response.list), ...(typeof remainingMs === 'number' && { remainingMs }) };
+  }
   if (response.watch) return { type: 'watch', ...changesFrom(response.watch) };
   return coordinationFrom(response) ?? clusterResponseFrom(response);
 }

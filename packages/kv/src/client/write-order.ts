@@ -1,0 +1,111 @@
+import { type CallOptions, onAbort, OverloadedError, TimeoutError } from '@raft/core';
+import { checkTimeout } from '@raft/core/internal';
+import type { Answer, Dispatcher } from '@raft/service/internal';
+import { type Bytes, toBinary, toBytes } from '../bytes.js';
+import { abortedError } from './signals.js';
+
+/** The keys that a write reads or changes. */
+export interface Footprint {
+  readonly scope?: Bytes | undefined;
+  readonly scopes?: readonly Bytes[] | undefined;
+  readonly compared?: readonly Bytes[];
+  readonly prefixes?: readonly Bytes[];
+}
+
+/**
+ * Keeps call order around `expire`, which takes several requests and reserves its key meanwhile. A write that uses a
+ * reserved key waits, and all later writes wait behind it. Other writes pass: if they all waited, an application that
+ * renews a session on every request would handle one request at a time.
+ */
+export class WriteOrder {
+  readonly #options: Dispatcher<Answer>['options'];
+  readonly #reserved = new Set<string>();
+  readonly #waiting = new Set<{ readonly footprint: Footprint; start(): void }>();
+
+  constructor(options: Dispatcher<Answer>['options']) {
+    this.#options = options;
+  }
+
+  /** Writes wait only while a key is reserved. */
+  get isIdle(): boolean {
+    return this.#reserved.size === 0;
+  }
+
+  /** `key` is a binary string. */
+  reserve(key: string): void {
+    this.#reserved.add(key);
+  }
+
+  release(key: string): void {
+    this.#reserved.delete(key);
+    this.#advance();
+  }
+
+  /** Calls `send` in call order, with the rest of the timeout. */
+  run<Result>(
+    footprint: Footprint,
+    options: CallOptions,
+    send: (options: CallOptions) => Promise<Result>,
+  ): Promise<Result> {
+    if (this.#waiting.size === 0 && !this.#isBlocked(footprint)) return send(options);
+    return this.#enqueue(footprint, options, send);
+  }
+
+  async #enqueue<Result>(
+    footprint: Footprint,
+    options: CallOptions,
+    send: (options: CallOptions) => Promise<Result>,
+  ): Promise<Result> {
+    const { clock, maxInFlight } = this.#options;
+    const { signal, timeoutMs = this.#options.timeoutMs } = options;
+    checkTimeout(timeoutMs);
+    if (signal?.aborted === true) throw abortedError(signal);
+    if (this.#waiting.size >= maxInFlight)
+      throw new OverloadedError(`too many writes are waiting for expire() (maxInFlight is ${maxInFlight})`);
+    const deadline = clock.now() + timeoutMs;
+    const sendNow = async (): Promise<Result> =>
+      send({ signal, timeoutMs: Math.max(1, Math.ceil(deadline - clock.now())) });
+    return new Promise((resolve, reject) => {
+      const leave = (): void => {
+        this.#waiting.delete(write);
+        timer.cancel();
+        stopListening?.();
+      };
+      const fail = (error: Error): void => {
+        leave();
+        reject(error);
+        this.#advance();
+      };
+      const write = {
+        footprint,
+        start(): void {
+          leave();
+          resolve(sendNow());
+        },
+      };
+      const timer = clock.setTimer(deadline, () =>
+        fail(new TimeoutError(`the write was not applied: it waited ${timeoutMs} ms for an earlier expire()`)),
+      );
+      const stopListening = signal && onAbort(signal, () => fail(abortedError(signal)));
+      this.#waiting.add(write);
+    });
+  }
+
+  #advance(): void {
+    for (const write of this.#waiting) {
+      if (this.#isBlocked(write.footprint)) return;
+      write.start();
+    }
+  }
+
+  #isBlocked({ scope, scopes = [], compared = [], prefixes = [] }: Footprint): boolean {
+    return (
+      [scope ?? '', ...scopes, ...compared].some((key) => this.#reserved.has(binary(key))) ||
+      prefixes.map(binary).some((prefix) => [...this.#reserved].some((key) => key.startsWith(prefix)))
+    );
+  }
+}
+
+function binary(key: Bytes): string {
+  return toBinary(toBytes(key));
+}

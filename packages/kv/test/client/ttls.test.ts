@@ -1,0 +1,79 @@
+import { describe, expect, it } from 'vitest';
+import type { KvClient } from '../../src/index.js';
+import { virtualCluster } from '../support/virtual-cluster.js';
+
+async function start() {
+  const cluster = await virtualCluster();
+  const caller = cluster.connect();
+  await cluster.run(caller.client.set('key', '1', { ttlMs: 1000 }));
+  return { ...cluster, caller, kv: caller.client };
+}
+
+describe('ttl and expire', () => {
+  it('counts down, and starts again after expire', async () => {
+    const { kv, run, advance } = await start();
+    for (let round = 0; round < 2; round++) {
+      await advance(600);
+      expect(await run(kv.ttl('key'))).toBeCloseTo(400, -2);
+      await run(kv.expire('key', 1000));
+    }
+  });
+
+  it.each<[string, (kv: KvClient) => Promise<{ revision: number }>]>([
+    ['set', (kv) => kv.set('key', '2')],
+    ['deletePrefix', (kv) => kv.deletePrefix('k')],
+    ['comparison', (kv) => kv.transaction({ compare: [{ key: 'key', version: 2 }] })],
+  ])('is applied before a later %s and the writes that follow it', async (_, write) => {
+    const { kv, run } = await start();
+    const calls = [kv.expire('key', 5000), write(kv), kv.set('other', ''), kv.revokeLease(1), kv.expire('key', 5000)];
+    const revisions = (await run(Promise.all(calls))).map(({ revision }) => revision);
+    expect(revisions).toEqual([...new Set(revisions)].toSorted((a, b) => a - b));
+  });
+
+  it('shares a write between consecutive calls with the same TTL', async () => {
+    const { kv, run } = await start();
+    await run(Promise.all([5000, 5000, 5000, 9000, 5000].map((ttlMs) => kv.expire('key', ttlMs))));
+    expect((await run(kv.listPage('key'))).items).toMatchObject([{ version: 4, ttlMs: 5000 }]);
+  });
+
+  it('writes once if a response is lost', async () => {
+    const { kv, run, caller } = await start();
+    let writes = 0;
+    caller.losesResponse = ({ transaction }) => Boolean(transaction) && writes++ === 0;
+    await run(kv.expire('key', 5000));
+    expect([writes, (await run(kv.get('key')))?.version]).toEqual([2, 2]);
+  });
+
+  it('keeps the writes of competing clients', async () => {
+    const { kv, run, connect } = await start();
+    const clients = Array.from({ length: 8 }, () => connect().client);
+    await run(Promise.all(clients.flatMap((client) => [client.expire('key', 5000), client.increment('key')])));
+    expect(await run(kv.increment('key'))).toMatchObject({ value: 10 });
+  });
+
+  it('drops a waiting write that times out or is aborted, and sends the next', async () => {
+    const { kv, run, caller } = await start();
+    const stop = new AbortController();
+    caller.setConnected(false);
+    const renewal = kv.expire('key', 60_000);
+    const dropped = Promise.allSettled([
+      kv.delete('key', { timeoutMs: 50 }),
+      kv.delete('key', { signal: stop.signal }),
+    ]);
+    const next = kv.set('other', '');
+    stop.abort();
+    expect(await run(dropped)).toMatchObject([
+      { reason: { code: 'RAFT_TIMEOUT' } },
+      { reason: { code: 'RAFT_ABORTED' } },
+    ]);
+    caller.setConnected(true);
+    await run(Promise.all([renewal, next]));
+    expect(caller.sent.some((request) => request.delete)).toBe(false);
+  });
+
+  it('sends waiting writes before a graceful close', async () => {
+    const { kv, run, connect } = await start();
+    await run(Promise.all([kv.expire('key', 5000), kv.delete('key'), kv[Symbol.asyncDispose]()]));
+    expect(await run(connect().client.get('key'))).toBeUndefined();
+  });
+});
