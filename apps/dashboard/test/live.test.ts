@@ -5,7 +5,8 @@ import type { Sample } from '../src/live/history.js';
 import { changes, findProblems } from '../src/live/news.js';
 import type { Say } from '../src/live/news.js';
 import type { LiveNode, LiveReport } from '../src/live/report.js';
-import { membersOf } from '../src/live/report.js';
+import { nameOf } from '../src/live/names.js';
+import { lagOf, membersOf } from '../src/live/report.js';
 import { viewOf } from '../src/live/view.js';
 import { words as en } from '../src/live/words.en.js';
 import { words as zh } from '../src/live/words.zh.js';
@@ -103,6 +104,45 @@ describe('the dashboard reports the event:', () => {
     ['Node 3 is requesting votes for term 3.', report(), report({ 3: { role: 'preCandidate' } })],
     ['Node 3 took a snapshot at index 8,000.', report(), report({ 3: { snapshotIndex: 8000 } })],
   ])('%s', (text, before, after) => expect(say(changes(before, after))).toBe(text));
+});
+
+function labeled(given: LiveReport, labels: readonly string[] = ['a', 'b', 'c']): LiveReport {
+  return { ...given, nodes: given.nodes.map((node, at) => ({ ...node, label: labels[at] })) };
+}
+
+it('names members by their hosts in problems and events', () => {
+  const after = labeled(
+    report({ 1: 'silent', 2: { role: 'leader', term: 3, membership: { ...membership, index: 2 } } }),
+  );
+  expect(say(findProblems(after))).toBe('Node a is not responding.');
+  expect(say(changes(labeled(report()), after))).toBe(
+    'Node a stopped responding. Node b was elected leader for term 3. Voters: a b c.',
+  );
+});
+
+it.each([
+  [
+    ['a', 'a', 'c'],
+    ['h:1', 'h:2', 'i:1'],
+    ['a:1', 'a:2', 'c'],
+  ],
+  [
+    ['a', 'a', 'c'],
+    ['h:1', 'i:1', 'j:1'],
+    ['a (1)', 'a (2)', 'c'],
+  ],
+  [[], ['h:1', 'i:1', 'j:1'], ['1 (h)', '2 (i)', '3 (j)']],
+  [[], ['h:1', 'h:2', 'h:3'], ['1', '2', '3']],
+])('gives distinct names to members labeled %j at %j', (labels, list, names) => {
+  const addresses = Object.fromEntries(list.map((address, at) => [at + 1, address]));
+  const given = labeled(report({ 1: { membership: { ...membership, addresses } } }), labels);
+  expect(given.nodes.map(({ id }) => nameOf(id, given))).toEqual(names);
+});
+
+it('shortens large indexes, and does not count skipped indexes as lag', () => {
+  expect(say(changes(report(), report({ 3: { snapshotIndex: 1e15 + 42 } })))).toContain('index …000,042.');
+  const { nodes } = report({ 1: { firstIndex: 1e15 + 1, lastIndex: 1e15 + 42 } });
+  expect(lagOf(nodes[2]!, nodes[0])).toBe(42);
 });
 
 it('keeps ten minutes of samples and reports no throughput across a connection gap', () => {

@@ -35,5 +35,7 @@ it.skipIf(chromiumPath === undefined)('works under a mount path, and shows a lab
     await browser.page.goto(`http://${address}${path}`);
     expect((await stream).url()).toBe(`http://${address}/admin/raft/events`);
     expect(await browser.page.locator('.strip-line > b').textContent()).toBe(owner + cluster.node.id);
+    await browser.page.getByRole('button', { name: `Node ${owner} leader` }).waitFor();
+    expect(await browser.page.locator('.strips').innerText()).not.toMatch(/(,\d{3}){3}/);
   }
 });

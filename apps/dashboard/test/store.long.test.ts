@@ -9,7 +9,7 @@ import { freeBasePort } from '../../../tests/support/ports.js';
 import { accessibilityViolations, chromiumPath, openBrowser } from './browser.js';
 
 it.skipIf(chromiumPath === undefined)(
-  'shows the holder of a stuck lock and a failed run',
+  'shows the holder of a stuck lock, the error of a failed run, and a lost quorum',
   async () => {
     const cwd = mkdtempSync(join(tmpdir(), 'raft-store-page-'));
     const basePort = await freeBasePort();
@@ -33,7 +33,7 @@ it.skipIf(chromiumPath === undefined)(
     const name = '<img src=x onerror=alert(1)>';
     const lock = await holder.lock(name);
     const waiting = [1, 2].map(async () => waiter.withLock(name, () => {}));
-    const job = second.cron('report', '* * * * * *', () => Promise.reject(new Error('secret')), {
+    const job = second.cron('report', '* * * * * *', () => Promise.reject(new Error('<img src=x> is down')), {
       retries: 0,
       onError() {},
     });
@@ -56,7 +56,7 @@ it.skipIf(chromiumPath === undefined)(
       expect(await row('cleanup').innerText()).toMatch(/completed, .* ago\s+web-2:77.*\s+overdue by 5\smin\s+✓!✕✓/);
       expect(await page.locator('img').count()).toBe(0);
       expect(await page.locator('.store').innerText()).toMatch(/\d\s+keys.*of .*iB memory/s);
-      expect(await page.content()).not.toContain('secret');
+      expect(await row('report').innerText()).toContain('* * * * * *');
     }
 
     const colorOf = async (selector: string): Promise<string> =>
@@ -73,12 +73,25 @@ it.skipIf(chromiumPath === undefined)(
       await page.setViewportSize({ width, height: 844 });
       await page.getByRole('button', { name: theme }).click();
       await expect.poll(async () => page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(width);
+      await page.evaluate('scrollTo(0, 0)');
+      const error = (await page.getByText('Error: <img src=x> is down').boundingBox())!;
+      expect(error.y + error.height, 'the error is on the first screen of a small phone').toBeLessThan(667);
       expect(await accessibilityViolations(page)).toEqual([]);
     }
 
     await Promise.all([lock.release(), job.stop()]);
     await Promise.all([...waiting, waiter.deletePrefix('__cron/')]);
     await health.getByText('All 3 nodes are healthy.').waitFor();
+    const dot = async () => page.locator('.pulse').evaluate((element) => getComputedStyle(element).backgroundColor);
+    const green = await dot();
+    await Promise.all([first.close(), second.close()]);
+    for (const id of [1, 2])
+      await fetch(new URL(`node?id=${id}&action=kill`, address), {
+        method: 'POST',
+        headers: { origin: new URL(address).origin },
+      });
+    await health.getByText('without a quorum').waitFor();
+    expect(await dot()).not.toBe(green);
     expect(problems).toEqual([]);
   },
   60_000,

@@ -39,7 +39,10 @@ export interface MonitorOptions {
    * machine's name and the host of the node's own address are always allowed.
    */
   readonly hosts?: readonly string[] | undefined;
-  /** Shows the names of locks and jobs on the dashboard, and of jobs with a problem in `/metrics`. Default: false. */
+  /**
+   * Shows the names of locks and jobs on the dashboard, with each job's pattern and last error, and the names of jobs
+   * with a problem in `/metrics`. Default: false.
+   */
   readonly showNames?: boolean | undefined;
   /** The application's version, for `/status` and `raft_build_info`. Default: empty. */
   readonly version?: string | undefined;

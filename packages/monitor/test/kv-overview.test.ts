@@ -35,7 +35,7 @@ async function start(options: MonitorOptions = {}) {
   return { kv: cluster.kv, event, overview, metrics: async () => (await fetch(`${url}/metrics`)).text() };
 }
 
-test.each([false, true])('sends no values or errors, and names only if allowed (showNames: %s)', async (showNames) => {
+test.each([false, true])('sends no values, and names and errors only if allowed (showNames: %s)', async (showNames) => {
   const { kv, event, overview, metrics } = await start(showNames ? { showNames } : {});
   await kv.set('secret-key', 'secret-value');
   await kv.set('__cron/private-job', cronRecord(['completed', 'failed'], 60_000));
@@ -47,7 +47,9 @@ test.each([false, true])('sends no values or errors, and names only if allowed (
       locks: [{ holders: [{ token, owner: expect.stringContaining(`:${process.pid}`) }], waiters: 0, isStuck: false }],
       jobs: [{ isFailing: true, isOverdue: false, runs: [{ outcome: 'completed' }, { outcome: 'failed' }] }],
     });
-    expect((await event()).match(/private-\w+|secret/g)).toEqual(showNames ? ['private-lock', 'private-job'] : null);
+    expect((await event()).match(/private-\w+|secret[-\w]*|UTC/g)).toEqual(
+      showNames ? ['private-lock', 'private-job', 'UTC', 'secret'] : null,
+    );
     expect(await metrics()).not.toMatch(showNames ? /private-lock|secret/ : /private|secret/);
   });
 });
@@ -80,6 +82,20 @@ test('names a bounded number of jobs for each problem', async () => {
   expect(await series()).toHaveLength(60);
 });
 
+test('shows the pattern and the last error of a job that has recovered, escaped and bounded', async () => {
+  const { kv, overview } = await start({ showNames: true });
+  await kv.set('__cron/a', cronRecord(['failed', 'completed'], 60_000).replace('secret', 'x'.repeat(5000)));
+  const text = expect.stringMatching(/^Error: \\\w+\[2Jx{189}…$/);
+  expect((await overview()).jobs).toMatchObject([{ pattern: '* * * * *', isFailing: false, lastError: { text } }]);
+});
+
+test('hides the error of once without showNames', async () => {
+  const { kv, overview, event } = await start();
+  await expect(kv.once('migrate', async () => Promise.reject(new Error('secret')))).rejects.toThrow('secret');
+  expect((await overview()).jobs).toMatchObject([{ isFailing: true }]);
+  expect(await event()).not.toMatch(/secret|migrate/);
+});
+
 test('shows a requested run as due now', async () => {
   const { kv, overview } = await start();
   const running = [{ scheduledAt: 1, attempt: 0, owner: '', startedAt: 1, state: 'waiting', failures: 0, crashes: 0 }];
@@ -90,7 +106,9 @@ test('shows a requested run as due now', async () => {
 test('reports a failed run of once until it succeeds', async () => {
   const { kv, overview, metrics } = await start({ showNames: true });
   await expect(kv.once('migrate', async () => Promise.reject(new Error('secret')))).rejects.toThrow('secret');
-  expect((await overview()).jobs).toMatchObject([{ name: 'migrate', isFailing: true }]);
+  expect((await overview()).jobs).toMatchObject([
+    { name: 'migrate', isFailing: true, lastError: { text: 'Error: secret' } },
+  ]);
   await kv.once('migrate', () => {});
   await expect.poll(async () => (await overview()).jobs).toEqual([]);
   expect(await metrics()).toContain('\nraft_kv_failed_runs_total 1\n');

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import type { UiWords } from '../words/ui.en.js';
+import { nameOf } from './names.js';
 import { membershipOf } from './report.js';
 import { routeUrl } from './feed.js';
 import type { LiveReport } from './report.js';
@@ -25,12 +26,16 @@ export function Controls({ report, selected, ui, words }: ControlsProps): JSX.El
   const status = nodes.find(({ id }) => id === selected)?.status;
   const address = membershipOf(report)?.addresses[selected ?? ''];
   return (
-    <div class="toolbox" role="group" aria-label={selected === undefined ? words.hint : ui.node(selected)}>
+    <div
+      class="toolbox"
+      role="group"
+      aria-label={selected === undefined ? words.hint : ui.node(nameOf(selected, report))}
+    >
       {selected === undefined ? (
         <span class="hint">{local === undefined ? words.hint : words.localHint}</span>
       ) : (
         <>
-          <span class="name">{ui.node(selected)}</span>
+          <span class="name">{ui.node(nameOf(selected, report))}</span>
           {address !== undefined && <span class="hint">{words.details(address, words.ms(status?.writeMs ?? 0))}</span>}
           {actionsFor(selected, report).map((action, place) => (
             // Key by index, so that a button keeps keyboard focus when it toggles, such as from Pause to Resume.

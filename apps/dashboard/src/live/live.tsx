@@ -14,6 +14,7 @@ import type { Flow } from './flows.js';
 import { addSample } from './history.js';
 import type { Sample } from './history.js';
 import { Marks, MarksLegend } from './marks.js';
+import { nameOf } from './names.js';
 import { changes, findProblems } from './news.js';
 import type { Say } from './news.js';
 import type { LiveReport } from './report.js';
@@ -38,20 +39,22 @@ export function Live(): JSX.Element {
   const [language, setLanguage] = useLanguage();
   const [selected, setSelected] = useState<string>();
   const [picture, width] = useWidth();
-  const seen = useRef<Seen>({ report: undefined, history: [], news: [], flows: [] });
+  const seen = useRef<Seen>({ report: undefined, history: [], news: [], flows: [], hasWork: false });
   const feed = useFeed((report) => void (seen.current = see(seen.current, report)));
-  const { report, history, news, flows } = seen.current;
+  const { report, history, news, flows, hasWork } = seen.current;
   const view = report && viewOf(report);
   const undrawn = (report?.nodes.length ?? 0) - (view?.nodes.length ?? 0);
   const { ui } = languages[language];
   const words = { en, zh }[language];
   const select = (selection: Selection | undefined): void =>
     setSelected(selection?.type === 'node' ? selection.id : undefined);
+  const health = report && feed.state === 'open' ? healthOf(report) : undefined;
+  const store = report?.store && <Store store={report.store} report={report} words={words} />;
   return (
     <div class={`app live ${feed.state}`}>
       <header>
         <h1>
-          <span class={`pulse ${feed.state}`} /> {report?.clusterId ?? ui.title} <small>{words.live}</small>
+          <span class={`pulse ${health?.state ?? ''}`} /> {report?.clusterId ?? ui.title} <small>{words.live}</small>
         </h1>
         <a class="home" href="#lesson=election">
           {words.lessons}
@@ -59,44 +62,51 @@ export function Live(): JSX.Element {
         <PreferenceButtons language={language} setLanguage={setLanguage} ui={ui} />
       </header>
       <Connection feed={feed} words={words} />
-      {report !== undefined && <Figures history={history} words={words} />}
       <main>
-        <section class="picture" ref={picture} aria-label={ui.ring}>
-          {report !== undefined && view !== undefined && width > 0 && (
-            <Ring
-              view={view}
-              words={{ ...ui, down: report.local === undefined ? words.unreachable : ui.down }}
-              selected={selected === undefined ? undefined : { type: 'node', id: selected }}
-              onSelect={select}
-              width={width}
-              electionMs={1}
-              overlay={(layout) => <Marks flows={flows} layout={layout} view={view} />}
-            />
-          )}
-          {undrawn > 0 && <p class="hint flows">{words.undrawn(undrawn)}</p>}
-          {report !== undefined && report.nodes.length > 1 && <MarksLegend words={words} />}
-          {report !== undefined && <Controls report={report} selected={selected} ui={ui} words={words} />}
-        </section>
-        {report !== undefined && (
-          <aside>
-            <Health report={report} words={words} />
-            <h2>{ui.happened}</h2>
-            <ol class="earlier">
-              {news.map(({ at, say }) => (
-                <li key={`${at.getTime()} ${say(en)}`}>
-                  <time>{at.toLocaleTimeString(language)}</time> {say(words)}
-                </li>
-              ))}
-            </ol>
-            {news.length === 0 && <p class="hint">{words.nothing}</p>}
-          </aside>
-        )}
-        {report !== undefined && (
-          <section class="records" aria-label={ui.logs}>
-            <Strips report={report} ui={ui} words={words} />
-          </section>
-        )}
-        {report?.store !== undefined && <Store store={report.store} words={words} />}
+        {health !== undefined && <Health {...health} words={words} />}
+        {hasWork && store}
+        <div class="raft">
+          {hasWork && <h2>{words.raft}</h2>}
+          {report !== undefined && <Figures history={history} words={words} />}
+          <div class="diagram">
+            <section class="picture" ref={picture} aria-label={ui.ring}>
+              {report !== undefined && view !== undefined && width > 0 && (
+                <Ring
+                  view={view}
+                  words={{ ...ui, down: report.local === undefined ? words.unreachable : ui.down }}
+                  selected={selected === undefined ? undefined : { type: 'node', id: selected }}
+                  onSelect={select}
+                  width={width}
+                  electionMs={1}
+                  nameOf={(id) => nameOf(id, report)}
+                  overlay={(layout) => <Marks flows={flows} layout={layout} view={view} />}
+                />
+              )}
+              {undrawn > 0 && <p class="hint flows">{words.undrawn(undrawn)}</p>}
+              {report !== undefined && report.nodes.length > 1 && <MarksLegend words={words} />}
+              {report !== undefined && <Controls report={report} selected={selected} ui={ui} words={words} />}
+            </section>
+            {report !== undefined && (
+              <aside>
+                <h2>{ui.happened}</h2>
+                <ol class="earlier">
+                  {news.map(({ at, say }) => (
+                    <li key={`${at.getTime()} ${say(en)}`}>
+                      <time>{at.toLocaleTimeString(language)}</time> {say(words)}
+                    </li>
+                  ))}
+                </ol>
+                {news.length === 0 && <p class="hint">{words.nothing}</p>}
+              </aside>
+            )}
+            {report !== undefined && (
+              <section class="records" aria-label={ui.logs}>
+                <Strips report={report} ui={ui} words={words} />
+              </section>
+            )}
+          </div>
+        </div>
+        {!hasWork && store}
       </main>
     </div>
   );
@@ -106,32 +116,44 @@ interface Seen {
   readonly report: LiveReport | undefined;
   readonly history: readonly Sample[];
   readonly flows: readonly Flow[];
+  /** Whether there has been a job or a lock. It stays true, so that brief locks do not keep rearranging the page. */
+  readonly hasWork: boolean;
   /** Newest first. */
   readonly news: readonly News[];
 }
 
-function see({ report: before, history, news, flows }: Seen, report: LiveReport): Seen {
+function see({ report: before, history, news, flows, hasWork }: Seen, report: LiveReport): Seen {
   const at = new Date();
   const latest = before === undefined ? [] : changes(before, report).map((say) => ({ at, say }));
   return {
     report,
+    hasWork: hasWork || (report.store !== undefined && report.store.jobCount + report.store.lockCount > 0),
     history: addSample(history, report, performance.now()),
     flows: follow(flows, before, report, performance.now()),
     news: [...latest.toReversed(), ...news].slice(0, maxNews),
   };
 }
 
-/** Lists the cluster's current problems, or reports that it is healthy. */
-function Health({ report, words }: { readonly report: LiveReport; readonly words: LiveWords }): JSX.Element {
+interface ClusterHealth {
+  readonly state: 'well' | 'attention' | 'unwell';
+  readonly messages: readonly Say[];
+}
+
+function healthOf(report: LiveReport): ClusterHealth {
   const wrong = findProblems(report);
   const inStore = report.store === undefined ? [] : findStoreProblems(report.store);
-  const state = wrong.length > 0 ? 'unwell' : inStore.length > 0 ? 'attention' : 'well';
+  if (wrong.length > 0) return { state: 'unwell', messages: [...wrong, ...inStore] };
+  if (inStore.length > 0) return { state: 'attention', messages: inStore };
+  return { state: 'well', messages: [(say) => say.healthy(report.nodes.length)] };
+}
+
+/** Lists the cluster's current problems, or reports that it is healthy. */
+function Health({ state, messages, words }: ClusterHealth & { readonly words: LiveWords }): JSX.Element {
   return (
     <div class={`health ${state}`} role="status" aria-label={words.health}>
-      {[...wrong, ...inStore].map((say) => (
+      {messages.map((say) => (
         <p>{say(words)}</p>
       ))}
-      {state === 'well' && <p>{words.healthy(report.nodes.length)}</p>}
       {state === 'attention' && <p class="hint">{words.nodesAreUp}</p>}
     </div>
   );

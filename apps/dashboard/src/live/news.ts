@@ -1,4 +1,5 @@
-import { lagOf, leaderOf, membershipOf, reportedLeaderTerm } from './report.js';
+import { nameOf } from './names.js';
+import { hasLeader, lagOf, leaderOf, membershipOf } from './report.js';
 import type { LiveNode, LiveReport } from './report.js';
 import type { LiveWords } from './words.en.js';
 
@@ -17,44 +18,47 @@ export function changes(before: LiveReport, after: LiveReport): Say[] {
     return earlier === undefined
       ? []
       : [
-          ...changesOf(earlier, node, states),
+          ...changesOf(nameOf(node.id, after), earlier, node, states),
           ...linkChanges(node.id, before, after),
           ...drops(earlier, node, before, after),
         ];
   });
   const term = leader?.status?.term ?? 0;
   if (leader !== undefined && (leader.id !== old?.id || term !== old.status?.term))
-    news.push((say) => say.leads(leader.id, term));
-  if (leader === undefined && old !== undefined) news.push((say) => say.noLeaderAnyMore(old.id));
+    news.push((say) => say.leads(nameOf(leader.id, after), term));
+  if (leader === undefined && old !== undefined) news.push((say) => say.noLeaderAnyMore(nameOf(old.id, before)));
   const [members, next] = [membershipOf(before), membershipOf(after)];
   if (members !== undefined && next !== undefined && members.index !== next.index) {
     const { voters, outgoing, learners } = next;
     const name = (ids: readonly string[]): string =>
-      ids.length > maxNamed ? `${ids.slice(0, maxNamed).join(' ')} +${ids.length - maxNamed}` : ids.join(' ');
+      ids
+        .slice(0, maxNamed)
+        .map((id) => nameOf(id, after))
+        .join(' ') + (ids.length > maxNamed ? ` +${ids.length - maxNamed}` : '');
     if (outgoing.length > 0) news.push((say) => say.changing(name(outgoing), name(voters)));
     else news.push((say) => say.members(name(voters), name(learners)));
   }
   return news;
 }
 
-function changesOf(before: LiveNode, { id, status, isSilent }: LiveNode, [was, is]: [string, string]): Say[] {
+function changesOf(name: string, before: LiveNode, { status, isSilent }: LiveNode, [was, is]: [string, string]): Say[] {
   const news: Say[] = [];
   if (was !== is) {
-    if (is === 'ended') news.push((say) => say.ended(id));
-    else if (is === 'paused') news.push((say) => say.paused(id));
-    else news.push((say) => (was === 'paused' ? say.resumed(id) : say.started(id)));
+    if (is === 'ended') news.push((say) => say.ended(name));
+    else if (is === 'paused') news.push((say) => say.paused(name));
+    else news.push((say) => (was === 'paused' ? say.resumed(name) : say.started(name)));
   } else if (isSilent !== before.isSilent && is !== 'paused' && is !== 'ended')
-    news.push((say) => (isSilent ? say.silent(id) : say.answers(id)));
+    news.push((say) => (isSilent ? say.silent(name) : say.answers(name)));
   const old = before.status;
   if (old === undefined || status === undefined) return news;
   if (status.role.endsWith('andidate') && !old.role.endsWith('andidate'))
     // A pre-candidate requests votes for the next term without incrementing its own.
-    news.push((say) => say.campaigns(id, status.term + Number(status.role === 'preCandidate')));
+    news.push((say) => say.campaigns(name, status.term + Number(status.role === 'preCandidate')));
   if (status.snapshotIndex > old.snapshotIndex)
     news.push((say) =>
       status.firstIndex > old.lastIndex
-        ? say.installed(id, status.snapshotIndex)
-        : say.snapshot(id, status.snapshotIndex),
+        ? say.installed(name, status.snapshotIndex)
+        : say.snapshot(name, status.snapshotIndex),
     );
   return news;
 }
@@ -63,7 +67,8 @@ const isIsolated = (id: string, { local }: LiveReport): boolean => local?.isolat
 
 function linkChanges(id: string, before: LiveReport, after: LiveReport): Say[] {
   if (isIsolated(id, before) === isIsolated(id, after) || after.local?.processes[id] === 'ended') return [];
-  return [(say) => (isIsolated(id, after) ? say.isolated(id) : say.reconnected(id))];
+  const name = nameOf(id, after);
+  return [(say) => (isIsolated(id, after) ? say.isolated(name) : say.reconnected(name))];
 }
 
 /**
@@ -71,16 +76,17 @@ function linkChanges(id: string, before: LiveReport, after: LiveReport): Say[] {
  * from a log that has become shorter.
  */
 function drops({ status: old }: LiveNode, { id, status }: LiveNode, before: LiveReport, after: LiveReport): Say[] {
+  const name = nameOf(id, after);
   if (after.local !== undefined) {
     const [was, is] = [before.local?.dropped[id], after.local.dropped[id]];
     return is === undefined || (is.from === was?.from && is.to === was.to)
       ? []
-      : [(say) => say.drops(id, is.from, is.to)];
+      : [(say) => say.drops(name, is.from, is.to)];
   }
   if (old === undefined || status === undefined) return [];
   // A restarting node also reports a shorter log until it has loaded it from disk.
   const isShorter = status.lastIndex < old.lastIndex && status.term > 0 && old.commitIndex <= status.lastIndex;
-  return isShorter ? [(say) => say.drops(id, status.lastIndex + 1, old.lastIndex)] : [];
+  return isShorter ? [(say) => say.drops(name, status.lastIndex + 1, old.lastIndex)] : [];
 }
 
 /** The largest replication or apply lag, in entries, that is normal for a healthy node under load. */
@@ -103,33 +109,34 @@ export function findProblems(report: LiveReport): Say[] {
   const all: Say[] = [];
   if (report.otherClusters !== undefined) all.push((say) => say.twoClusters());
   const isKnown = report.nodes.some(({ status }) => status !== undefined);
-  const hasLeader = leader !== undefined || report.nodes.some((node) => reportedLeaderTerm(node, report) !== undefined);
   if (isKnown && voters.length === 0) all.push((say) => say.noCluster());
   else if (stuck !== undefined) all.push((say) => say.noMajority(downIn(stuck), stuck.length));
-  else if (isKnown && !hasLeader) all.push((say) => say.noLeader());
+  else if (isKnown && !hasLeader(report)) all.push((say) => say.noLeader());
   return [...all, ...report.nodes.flatMap((node) => problemsOf(node, report, isDown(node), leader))];
 }
 
-function problemsOf(node: LiveNode, { local }: LiveReport, isDown: boolean, leader: LiveNode | undefined): Say[] {
+function problemsOf(node: LiveNode, report: LiveReport, isDown: boolean, leader: LiveNode | undefined): Say[] {
   const { id, status, unavailable } = node;
+  const { local } = report;
+  const name = nameOf(id, report);
   const all: Say[] = [];
-  if (unavailable !== undefined && !isDown) all.push((say) => say.unavailable(id, unavailable));
+  if (unavailable !== undefined && !isDown) all.push((say) => say.unavailable(name, unavailable));
   const process = local?.processes[id];
   if (isDown)
     all.push((say) =>
-      process === 'ended' ? say.isDown(id) : process === 'paused' ? say.isPaused(id) : say.isSilent(id),
+      process === 'ended' ? say.isDown(name) : process === 'paused' ? say.isPaused(name) : say.isSilent(name),
     );
-  if (local?.isolated.includes(id) === true) all.push((say) => say.isIsolated(id));
+  if (local?.isolated.includes(id) === true) all.push((say) => say.isIsolated(name));
   const lag = lagOf(node, leader);
   const getsSnapshot = leader?.status?.peers.some((peer) => peer.id === id && peer.state === 'snapshot') === true;
   if (lag > maxHealthyLag || (getsSnapshot && !isDown))
-    all.push((say) => say.isBehind(id, lag, getsSnapshot && !isDown));
+    all.push((say) => say.isBehind(name, lag, getsSnapshot && !isDown));
   if (isDown || status === undefined) return all;
   const { writeMs = 0, commitIndex, appliedIndex } = status;
-  if (status.removed) all.push((say) => say.isRemoved(id));
-  if (status.diskFull) all.push((say) => say.diskFull(id));
-  else if (writeMs > maxHealthyWriteMs) all.push((say) => say.slowDisk(id, Math.round(writeMs)));
-  else if (!status.healthy) all.push((say) => say.unhealthy(id));
-  if (commitIndex - appliedIndex > maxHealthyLag) all.push((say) => say.applies(id, commitIndex - appliedIndex));
+  if (status.removed) all.push((say) => say.isRemoved(name));
+  if (status.diskFull) all.push((say) => say.diskFull(name));
+  else if (writeMs > maxHealthyWriteMs) all.push((say) => say.slowDisk(name, Math.round(writeMs)));
+  else if (!status.healthy) all.push((say) => say.unhealthy(name));
+  if (commitIndex - appliedIndex > maxHealthyLag) all.push((say) => say.applies(name, commitIndex - appliedIndex));
   return all;
 }

@@ -50,12 +50,19 @@ export function leaderOf({ nodes }: LiveReport): LiveNode | undefined {
   return leaders.find(({ status }) => status?.term === latest);
 }
 
+export function hasLeader(report: LiveReport): boolean {
+  return leaderOf(report) !== undefined || report.nodes.some((node) => reportedLeaderTerm(node, report) !== undefined);
+}
+
 /** Returns how many entries a node is behind the leader. */
 export function lagOf({ id, status }: LiveNode, leader: LiveNode | undefined): number {
   if (leader?.status === undefined || leader.id === id) return 0;
   // A new leader has no match index for an unreachable follower, so use its last commit index as a lower bound.
   const match = leader.status.peers.find((peer) => peer.id === id)?.matchIndex ?? 0;
-  return Math.max(0, leader.status.lastIndex - Math.max(match, status?.commitIndex ?? 0));
+  const { firstIndex, lastIndex } = leader.status;
+  const lag = Math.max(0, lastIndex - Math.max(match, status?.commitIndex ?? 0));
+  // Forming or healing a cluster skips indexes. A node from before that gap lacks at least the leader's whole log.
+  return lag < 1e9 ? lag : lastIndex - firstIndex + 1;
 }
 
 /** Returns the most recent configuration that any node reports. */

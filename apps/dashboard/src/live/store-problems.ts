@@ -1,5 +1,6 @@
 import type { JobOverview, LockOverview, StoreOverview } from '@raft/kv/internal';
 import type { Say } from './news.js';
+import { formatIndex } from './units.js';
 
 /** The tables list the rest. */
 const maxPerKind = 3;
@@ -7,7 +8,8 @@ const maxPerKind = 3;
 const maxHealthyMemory = 0.75;
 
 /** A lock without a name goes by the lease of its oldest holder, which `raft-client locks` also shows. */
-export const lockName = ({ name, holders }: LockOverview): string => name ?? `#${holders[0]?.token ?? '?'}`;
+export const lockName = ({ name, holders }: LockOverview): string =>
+  name ?? `#${holders[0] ? formatIndex(holders[0].token) : '?'}`;
 
 export const jobName = ({ name, number }: JobOverview): string =>
   name ?? (number === undefined ? 'once()' : `#${number}`);

@@ -1,6 +1,10 @@
 import type { JobOverview, LockOverview, RunOverview, StoreOverview } from '@raft/kv/internal';
 import type { JSX } from 'preact';
+import { nameOf } from './names.js';
+import { hasLeader, membersOf } from './report.js';
+import type { LiveReport } from './report.js';
 import { jobName, lockName } from './store-problems.js';
+import { formatIndex } from './units.js';
 import type { LiveWords } from './words.en.js';
 
 /** Outcomes differ in shape as well as in color. */
@@ -11,24 +15,42 @@ const glyphs: Readonly<Record<RunOverview['outcome'], string>> = {
   running: '…',
 };
 
-/** Shows the size of a key-value store, its locks and its jobs. */
-export function Store({ store, words }: { readonly store: StoreOverview; readonly words: LiveWords }): JSX.Element {
+interface StoreProps {
+  readonly store: StoreOverview;
+  readonly report: LiveReport;
+  readonly words: LiveWords;
+}
+
+/** Shows the jobs, locks, members and size of a key-value store. */
+export function Store({ store, report, words }: StoreProps): JSX.Element {
   const { keys, memory, locks, lockCount, jobs, jobCount } = store;
+  const outcomes = new Set(jobs.flatMap(({ runs }) => runs.map(({ outcome }) => outcome)));
   return (
     <section class="store" aria-label={words.store}>
-      <p class="usage">
-        <span>
-          <b>{words.count(keys)}</b> {words.keys(keys)}
-        </span>
-        {memory !== undefined && (
-          <label>
-            <span>
-              <b>{words.bytes(memory.usedBytes)}</b> {words.memoryOf(words.bytes(memory.limitBytes))}
-            </span>
-            <meter value={memory.usedBytes / memory.limitBytes} low={0.75} high={0.85} optimum={0} />
-          </label>
+      {!hasLeader(report) && lockCount + jobCount > 0 && <p class="hint">{words.stale}</p>}
+      <div>
+        <h2>{words.jobs}</h2>
+        {jobs.length === 0 ? (
+          <p class="hint">{words.noJobs}</p>
+        ) : (
+          <>
+            <table class="jobs" aria-label={words.jobs}>
+              <Head columns={words.jobColumns} />
+              {jobs.map((job) => (
+                <Job job={job} words={words} />
+              ))}
+            </table>
+            <p class="legend" aria-hidden="true">
+              {[...outcomes].toSorted().map((outcome) => (
+                <span key={outcome}>
+                  <span class={`outcome ${outcome}`}>{glyphs[outcome]}</span> {words.outcomes[outcome]}
+                </span>
+              ))}
+            </p>
+          </>
         )}
-      </p>
+        {jobCount > jobs.length && <p class="hint">{words.unlisted(jobCount - jobs.length, 'jobs')}</p>}
+      </div>
       <div>
         <h2>{words.locks}</h2>
         {locks.length === 0 ? (
@@ -44,34 +66,38 @@ export function Store({ store, words }: { readonly store: StoreOverview; readonl
           </table>
         )}
         {lockCount > locks.length && <p class="hint">{words.unlisted(lockCount - locks.length, 'locks')}</p>}
+        <Members report={report} words={words} />
       </div>
-      <div>
-        <h2>{words.jobs}</h2>
-        {jobs.length === 0 ? (
-          <p class="hint">{words.noJobs}</p>
-        ) : (
-          <>
-            <table class="jobs" aria-label={words.jobs}>
-              <Head columns={words.jobColumns} />
-              <tbody>
-                {jobs.map((job) => (
-                  <Job job={job} words={words} />
-                ))}
-              </tbody>
-            </table>
-            <p class="legend" aria-hidden="true">
-              {(Object.keys(glyphs) as RunOverview['outcome'][]).map((outcome) => (
-                <span key={outcome}>
-                  <span class={`outcome ${outcome}`}>{glyphs[outcome]}</span> {words.outcomes[outcome]}
-                </span>
-              ))}
-            </p>
-          </>
+      <p class="usage">
+        <span>
+          <b>{words.count(keys)}</b> {words.keys(keys)}
+        </span>
+        {memory !== undefined && (
+          <label>
+            <span>
+              <b>{words.bytes(memory.usedBytes)}</b> {words.memoryOf(words.bytes(memory.limitBytes))}
+            </span>
+            <meter value={memory.usedBytes / memory.limitBytes} low={0.75} high={0.85} optimum={0} />
+          </label>
         )}
-        {jobCount > jobs.length && <p class="hint">{words.unlisted(jobCount - jobs.length, 'jobs')}</p>}
-      </div>
+      </p>
       {!store.showsNames && lockCount + jobCount > 0 && <p class="hint names">{words.namesHidden}</p>}
     </section>
+  );
+}
+
+function Members({ report, words }: Omit<StoreProps, 'store'>): JSX.Element {
+  return (
+    <div class="members">
+      <h2>{words.memberList}</h2>
+      <ul>
+        {membersOf(report).map(({ node, role }) => (
+          <li key={node.id} class={node.isSilent ? 'silent' : ''}>
+            <bdi>{nameOf(node.id, report)}</bdi> <small>{node.isSilent ? words.unreachable : words.roles[role]}</small>
+          </li>
+        ))}
+      </ul>
+    </div>
   );
 }
 
@@ -96,7 +122,8 @@ function Lock({ lock, words }: { readonly lock: LockOverview; readonly words: Li
       <td>
         {holders.map(({ owner, token }) => (
           <p key={token}>
-            <bdi>{owner || words.unknownOwner}</bdi> <small>{words.lease(token)}</small>
+            <bdi>{owner || words.unknownOwner}</bdi>{' '}
+            <small title={String(token)}>{words.lease(formatIndex(token))}</small>
           </p>
         ))}
         {holderCount > holders.length && <small>+{words.count(holderCount - holders.length)}</small>}
@@ -109,10 +136,11 @@ function Lock({ lock, words }: { readonly lock: LockOverview; readonly words: Li
 }
 
 function Job({ job, words }: { readonly job: JobOverview; readonly words: LiveWords }): JSX.Element {
-  const { runs, nextInMs, isOverdue, isFailing } = job;
+  const { runs, nextInMs, isOverdue, isFailing, pattern, timezone, lastError } = job;
+  const ago = (ms: number): string => words.ago(ms < 1000 ? `<${words.span(1000)}` : words.span(ms));
   const last = runs.at(-1);
   const describe = ({ outcome, startedAgoMs }: RunOverview): string =>
-    `${words.outcomes[outcome]}, ${words.ago(startedAgoMs < 1000 ? `<${words.span(1000)}` : words.span(startedAgoMs))}`;
+    `${words.outcomes[outcome]}, ${ago(startedAgoMs)}`;
   const details = ({ owner, durationMs }: RunOverview): string =>
     [owner, durationMs === undefined ? '' : words.span(durationMs)].filter((part) => part !== '').join(' · ');
   const next = (ms: number): string => {
@@ -120,23 +148,39 @@ function Job({ job, words }: { readonly job: JobOverview; readonly words: LiveWo
     return ms > 0 ? words.dueIn(words.span(Math.ceil(ms / 1000) * 1000)) : words.due;
   };
   return (
-    <tr class={isOverdue || isFailing ? 'failing' : ''}>
-      <th scope="row">{jobName(job)}</th>
-      <td>
-        {last === undefined ? words.unknown : describe(last)}
-        {last !== undefined && <small>{details(last)}</small>}
-      </td>
-      <td>{nextInMs === undefined ? words.unknown : next(nextInMs)}</td>
-      <td>
-        {runs.map((run) => {
-          const label = `${describe(run)} · ${details(run)}`;
-          return (
-            <span class={`outcome ${run.outcome}`} role="img" aria-label={label} title={label}>
-              {glyphs[run.outcome]}
-            </span>
-          );
-        })}
-      </td>
-    </tr>
+    <tbody class={isOverdue || isFailing ? 'failing' : ''}>
+      <tr>
+        <th scope="row">
+          {jobName(job)}
+          {pattern !== undefined && (
+            <small>
+              <code>{pattern}</code> {timezone}
+            </small>
+          )}
+        </th>
+        <td>
+          {last === undefined ? words.unknown : describe(last)}
+          {last !== undefined && <small>{details(last)}</small>}
+        </td>
+        <td>{nextInMs === undefined ? words.unknown : next(nextInMs)}</td>
+        <td>
+          {runs.map((run) => {
+            const label = `${describe(run)} · ${details(run)}`;
+            return (
+              <span class={`outcome ${run.outcome}`} role="img" aria-label={label} title={label}>
+                {glyphs[run.outcome]}
+              </span>
+            );
+          })}
+        </td>
+      </tr>
+      {lastError !== undefined && (
+        <tr class="last-error">
+          <td colSpan={words.jobColumns.length}>
+            {words.lastError(ago(lastError.startedAgoMs))} <bdi>{lastError.text}</bdi>
+          </td>
+        </tr>
+      )}
+    </tbody>
   );
 }

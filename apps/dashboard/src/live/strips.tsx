@@ -1,8 +1,10 @@
 import type { JSX } from 'preact';
 import { colorOf } from '../picture/terms.js';
 import type { UiWords } from '../words/ui.en.js';
+import { nameOf } from './names.js';
 import { membersOf, membershipOf } from './report.js';
 import type { LiveReport, Member } from './report.js';
+import { formatIndex } from './units.js';
 import type { LiveWords } from './words.en.js';
 
 interface StripsProps {
@@ -20,17 +22,18 @@ export function Strips({ report, ui, words }: StripsProps): JSX.Element {
   const addresses = membershipOf(report)?.addresses;
   // The bars are colored by term, so the legend takes the color of their latest entries.
   const latestTerm = Math.max(0, ...known.map(({ terms }) => terms?.at(-1)?.term ?? 0));
-  const idLength = Math.max(...report.nodes.map(({ id, label = '' }) => Math.max(id.length, label.length)));
+  const idLength = Math.max(...report.nodes.map(({ id }) => Math.max(id.length, nameOf(id, report).length)));
   return (
-    <div class="strips" style={{ '--id-length': idLength, '--index-length': words.count(last).length }}>
+    <div class="strips" style={{ '--id-length': idLength }}>
       <p class="ends" aria-hidden="true">
-        <span>{words.count(last - span + 1)}</span>
-        <span>{words.count(last)}</span>
+        <span>{formatIndex(last - span + 1)}</span>
+        <span>{formatIndex(last)}</span>
       </p>
       {membersOf(report).map((member) => (
         <Strip
           key={member.node.id}
           member={member}
+          name={nameOf(member.node.id, report)}
           address={addresses?.[member.node.id]}
           last={last}
           span={span}
@@ -57,14 +60,15 @@ function spanFor(difference: number): number {
 
 interface StripProps {
   readonly member: Member;
+  readonly name: string;
   readonly address: string | undefined;
   readonly last: number;
   readonly span: number;
   readonly words: LiveWords;
 }
 
-function Strip({ member, address, last, span, words }: StripProps): JSX.Element {
-  const { id, label: name, status, isSilent } = member.node;
+function Strip({ member, name, address, last, span, words }: StripProps): JSX.Element {
+  const { id, status, isSilent } = member.node;
   const { term = 0, firstIndex = 1, lastIndex = 0, commitIndex = 0, appliedIndex = 0 } = status ?? {};
   const start = last - span;
   /** The part of the strip after entry `from` and up to entry `to`. */
@@ -78,7 +82,7 @@ function Strip({ member, address, last, span, words }: StripProps): JSX.Element 
     .map((run, place) => ({ term: run.term, from: run.index - 1, to: (terms[place]?.index ?? lastIndex + 1) - 1 }))
     .filter(({ from, to }) => to > Math.max(from, start));
   const said = runs.flatMap((run) => (run.term === 0 ? [] : words.termFrom(run.term, run.from + 1)));
-  const label = [words.logOf(id, firstIndex, lastIndex, commitIndex), ...said].join('; ');
+  const label = [words.logOf(name, firstIndex, lastIndex, commitIndex), ...said].join('; ');
   const states = [
     ['committed applied', 0, appliedIndex],
     ['committed', appliedIndex, commitIndex],
@@ -87,14 +91,8 @@ function Strip({ member, address, last, span, words }: StripProps): JSX.Element 
   return (
     <div class={`strip-line ${isSilent ? 'down' : ''}`} style={colorOf(term)}>
       <b title={`${id} ${address ?? ''}`.trim()}>
-        {name === undefined ? (
-          id
-        ) : (
-          <>
-            <bdi>{name}</bdi>
-            <small>{id}</small>
-          </>
-        )}
+        <bdi>{name}</bdi>
+        {member.node.label !== undefined && <small>{id}</small>}
       </b>
       <span class="member">
         {words.roles[member.role]}
@@ -115,7 +113,7 @@ function Strip({ member, address, last, span, words }: StripProps): JSX.Element 
         )}
       </div>
       <span class="reach">
-        {status === undefined ? (isSilent ? words.unreachable : words.unknown) : words.count(lastIndex)}
+        {status === undefined ? (isSilent ? words.unreachable : words.unknown) : formatIndex(lastIndex)}
         {appliedIndex < commitIndex && <small> {words.applied(appliedIndex)}</small>}
       </span>
     </div>

@@ -12,6 +12,12 @@ export function formatSpan(ms: number, units: readonly string[]): string {
   return `${Math.floor(Math.max(0, ms) / (unitsMs[unit] ?? 1))}\u00A0${units[unit]}`;
 }
 
+/** The log of a discovered or recovered cluster starts at an index of 16 digits, of which only the last ones change. */
+export function formatIndex(index: number): string {
+  const text = index.toLocaleString('en');
+  return index < 1e9 ? text : `…${text.slice(-7)}`;
+}
+
 export function formatBytes(bytes: number): string {
   const power = bytes < 2 ** 20 ? 1 : bytes < 2 ** 30 ? 2 : 3;
   return `${Number((bytes / 1024 ** power).toFixed(1))}\u00A0${'KMG'[power - 1]}iB`;

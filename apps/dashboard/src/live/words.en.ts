@@ -1,8 +1,8 @@
-import { formatBytes, formatSpan } from './units.js';
+import { formatBytes, formatIndex, formatSpan } from './units.js';
 
 const count = (number: number): string => number.toLocaleString('en');
 
-/** The English strings of the live cluster view, in addition to `words/ui.en.ts`. Each `id` is a node id. */
+/** The English strings of the live cluster view, in addition to `words/ui.en.ts`. Each `id` is a node's display name. */
 export const words = {
   live: 'live',
   lessons: 'Lessons and playground',
@@ -26,7 +26,7 @@ export const words = {
   lastContact: (ms: number) => `last contact ${ms < 1000 ? '<1' : count(Math.round(ms / 1000))} s ago`,
   undrawn: (learners: number) =>
     `The diagram shows only the voters. The list below includes the learners (${learners}).`,
-  applied: (index: number) => `applied ${count(index)}`,
+  applied: (index: number) => `applied ${formatIndex(index)}`,
   compacted: 'compacted',
   logOf: (id: string, first: number, last: number, commit: number) =>
     `Log of ${id}: entries ${count(first)} to ${count(last)}; committed up to ${count(commit)}`,
@@ -67,10 +67,14 @@ export const words = {
   locks: 'Locks',
   lockColumns: ['Lock', 'Holder', 'Held for', 'Waiters'],
   noLocks: 'No lock is held.',
-  lease: (id: number) => `lease ${id}`,
+  lease: (id: string) => `lease ${id}`,
   unknownOwner: 'an unknown owner',
   jobs: 'Jobs',
   jobColumns: ['Job', 'Last run', 'Next run', 'Recent runs'],
+  raft: 'Raft replication',
+  memberList: 'Members',
+  lastError: (ago: string) => `Last error, ${ago}:`,
+  stale: 'Without a leader, no job starts and no lock is granted. This is the last known state.',
   noJobs: 'No cron job is scheduled.',
   outcomes: {
     completed: 'completed',
@@ -83,7 +87,8 @@ export const words = {
   due: 'due now',
   overdueBy: (span: string) => `overdue by ${span}`,
   unlisted: (more: number, command: string) => `${count(more)} more; run raft-client ${command} to list them all.`,
-  namesHidden: 'Names are hidden. To show them, use --http-show-names, or the showNames option of monitor().',
+  namesHidden:
+    'Names, patterns and errors are hidden. To show them, use --http-show-names, or the showNames option of monitor().',
 
   leads: (id: string, term: number) => `Node ${id} was elected leader for term ${term}.`,
   noLeaderAnyMore: (id: string) => `Node ${id} is no longer the leader. Writes wait until a new leader is elected.`,
@@ -98,9 +103,9 @@ export const words = {
     `Node ${id} was isolated. All messages to and from its peers are dropped, but clients can still reach it.`,
   reconnected: (id: string) => `Node ${id} was reconnected to its peers.`,
   drops: (id: string, from: number, to: number) =>
-    `Node ${id} discarded ${from === to ? `entry ${count(from)}` : `entries ${count(from)} to ${count(to)}`}: ${from === to ? 'it was' : 'they were'} never committed, so no acknowledged write was lost.`,
-  snapshot: (id: string, index: number) => `Node ${id} took a snapshot at index ${count(index)}.`,
-  installed: (id: string, index: number) => `Node ${id} installed a snapshot at index ${count(index)}.`,
+    `Node ${id} discarded ${from === to ? `entry ${formatIndex(from)}` : `entries ${formatIndex(from)} to ${formatIndex(to)}`}: ${from === to ? 'it was' : 'they were'} never committed, so no acknowledged write was lost.`,
+  snapshot: (id: string, index: number) => `Node ${id} took a snapshot at index ${formatIndex(index)}.`,
+  installed: (id: string, index: number) => `Node ${id} installed a snapshot at index ${formatIndex(index)}.`,
   changing: (old: string, next: string) =>
     `The voters are changing from ${old} to ${next}. Joint consensus requires a majority of both sets.`,
   members: (voters: string, learners: string) =>

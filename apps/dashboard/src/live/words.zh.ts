@@ -1,4 +1,4 @@
-import { formatBytes, formatSpan } from './units.js';
+import { formatBytes, formatIndex, formatSpan } from './units.js';
 import type { LiveWords } from './words.en.js';
 
 const count = (number: number): string => number.toLocaleString('zh-CN');
@@ -25,7 +25,7 @@ export const words: LiveWords = {
   roles: { leader: '领导者', voter: '投票者', learner: '学习者', none: '非成员' },
   lastContact: (ms) => `最近联系：${ms < 1000 ? '<1' : count(Math.round(ms / 1000))} 秒前`,
   undrawn: (learners) => `图中只显示投票者。学习者（${learners} 个）见下方列表。`,
-  applied: (index) => `已应用到 ${count(index)}`,
+  applied: (index) => `已应用到 ${formatIndex(index)}`,
   compacted: '已压缩',
   logOf: (id, first, last, commit) => `${id} 的日志：条目 ${count(first)} 到 ${count(last)}；已提交到 ${count(commit)}`,
   termFrom: (term, index) => `任期 ${term} 从条目 ${count(index)} 开始`,
@@ -69,6 +69,10 @@ export const words: LiveWords = {
   unknownOwner: '未知持有者',
   jobs: '任务',
   jobColumns: ['任务', '上次运行', '下次运行', '最近的运行'],
+  raft: 'Raft 复制',
+  memberList: '成员',
+  lastError: (ago) => `最近的错误（${ago}）：`,
+  stale: '没有领导者时，任务不会启动，锁也不会被授予。以下是最后已知的状态。',
   noJobs: '没有定时任务。',
   outcomes: { completed: '完成', failed: '失败', interrupted: '中断', running: '运行中' },
   ago: (span) => `${span}前`,
@@ -76,7 +80,7 @@ export const words: LiveWords = {
   due: '已到时间',
   overdueBy: (span) => `已逾期 ${span}`,
   unlisted: (more, command) => `还有 ${count(more)} 个；运行 raft-client ${command} 可列出全部。`,
-  namesHidden: '名称已隐藏。如需显示，请使用 --http-show-names 或 monitor() 的 showNames 选项。',
+  namesHidden: '名称、定时表达式和错误已隐藏。如需显示，请使用 --http-show-names 或 monitor() 的 showNames 选项。',
 
   leads: (id, term) => `节点 ${id} 当选为任期 ${term} 的领导者。`,
   noLeaderAnyMore: (id) => `${id} 不再是领导者。在多数节点选出新的领导者之前，写入会等待。`,
@@ -90,9 +94,9 @@ export const words: LiveWords = {
   isolated: (id) => `从现在起，${id} 与其他节点之间的消息全部丢失。客户端仍能访问它。`,
   reconnected: (id) => `${id} 与其他节点恢复了通信。`,
   drops: (id, from, to) =>
-    `节点 ${id} 丢弃了条目 ${from === to ? count(from) : `${count(from)} 到 ${count(to)}`}：它们从未提交，所以没有丢失任何已确认的写入。`,
-  snapshot: (id, index) => `节点 ${id} 在索引 ${count(index)} 处创建了快照。`,
-  installed: (id, index) => `节点 ${id} 安装了索引 ${count(index)} 处的快照。`,
+    `节点 ${id} 丢弃了条目 ${from === to ? formatIndex(from) : `${formatIndex(from)} 到 ${formatIndex(to)}`}：它们从未提交，所以没有丢失任何已确认的写入。`,
+  snapshot: (id, index) => `节点 ${id} 在索引 ${formatIndex(index)} 处创建了快照。`,
+  installed: (id, index) => `节点 ${id} 安装了索引 ${formatIndex(index)} 处的快照。`,
   changing: (old, next) => `投票成员正从 ${old} 变更为 ${next}。联合共识要求新旧两组各有多数同意。`,
   members: (voters, learners) => `投票成员：${voters}${learners === '' ? '' : `；学习者：${learners}`}。`,
 

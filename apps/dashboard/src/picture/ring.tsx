@@ -19,12 +19,24 @@ interface RingProps {
   readonly selected: Selection | undefined;
   readonly onSelect: (selection: Selection | undefined) => void;
   readonly words: UiWords;
+  /** Returns a node's display name. Default: its id. */
+  readonly nameOf?: (id: string) => string;
   /** Renders additional elements on top of the diagram. */
   readonly overlay?: (layout: Layout) => JSX.Element;
 }
 
 /** The cluster diagram: nodes, links and in-flight messages. */
-export function Ring({ view, event, electionMs, width, selected, onSelect, words, overlay }: RingProps): JSX.Element {
+export function Ring({
+  view,
+  event,
+  electionMs,
+  width,
+  selected,
+  onSelect,
+  words,
+  nameOf = String,
+  overlay,
+}: RingProps): JSX.Element {
   const layout = layOut(
     view.nodes.map(({ id }) => id),
     width,
@@ -54,13 +66,17 @@ export function Ring({ view, event, electionMs, width, selected, onSelect, words
       />
       {isJoint && (
         <text class="band-name" x={layout.width / 2} y={layout.height + 10}>
-          {words.joint(configuration.outgoing.map(shortId).join(' '), configuration.voters.map(shortId).join(' '))}
+          {words.joint(
+            configuration.outgoing.map((id) => shortName(nameOf(id))).join(' '),
+            configuration.voters.map((id) => shortName(nameOf(id))).join(' '),
+          )}
         </text>
       )}
       {view.nodes.map((node) => (
         <Node
           key={node.id}
           node={node}
+          nameOf={nameOf}
           layout={layout}
           words={words}
           electionMs={electionMs}
@@ -168,6 +184,7 @@ function Links({ view, layout, configuration, selected, words, onSelect }: Links
 
 interface NodeProps {
   readonly node: NodeView;
+  readonly nameOf: (id: string) => string;
   readonly now: number;
   readonly electionMs: number;
   readonly layout: Layout;
@@ -181,6 +198,7 @@ interface NodeProps {
 
 function Node({
   node,
+  nameOf,
   now,
   electionMs,
   layout,
@@ -191,6 +209,7 @@ function Node({
   words,
 }: NodeProps): JSX.Element {
   const { x, y } = layout.nodes.get(node.id) as Point;
+  const name = nameOf(node.id);
   const isAbove = hasLabelAbove(layout, { x, y });
   const isLeader = node.role === 'leader' && node.state !== 'down';
   const size = layout.radius * (isLeader ? 1.3 : membership === 'none' || membership === 'learner' ? 0.8 : 1);
@@ -198,7 +217,9 @@ function Node({
   // A node that has never been a member has no term to show.
   const title = node.term === 0 ? role : `${role} · ${words.term(node.term)}`;
   const vote =
-    node.votedFor === undefined || isLeader || node.state === 'down' ? [] : words.voted(shortId(node.votedFor));
+    node.votedFor === undefined || isLeader || node.state === 'down'
+      ? []
+      : words.voted(shortName(nameOf(node.votedFor)));
   const notes = [vote, node.disk === 'works' ? [] : words.disks[node.disk]].flat().join(' · ');
   const left =
     node.deadline === undefined || node.state !== 'up'
@@ -211,7 +232,7 @@ function Node({
       class={`node ${shape} ${node.state} ${membership} ${isSelected ? 'selected' : ''} ${isActive ? 'active' : ''}`}
       style={{ ...colorOf(node.term), transform: `translate(${x}px, ${y}px)` }}
       aria-pressed={isSelected}
-      aria-label={`${words.node(node.id)} ${title} ${notes}`.trim()}
+      aria-label={`${words.node(name)} ${title} ${notes}`.trim()}
     >
       <circle class="touch" r={Math.max(24, size + 8)} />
       {isLeader || node.state === 'down' ? undefined : (
@@ -237,8 +258,8 @@ function Node({
         <circle class="shape" r={size} />
       )}
       {isLeader && <circle class="office" r={size + 6} />}
-      <text class={node.id.length > 3 ? 'id long' : 'id'} dy="0.35em">
-        {shortId(node.id)}{' '}
+      <text class={shortName(name).length > 3 ? 'id long' : 'id'} dy="0.35em">
+        {shortName(name)}{' '}
       </text>
       <text class="role" y={isAbove ? -size - (notes === '' ? 14 : 29) : size + 24}>
         {title}{' '}
@@ -250,8 +271,9 @@ function Node({
   );
 }
 
-/** Keeps the end of a long id, because ids such as `worker-12` differ only there. */
-function shortId(id: string): string {
+/** Drops a remark in parentheses and a domain, and keeps the end, because names such as `worker-12` differ only there. */
+function shortName(name: string): string {
+  const id = name.replace(/ \(.*/, '').replace(/\.[a-z][^:]*/i, '');
   return id.length > 6 ? `…${id.slice(-5)}` : id;
 }
 

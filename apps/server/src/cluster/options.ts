@@ -36,7 +36,7 @@ const flags = {
   detach: toggle('detach', 'Leave the nodes running in the background'),
 };
 const tls = toggle('tls', 'Encrypt all traffic, with certificates that are created in the directory');
-const showNames = toggle('http-show-names', 'Show lock and job names on the dashboard and in metrics');
+const showNames = toggle('http-show-names', 'Show lock and job names, and job errors, over HTTP');
 const forwarded = {
   heartbeat: text('heartbeat-interval', 'Time between heartbeats, such as 100ms', {
     warn: (given, source) => describeMissingUnit(given, source, plausibleSeconds.heartbeat),

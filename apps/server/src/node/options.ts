@@ -123,7 +123,7 @@ const store = {
 
 const monitoring = {
   http: text('http', 'host:port for the dashboard, /status, /metrics, /healthz and /readyz'),
-  httpShowNames: toggle('http-show-names', 'Show lock and job names on the dashboard and in metrics'),
+  httpShowNames: toggle('http-show-names', 'Show lock and job names, and job errors, over HTTP'),
   logFormat: choice('log-format', 'Format of the log on stderr', logFormats, { default: 'json' }),
   logLevel: choice('log-level', 'Minimum level to log', logLevels, { default: 'info' }),
 };

@@ -84,7 +84,7 @@ export interface OnceRecord {
   readonly error?: string | undefined;
 }
 
-const maxErrorLength = 200;
+export const maxErrorLength = 200;
 
 /** Describes anything that a job can throw, in a bounded length. */
 export function errorText(error: unknown): string {

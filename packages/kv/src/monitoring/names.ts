@@ -8,6 +8,6 @@ export function displayName(binary: string): string {
   return shorten(new TextDecoder().decode(fromBinary(binary.slice(0, 4 * maxTextLength))));
 }
 
-export function shorten(text: string): string {
-  return escapeControls(text.length > maxTextLength ? `${text.slice(0, maxTextLength)}…` : text);
+export function shorten(text: string, maxLength: number = maxTextLength): string {
+  return escapeControls(text.length > maxLength ? `${text.slice(0, maxLength)}…` : text);
 }

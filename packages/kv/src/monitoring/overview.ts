@@ -1,4 +1,4 @@
-import { type CronRecord, cronPrefix, oncePrefix } from '../jobs/records.js';
+import { type CronRecord, cronPrefix, maxErrorLength, type OnceRecord, oncePrefix } from '../jobs/records.js';
 import { isAbandoned, isFailing, isOverdue, isRequested } from '../jobs/state.js';
 import type { KvMemory } from '../state-machine/memory.js';
 import type { KvStore } from '../state-machine/store.js';
@@ -25,13 +25,13 @@ export interface OverviewSource {
   readonly memory: KvMemory | undefined;
 }
 
-/** `now` is in milliseconds since the epoch. Fields are copied one by one, so that no error text can get through. */
+/** `now` is in milliseconds since the epoch. Fields are copied one by one, so that private text needs `showsNames`. */
 export function overviewOf({ store, jobs, memory }: OverviewSource, showsNames: boolean, now: number): StoreOverview {
   const nameOf = (binary: string): string | undefined => (showsNames ? displayName(binary) : undefined);
   const cronJobs = jobs
     .cronJobs()
     .flatMap(({ key, record }, at) => (record === undefined ? [] : { key, record, number: at + 1 }));
-  const urgency = (record: CronRecord): number => Number(isOverdue(record, now) || hasFailed(record));
+  const urgency = (record: CronRecord): number => 2 * Number(hasFailed(record)) + Number(isOverdue(record, now));
   const cronRows = cronJobs
     .toSorted((a, b) => urgency(b.record) - urgency(a.record))
     .slice(0, maxRows)
@@ -39,12 +39,18 @@ export function overviewOf({ store, jobs, memory }: OverviewSource, showsNames: 
       name: nameOf(key.slice(cronPrefix.length)),
       number,
       ...cronRow(record, now),
+      ...(showsNames && {
+        pattern: shorten(record.pattern),
+        timezone: shorten(record.timezone),
+        lastError: errorOf(record.recent.findLast(({ outcome }) => outcome === 'failed') ?? {}, now),
+      }),
     }));
   const onceRows = jobs.failedOnceRuns().flatMap(({ key, record }): JobOverview[] => {
     const { owner = '', startedAt = 0, durationMs } = record;
     if (now - startedAt - (durationMs ?? 0) > onceFailureShownMs) return [];
     const run = { outcome: 'failed', owner: shorten(owner), startedAgoMs: now - startedAt, durationMs } as const;
-    return [{ name: nameOf(key.slice(oncePrefix.length)), isOverdue: false, isFailing: true, runs: [run] }];
+    const lastError = showsNames ? errorOf(record, now) : undefined;
+    return [{ name: nameOf(key.slice(oncePrefix.length)), lastError, isOverdue: false, isFailing: true, runs: [run] }];
   });
   return {
     keys: store.map.size,
@@ -55,6 +61,13 @@ export function overviewOf({ store, jobs, memory }: OverviewSource, showsNames: 
     jobCount: cronJobs.length + onceRows.length,
     jobs: [...onceRows, ...cronRows],
   };
+}
+
+function errorOf(
+  { error, startedAt = 0 }: Pick<OnceRecord, 'error' | 'startedAt'>,
+  now: number,
+): JobOverview['lastError'] {
+  return error === undefined ? undefined : { text: shorten(error, maxErrorLength), startedAgoMs: now - startedAt };
 }
 
 function hasFailed(record: CronRecord): boolean {

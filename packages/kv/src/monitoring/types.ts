@@ -1,6 +1,6 @@
 /**
- * What the dashboard shows of the store. It has no values and no error messages, and names only if the operator allows
- * them. Times are relative, so the viewer's clock does not matter.
+ * What the dashboard shows of the store. It has no values, and it has names, patterns and error messages only if the
+ * operator allows them. Times are relative, so the viewer's clock does not matter.
  */
 export interface StoreOverview {
   readonly keys: number;
@@ -29,6 +29,10 @@ export interface JobOverview {
   readonly name?: string | undefined;
   /** Stands in for the name: a cron job's position in `raft-client jobs`, from 1. Absent for a run of `once`. */
   readonly number?: number | undefined;
+  readonly pattern?: string | undefined;
+  readonly timezone?: string | undefined;
+  /** The latest recorded attempt that threw, even if the job has completed since. */
+  readonly lastError?: { readonly text: string; readonly startedAgoMs: number } | undefined;
   /** Negative if the time has passed, and absent if no run is scheduled. A requested run is due now. */
   readonly nextInMs?: number | undefined;
   readonly isOverdue: boolean;

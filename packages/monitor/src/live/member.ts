@@ -1,5 +1,5 @@
 import type { Instruments } from '@raft/core/internal';
-import type { LiveReport } from './report.js';
+import type { LiveNode, LiveReport } from './report.js';
 import { ClusterWatch, pick } from './watch.js';
 
 /** Reports a cluster as one member sees it: its own status, and the statuses that it fetches from the others. */
@@ -17,7 +17,7 @@ export function memberSource(instruments: Instruments): { report(showNames: bool
       return {
         clusterId: own.clusterId,
         self: own.id,
-        nodes: nodes.toSorted(byId).map((node) => ({ ...node, label: labels.get(node.id) })),
+        nodes: nodes.map((node) => ({ ...node, label: labels.get(node.id) })).toSorted(byName),
         ...(otherClusters > 0 && { otherClusters }),
         store: instruments.machineOverview?.(showNames),
       };
@@ -26,6 +26,6 @@ export function memberSource(instruments: Instruments): { report(showNames: bool
   };
 }
 
-function byId(a: { readonly id: string }, b: { readonly id: string }): number {
-  return a.id.localeCompare(b.id, 'en', { numeric: true });
+function byName(a: LiveNode, b: LiveNode): number {
+  return `${a.label ?? ''} ${a.id}`.localeCompare(`${b.label ?? ''} ${b.id}`, 'en', { numeric: true });
 }
