@@ -265,6 +265,28 @@ importers:
         specifier: 18.2.0
         version: 18.2.0
 
+  packages/adapters:
+    dependencies:
+      '@raft/core':
+        specifier: workspace:^
+        version: link:../core
+      '@raft/kv':
+        specifier: workspace:^
+        version: link:../kv
+    devDependencies:
+      '@fastify/session':
+        specifier: 11.2.2
+        version: 11.2.2
+      express-rate-limit:
+        specifier: 8.7.6
+        version: 8.7.6(express@5.3.0)
+      express-session:
+        specifier: 1.19.0
+        version: 1.19.0
+      keyv:
+        specifier: 5.6.0
+        version: 5.6.0
+
   packages/cli:
     dependencies:
       '@raft/core':

@@ -21,6 +21,7 @@ const guide = ['core', 'storage-memory', 'transport-memory', 'storage-file', 'tr
 for (const [what, use] of Object.entries({
   'Your state machine with storage, transports and tests': guide.map((name) => `@raft/${name}`),
   'Locks and leader-only jobs inside your application': ['@raft/embedded'],
+  'Sessions, rate limits and a cache for a web application': ['@raft/embedded', '@raft/adapters'],
   'The raft-cluster, raft-server and raft-client commands': ['raft-server', 'raft-client'],
   'Your state machine with a remote client and the monitor': [
     'service',

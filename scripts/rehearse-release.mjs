@@ -38,6 +38,7 @@ try {
     ['level', 'storage-level', 'transport-grpc'],
   ])
     await useLibrary(name, storage, transport);
+  useAdapters();
   await usePrevious(first);
   await usePrograms('raft-server, raft-client', emptyFolder('programs', ['raft-server', 'raft-client']));
   await runByName();
@@ -130,6 +131,19 @@ async function useLibrary(name, storage, transport) {
   expectOutput(`@raft/core, ${storage}, ${transport}`, run(directory, 'node', 'counter.js'), '3 3 3');
 }
 
+/** Tests that an adapter works without the optional peers of the others. */
+function useAdapters() {
+  const directory = emptyFolder('adapters', ['@raft/embedded', '@raft/adapters']);
+  const program = `
+    import { rateLimitStore } from '@raft/adapters/express-rate-limit';
+    import { joinCluster } from '@raft/embedded';
+    const cluster = await joinCluster({ ephemeral: true, logger() {} });
+    const { totalHits } = await rateLimitStore(cluster.kv, { timeoutMs: 120_000 }).increment('client');
+    console.log(String(totalHits));
+    await cluster.close();`;
+  expectOutput('@raft/adapters', run(directory, 'node', '--input-type=module', '-e', program), '1');
+}
+
 /**
  * Tests that the previous version installs none of the new packages, and that npm refuses to mix it with the new core.
  * @param {string} before
@@ -208,7 +222,7 @@ async function runByName() {
  */
 function expectOutput(what, output, expected) {
   if (output !== expected) throw new Error(`${what}: expected ${expected}, but got ${output}`);
-  log(`installed ${what}: the three-node cluster returned ${output}`);
+  log(`installed ${what}: the cluster returned ${output}`);
 }
 
 /** Finds a base port for a cluster, which needs three consecutive ports and three more at an offset of 100. */

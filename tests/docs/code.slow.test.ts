@@ -83,7 +83,15 @@ beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'raft-docs-'));
   await save('package.json', '{ "type": "module" }');
   for (const project of projects) await save(`${project}/tsconfig.json`, JSON.stringify({ compilerOptions }));
-  await installFromBuild(join(folder, 'guides'), ['@types/node', 'pino', 'vitest']);
+  await installFromBuild(join(folder, 'guides'), [
+    '@types/node',
+    '@types/express',
+    '@types/express-session',
+    'express-rate-limit',
+    'keyv',
+    'pino',
+    'vitest',
+  ]);
   await symlink(join(root, 'node_modules'), join(folder, 'workspace/node_modules'));
   await save('guides/given.ts', given);
   await save('workspace/given.ts', withPackageImports(given));

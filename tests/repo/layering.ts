@@ -25,6 +25,7 @@ const allowed: readonly (readonly [folder: RegExp, imports: RegExp])[] = [
   [/^packages\/storage-/, /^(packages\/(core|storage-common)|proto)$/],
   [/^packages\/(transport-|cli$)/, /^(packages\/(core|net)|proto)$/],
   [/^packages\/(kv|monitor)$/, /^(packages\/(core|service)|proto)$/],
+  [/^packages\/adapters$/, /^packages\/(core|kv)$/],
   [/^packages\/etcd$/, /^(packages\/(core|service|kv|net)|proto)$/],
   [/^packages\/member$/, /^(packages\/(core|service|kv|net|storage-common)|proto)$/],
   [

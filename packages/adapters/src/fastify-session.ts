@@ -1,0 +1,43 @@
+import type { AdapterKv } from './options.js';
+import { type SessionStoreOptions, WebSessions } from './sessions.js';
+
+export type { AdapterKv, AdapterOptions } from './options.js';
+export type { SessionStoreOptions } from './sessions.js';
+
+// oxlint-disable-next-line typescript/no-explicit-any -- each framework and application declares its own session type
+export type SessionCallback = (error: unknown, session?: any) => void;
+
+export interface SessionStore {
+  get(id: string, callback: SessionCallback): void;
+  set(id: string, session: object, callback?: SessionCallback): void;
+  /** Fails with the code `ENOENT` if the session has ended or has another generation. */
+  compareAndSet(id: string, generation: string, session: object, callback?: SessionCallback): void;
+  /** Restarts the lifetime of the stored session. It never changes its data or restores a session that has ended. */
+  touch(id: string, session: object, callback?: SessionCallback): void;
+  destroy(id: string, callback?: SessionCallback): void;
+  /** Destroys all sessions. */
+  clear(callback?: SessionCallback): void;
+}
+
+/** Creates a store for `@fastify/session`. */
+export function sessionStore(kv: AdapterKv, options: SessionStoreOptions = {}): SessionStore {
+  const sessions = new WebSessions(kv, options);
+  return {
+    get: (id, callback) => settle(sessions.get(id), callback),
+    set: (id, session, callback) => settle(sessions.set(id, session), callback),
+    compareAndSet: (id, generation, session, callback) =>
+      settle(sessions.compareAndSet(id, generation, session), callback),
+    touch: (id, _session, callback) => settle(sessions.touch(id), callback),
+    destroy: (id, callback) => settle(sessions.destroy(id), callback),
+    clear: (callback) => settle(sessions.clear(), callback),
+  };
+}
+
+function settle(call: Promise<unknown>, callback: SessionCallback = warnOfFailure): void {
+  void call.then((result) => callback(null, result), callback);
+}
+
+/** Applications often call `session.destroy()` without a callback. An outage must not crash them. */
+function warnOfFailure(error: unknown): void {
+  if (error instanceof Error) process.emitWarning(error);
+}
