@@ -78,7 +78,7 @@ describe('automatic membership over TCP', () => {
     });
     await Promise.all(green.map(({ close }) => close()));
     const warnings = lines.filter(({ level }) => level === 'warn' || level === 'error').map(({ event }) => event);
-    expect(warnings).toEqual(['cluster_formed', 'cluster_formed', 'cluster_formed', 'last_member_stopped']);
+    expect(warnings).toEqual(['last_member_stopped']);
   });
 
   it('refuses an instance that has another cluster token, and says why', async () => {

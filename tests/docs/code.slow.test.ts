@@ -53,6 +53,7 @@ const tables = [
   ],
 ] as const;
 
+/** Includes every check that `tsc --init` enables. */
 const compilerOptions = {
   target: 'es2023',
   lib: ['es2023', 'esnext.disposable'],
@@ -60,6 +61,11 @@ const compilerOptions = {
   types: ['node'],
   strict: true,
   exactOptionalPropertyTypes: true,
+  noUncheckedIndexedAccess: true,
+  noUncheckedSideEffectImports: true,
+  verbatimModuleSyntax: true,
+  isolatedModules: true,
+  declaration: true,
   moduleDetection: 'force',
   skipLibCheck: true,
   rewriteRelativeImportExtensions: true,

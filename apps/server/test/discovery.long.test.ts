@@ -69,8 +69,7 @@ it('forms a cluster in memory over grpc, and hands over on SIGTERM without a fur
   expect((await status(follower)).members).toMatchObject([{ role: 'leader', address: address(follower) }]);
   const problems = (first.output() + second.output()).match(/^.*"level":"(warn|error)".*$/gm) ?? [];
   const events = problems.map((line) => (JSON.parse(line) as { event: string }).event);
-  // An ephemeral cluster cannot tell its first start from a loss of all data, so each founder warns.
-  expect(events.filter((event) => !slowMachineEvents.has(event))).toEqual(['cluster_formed', 'cluster_formed']);
+  expect(events.filter((event) => !slowMachineEvents.has(event))).toEqual([]);
 });
 
 it('switches from --peers over tcp with its id and data, and then admits a new node', async () => {

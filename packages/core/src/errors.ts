@@ -91,16 +91,19 @@ export class InvalidArgumentError extends RaftError {
 export class NotLeaderError extends RaftError {
   readonly leaderId: NodeId | undefined;
   readonly leaderAddress: Address | undefined;
+  /** What a server without a working cluster is waiting for. Undefined during an ordinary election. */
+  readonly reason: string | undefined;
 
-  constructor(leaderId: NodeId | undefined, leaderAddress: Address | undefined) {
+  constructor(leaderId: NodeId | undefined, leaderAddress: Address | undefined, reason?: string) {
     super(
       'RAFT_NOT_LEADER',
       leaderId === undefined
-        ? 'no leader is known; retry after an election timeout'
+        ? (reason ?? 'no leader is known; retry after an election timeout')
         : `not the leader; send the request to node ${leaderId}${leaderAddress === undefined ? '' : ` at ${leaderAddress}`}`,
     );
     this.leaderId = leaderId;
     this.leaderAddress = leaderAddress;
+    this.reason = reason;
   }
 }
 

@@ -3,14 +3,15 @@ import { describeSuggestion } from '@raft/core/internal';
 import type { Suggestion } from '@raft/core/internal';
 import type { JoinOptions, ResolvedOptions } from './options.js';
 
-/** The first deployment looks the same as a redeploy that has lost every directory, so only the operator can tell. */
+/**
+ * The first deployment looks the same as a redeploy that has lost all data, so only the operator can tell. Outside
+ * production, new clusters are routine.
+ */
 export function warningOfNewCluster(logger: Logger): Logger {
-  const advice =
-    'unless this is the first deployment, the directories were lost, ' +
-    'so fencing tokens start over and finished once jobs can run again';
+  if (process.env['NODE_ENV'] !== 'production') return logger;
   return (level, message, fields) =>
-    fields?.['event'] === 'new_cluster'
-      ? logger('warn', `${message}; ${advice}`, fields)
+    level === 'info' && (fields?.['event'] === 'new_cluster' || fields?.['event'] === 'cluster_formed')
+      ? logger('warn', `${message}; this is expected only on the first deployment`, fields)
       : logger(level, message, fields);
 }
 

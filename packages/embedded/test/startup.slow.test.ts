@@ -2,7 +2,7 @@ import { rm } from 'node:fs/promises';
 import { defineStateMachine } from '@raft/core';
 import type { Logger } from '@raft/core';
 import { KvStateMachine } from '@raft/kv';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import type { Cluster } from '../src/index.js';
 import { freePeers, start, temporaryDirectory } from './support.js';
@@ -17,6 +17,8 @@ function recorder(event: string): { readonly logger: Logger; readonly messages: 
   return { logger, messages };
 }
 
+afterEach(() => vi.unstubAllEnvs());
+
 it.for([
   [{ id: '2' }, 1],
   [{}, 0],
@@ -26,23 +28,28 @@ it.for([
   expect(messages).toHaveLength(count);
 });
 
-it.for([1, 3])('warns when %i instances with peers form a cluster, but not when they restart', async (size) => {
-  const { logger, messages } = recorder('new_cluster');
-  const peers = await freePeers(size);
-  const members = await Promise.all(
-    Object.keys(peers).map(async (id) => ({ id, directory: await temporaryDirectory() })),
-  );
-  const deploy = async (): Promise<number> => {
-    const all = await Promise.all(members.map((member) => start({ ...member, peers, logger })));
-    for (const { kv } of all) await kv.set('key', 'value', { timeoutMs: 30_000 });
-    await Promise.all(all.map(({ close }) => close()));
-    return messages.splice(0).length;
-  };
-  expect(await deploy()).toBeGreaterThan(0);
-  expect(await deploy()).toBe(0);
-});
+it.for([1, 3])(
+  'warns in production when %i instances with peers form a cluster, but not when they restart',
+  async (size) => {
+    vi.stubEnv('NODE_ENV', 'production');
+    const { logger, messages } = recorder('new_cluster');
+    const peers = await freePeers(size);
+    const members = await Promise.all(
+      Object.keys(peers).map(async (id) => ({ id, directory: await temporaryDirectory() })),
+    );
+    const deploy = async (): Promise<number> => {
+      const all = await Promise.all(members.map((member) => start({ ...member, peers, logger })));
+      for (const { kv } of all) await kv.set('key', 'value', { timeoutMs: 30_000 });
+      await Promise.all(all.map(({ close }) => close()));
+      return messages.splice(0).length;
+    };
+    expect(await deploy()).toBeGreaterThan(0);
+    expect(await deploy()).toBe(0);
+  },
+);
 
 it('does not warn of a new cluster without peers or when joining', async () => {
+  vi.stubEnv('NODE_ENV', 'production');
   const { logger, messages } = recorder('new_cluster');
   await (await start({ logger })).kv.set('key', 'value');
   await start({ id: '1', peers: await freePeers(2), join: true, logger });

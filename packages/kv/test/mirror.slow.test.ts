@@ -190,11 +190,21 @@ describe('a mirror', () => {
     expect(clock.timers).toBe(0);
   });
 
-  it('fails to open if no server responds, or if an option is unknown', async () => {
+  it('keeps trying to open unless it has only a timeout, and rejects an unknown option', async () => {
     const { client, clock } = world();
-    const opening = follow(client.mirror('', { timeoutMs: 1000 }));
+    const errors: unknown[] = [];
+    const stop = new AbortController();
+    const opening = follow(
+      client.mirror('', { timeoutMs: 1000, signal: stop.signal, onError: (error) => errors.push(error) }),
+    );
+    await clock.advance(3500);
+    expect(errors).toMatchObject([{ code: 'RAFT_TIMEOUT' }, { code: 'RAFT_TIMEOUT' }]);
+    stop.abort();
+    await clock.settle();
+    expect(opening.code).toBe('RAFT_ABORTED');
+    const limited = follow(client.mirror('', { timeoutMs: 1000 }));
     await clock.advance(1000);
-    expect(opening.code).toBe('RAFT_TIMEOUT');
+    expect(limited.code).toBe('RAFT_TIMEOUT');
     await expect(client.mirror('', { onchange: () => {} } as object)).rejects.toMatchObject({
       code: 'RAFT_INVALID_ARGUMENT',
     });

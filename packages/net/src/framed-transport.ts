@@ -23,7 +23,7 @@ export interface TransportStats {
   readonly requests: number;
 }
 
-type FramedOptions = NetworkTransportOptions & TokenOptions & { readonly tls?: TlsConfig };
+type FramedOptions = NetworkTransportOptions & TokenOptions & { readonly tls?: TlsConfig | undefined };
 
 /** Implements everything but the framing. A subclass supplies a {@link Dialer} and accepts connections. */
 export abstract class FramedTransport extends NetworkTransport implements Transport {

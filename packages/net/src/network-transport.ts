@@ -23,17 +23,17 @@ export interface NetworkTransportOptions {
    * Default: the listen address. An address that cannot be connected to, such as 0.0.0.0 or port 0, is ignored. A
    * function is called for every new connection, so that the address can change.
    */
-  readonly advertise?: Address | (() => Address);
+  readonly advertise?: (Address | (() => Address)) | undefined;
   /**
    * A shared secret that this node and its peers use to authenticate each other. Default: any process may connect as a
    * peer.
    */
   readonly clusterToken?: ClusterToken | undefined;
-  readonly logger?: Logger;
+  readonly logger?: Logger | undefined;
   /** Default {@link systemClock}. */
-  readonly clock?: Clock;
+  readonly clock?: Clock | undefined;
   /** Supplies the jitter of the reconnect backoff. Default `Math.random`. */
-  readonly random?: Random;
+  readonly random?: Random | undefined;
 }
 
 /** Base class of the network transports. Manages groups, peers and the start/close lifecycle. */

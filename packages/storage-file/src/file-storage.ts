@@ -42,10 +42,10 @@ export interface FileStorageOptions {
   /** The data directory, created if it does not exist. Only one storage instance can have it open at a time. */
   readonly directory: string;
   /** Size of a log segment, from 128 KiB to 1 GiB. Default 16 MiB. A batch that needs more gets a larger segment. */
-  readonly segmentBytes?: number;
-  readonly logger?: Logger;
+  readonly segmentBytes?: number | undefined;
+  readonly logger?: Logger | undefined;
   /** A file system for fault injection in tests. Defaults to the real file system. */
-  readonly fileSystem?: FileSystem;
+  readonly fileSystem?: FileSystem | undefined;
 }
 
 /**

@@ -30,10 +30,10 @@ export interface LevelStorageOptions {
    * compaction, so with a smaller reserve a write may fail, which stops the storage backend. 0 disables the check, so a
    * full disk is always fatal. Default: 256 MiB.
    */
-  readonly reserveBytes?: number;
-  readonly logger?: Logger;
+  readonly reserveBytes?: number | undefined;
+  readonly logger?: Logger | undefined;
   /** Overrides the free disk space in bytes, for tests. Default: the value reported by the file system. */
-  readonly freeBytes?: () => Promise<number>;
+  readonly freeBytes?: (() => Promise<number>) | undefined;
 }
 
 /** A database shared by multiple groups on one node. Concurrent appends are combined into one write and one fsync. */

@@ -21,7 +21,7 @@ export interface MemoryStorageOptions {
    * is compacted, but terms and votes can still be written. The snapshot does not count toward the limit. Default: 1
    * GiB.
    */
-  readonly maxBytes?: number;
+  readonly maxBytes?: number | undefined;
 }
 
 /**

@@ -8,9 +8,9 @@ import { GrpcOutbound } from './outbound.js';
 
 export interface GrpcConnectorOptions extends NetworkConnectorOptions {
   /** The method of the servers' pipelined stream. Default `/kv.v1.KV/Pipeline`. */
-  readonly callPath?: string;
+  readonly callPath?: string | undefined;
   /** Per-channel limits. `maxMessageBytes`, `maxQueuedBytes`, the timeouts and the backoff apply. */
-  readonly limits?: GrpcLimits;
+  readonly limits?: GrpcLimits | undefined;
 }
 
 /**

@@ -26,21 +26,21 @@ export interface GrpcTransportOptions extends NetworkTransportOptions, TokenOpti
    * Handles client requests on the pipelined stream. A call's payload shares memory with the other requests in its
    * batch, so copy any data that you retain. Without a handler, the stream is rejected.
    */
-  readonly onCall?: CallHandler;
+  readonly onCall?: CallHandler | undefined;
   /** The method of the pipelined stream, whose messages are CallBatch and ReplyBatch. Default `/kv.v1.KV/Pipeline`. */
-  readonly callPath?: string;
+  readonly callPath?: string | undefined;
   /** Unary services for clients. A function is called by `start`, so it can use a node that has this transport. */
-  readonly services?: readonly UnaryService[] | (() => readonly UnaryService[]);
+  readonly services?: (readonly UnaryService[] | (() => readonly UnaryService[])) | undefined;
   /** Enables reflection for the built-in .proto files and the ones listed here. Default: no reflection. */
-  readonly reflection?: readonly FileDescriptor[];
+  readonly reflection?: readonly FileDescriptor[] | undefined;
   /**
    * Supplies the status of the health service name `readiness`. It is called on demand, at most twice per second, and
    * should settle within a second. Default: that name is unknown.
    */
-  readonly isReady?: () => Promise<boolean>;
+  readonly isReady?: (() => Promise<boolean>) | undefined;
   /** TLS for both peers and clients, mutual unless `clientAuth` is `token`. Default: none. */
-  readonly tls?: TlsConfig;
-  readonly limits?: GrpcLimits;
+  readonly tls?: TlsConfig | undefined;
+  readonly limits?: GrpcLimits | undefined;
 }
 
 export interface GrpcTransport extends Transport {

@@ -6,9 +6,9 @@ import type { Hub } from './hub.js';
 
 export interface MemoryConnectorOptions {
   /** The client's name for `cut` and `partition`. Default `client`. */
-  readonly id?: string;
+  readonly id?: string | undefined;
   /** The maximum bytes of in-flight requests per channel. Further requests are rejected. Default: 64 MiB. */
-  readonly maxPendingBytes?: number;
+  readonly maxPendingBytes?: number | undefined;
 }
 
 /** If `nodeId` is set, servers see the connector's requests as coming from that member. */

@@ -11,16 +11,16 @@ import type { MemoryTransportOptions } from './transport.js';
 
 export interface MemoryNetworkOptions {
   /** The clock that schedules message delivery. Default: {@link systemClock}. */
-  readonly clock?: Clock;
+  readonly clock?: Clock | undefined;
   /** The random source for faults. Default: `seededRandom(1)`, so that single-threaded tests are reproducible. */
-  readonly random?: Random;
+  readonly random?: Random | undefined;
   /**
    * The initial faults. Default: none, so every message is delivered once and in order, after the event-loop iteration
    * in which it was sent.
    */
-  readonly faults?: Faults;
+  readonly faults?: Faults | undefined;
   /** The maximum bytes in flight from one node to another, per group. Further messages are dropped. Default: 64 MiB. */
-  readonly maxQueuedBytes?: number;
+  readonly maxQueuedBytes?: number | undefined;
 }
 
 /** Returns true if the network should drop the message. */

@@ -9,9 +9,9 @@ import type { Link } from './link.js';
 export interface MemoryTransportOptions {
   readonly nodeId: NodeId;
   /** An address that clients can use in addition to the node ID. Default: none. */
-  readonly address?: Address;
+  readonly address?: Address | undefined;
   /** Handles client requests. Without a handler, they are rejected. */
-  readonly onCall?: CallHandler;
+  readonly onCall?: CallHandler | undefined;
 }
 
 const onCallFailed = logFailure(guardLogger(undefined), 'onCall');

@@ -7,7 +7,7 @@ import { TcpOutbound } from './outbound.js';
 
 export interface TcpConnectorOptions extends NetworkConnectorOptions {
   /** Per-channel limits. `maxFrameBytes`, `maxQueuedBytes`, the timeouts and the backoff apply. */
-  readonly limits?: TcpLimits;
+  readonly limits?: TcpLimits | undefined;
 }
 
 /**

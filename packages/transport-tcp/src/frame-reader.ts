@@ -1,5 +1,8 @@
 import { FrameError, frameChecksum, frameHeaderBytes, readUint32 } from './frame.js';
 
+/** The first four bytes of an HTTP/1 response or request. */
+const httpStart = /^(?:HTTP|GET |HEAD|POST|PUT |PATC|DELE|OPTI)/;
+
 /** The first two buffer sizes for a frame that spans chunks. After that, the buffer grows only as data arrives. */
 const firstCapacityBytes = 64 * 1024;
 const secondCapacityBytes = 1024 * 1024;
@@ -102,6 +105,8 @@ export class FrameReader {
   #lengthOf(header: Uint8Array, at: number): number {
     const length = readUint32(header, at);
     if (length > this.maxFrameBytes) {
+      if (httpStart.test(String.fromCharCode(...header.subarray(at, at + 4))))
+        throw new FrameError('it uses HTTP, not the Raft protocol; check the port');
       throw new FrameError(`frame too large (${length} bytes, limit ${this.maxFrameBytes})`);
     }
     return length;

@@ -13,10 +13,10 @@ export interface TcpTransportOptions extends NetworkTransportOptions, TokenOptio
    * Handles client requests. A call's payload shares memory with the other requests in its frame, so copy any data that
    * you retain. Without a handler, requests are rejected.
    */
-  readonly onCall?: CallHandler;
+  readonly onCall?: CallHandler | undefined;
   /** TLS for both peers and clients, mutual unless `clientAuth` is `token`. Default: none. */
-  readonly tls?: TlsConfig;
-  readonly limits?: TcpLimits;
+  readonly tls?: TlsConfig | undefined;
+  readonly limits?: TcpLimits | undefined;
 }
 
 export interface TcpTransport extends Transport {

@@ -4166,6 +4166,9 @@ export namespace kv {
             /** Error awaitsMember. */
             awaitsMember: boolean;
 
+            /** Error lacksCluster. */
+            lacksCluster: boolean;
+
             /**
              * Encodes the specified Error message. Does not implicitly {@link kv.v1.Error.verify|verify} messages.
              * @param message Error message or plain object to encode
@@ -4216,6 +4219,9 @@ export namespace kv {
 
                 /** Error awaitsMember */
                 awaitsMember?: (boolean|null);
+
+                /** Error lacksCluster */
+                lacksCluster?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

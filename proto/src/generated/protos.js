@@ -6121,6 +6121,7 @@ export const kv = $root.kv = (() => {
             Error.prototype.historyId = 0;
             Error.prototype.outOfOrder = false;
             Error.prototype.awaitsMember = false;
+            Error.prototype.lacksCluster = false;
 
             Error.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -6147,6 +6148,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(64).bool(message.outOfOrder);
                 if (message.awaitsMember != null && $Object.hasOwnProperty.call(message, "awaitsMember") && message.awaitsMember !== false)
                     writer.uint32(72).bool(message.awaitsMember);
+                if (message.lacksCluster != null && $Object.hasOwnProperty.call(message, "lacksCluster") && message.lacksCluster !== false)
+                    writer.uint32(80).bool(message.lacksCluster);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -6258,6 +6261,15 @@ export const kv = $root.kv = (() => {
                                 message.awaitsMember = value;
                             else
                                 delete message.awaitsMember;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.lacksCluster = value;
+                            else
+                                delete message.lacksCluster;
                             continue;
                         }
                     }

@@ -33,7 +33,7 @@ export interface StartNodeOptions<Command, Result, Query, Answer> extends Omit<
   /** A transport, or a factory such as `tcpTransport`. The node starts the transport and closes it on shutdown. */
   readonly transport: Transport | ((options: TransportOptions) => Transport);
   /** The address to listen on. Default: this node's address in `bootstrap`. */
-  readonly listen?: Address;
+  readonly listen?: Address | undefined;
   /**
    * Creates the handler for requests from remote clients, such as `nodeService` of `@raft/service` or `kvService` of
    * `@raft/kv`. It is called once, before the node starts. Default: the node serves no clients.

@@ -26,7 +26,9 @@ export class Incidents {
   /** The last logged write latency in milliseconds; undefined while the disk is fast enough. */
   #slowWriteMs: number | undefined;
   /** The last known reason why there is no leader. Cleared once a leader is known. */
-  #noLeaderReason: string | undefined;
+  noLeaderReason: string | undefined;
+  /** Whether this node has known a leader since it started. */
+  hasKnownLeader = false;
   #isMissingResultCodec = false;
   #isApplyStalled = false;
 
@@ -42,20 +44,18 @@ export class Incidents {
     if (membersOf(configuration).has(this.#id)) this.isRemoved = false;
   }
 
-  /** Explains why no leader is known, for calls that are waiting for one. */
-  get noLeader(): string {
-    return this.#noLeaderReason ?? 'no leader is known';
-  }
-
   /** Reports the incidents of one step of the Raft core. */
   report(
     { wiped, removed, missingVotes, diskFull, founding, suggestion, founded, demoted, strangers, laggards }: Effects,
     raft: Pick<Raft, 'clusterUuid' | 'configuration' | 'leaderId' | 'stretchedTimeoutMs' | 'writeMs'>,
   ): void {
-    if (raft.leaderId !== undefined) this.#noLeaderReason = undefined;
+    if (raft.leaderId !== undefined) {
+      this.noLeaderReason = undefined;
+      this.hasKnownLeader = true;
+    }
     this.#reportDiskSpeed(raft);
     if (founding !== undefined) {
-      this.#noLeaderReason = founding;
+      this.noLeaderReason = founding;
       this.#logger('warn', founding, { event: 'bootstrap_waiting', ...(suggestion && { suggestion }) });
     }
     if (founded === true) this.#logger('info', 'formed a new cluster with no data', { event: 'new_cluster' });
@@ -157,9 +157,9 @@ export class Incidents {
         (id) => `the vote of ${id} does not count because its storage was replaced and it may have voted before`,
       ),
     ];
-    this.#noLeaderReason = `cannot elect a leader: ${missing.join(', ')}`;
-    if (wiped.length === 0) return this.#logger('warn', this.#noLeaderReason, { event: 'no_leader' });
-    const advice = `${this.#noLeaderReason}; if the old storage is permanently lost, start a new cluster from the data on this node with`;
+    this.noLeaderReason = `cannot elect a leader: ${missing.join(', ')}`;
+    if (wiped.length === 0) return this.#logger('warn', this.noLeaderReason, { event: 'no_leader' });
+    const advice = `${this.noLeaderReason}; if the old storage is permanently lost, start a new cluster from the data on this node with`;
     const suggestion: Suggestion = { advice, program: 'raft-server', args: ['storage', 'recover'] };
     this.#logger('warn', describeSuggestion(suggestion), { event: 'no_leader', suggestion });
   }

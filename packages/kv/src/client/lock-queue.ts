@@ -82,11 +82,16 @@ export class LockQueue {
       const delay = `: the cluster has replaced or recovered from an earlier one, whose holder may be running for another ${leftMs} ms`;
       const reason = leftMs > 0 ? delay : awaitsMember(lastError) && !isGranted ? `: ${lastError.message}` : '';
       const message = `timed out after ${timeoutMs} ms while waiting for the lock${reason}`;
-      waiting.abort((timeout = new TimeoutError(message, { cause: lastError })));
+      const explained = this.#dispatcher.missingCluster.explain(message, timeoutMs!);
+      waiting.abort((timeout = new TimeoutError(explained, { cause: lastError })));
     };
     const noteFailure = (error: RaftError): void => {
       if (lastError === undefined) {
-        logger('warn', `could not acquire a lock; retrying: ${error.message}`, { event: 'lock_retry', error });
+        logger(
+          'warn',
+          `could not acquire a lock; retrying: ${this.#dispatcher.missingCluster.reason(callMs) ?? error.message}`,
+          { event: 'lock_retry', error },
+        );
       }
       lastError = error;
     };

@@ -25,9 +25,12 @@ export interface MirrorOptions {
    * to list the keys again, one call reports the difference between the old and the new contents.
    */
   readonly onChange?: ((changes: readonly KvChange[]) => void) | undefined;
-  /** Called when the mirror fails to update, or `onChange` throws or rejects. Default: a warning to the client's `logger`. */
+  /** Called when the mirror fails to open or update, or `onChange` throws or rejects. Default: a warning to the client's `logger`. */
   readonly onError?: ((error: unknown) => void) | undefined;
-  /** An update fails if no server responds for this many milliseconds. Default 60,000. */
+  /**
+   * An update fails if no server responds for this many milliseconds. Default 60,000. If it is set without `onError`, a
+   * mirror that cannot open in this time rejects instead of retrying.
+   */
   readonly timeoutMs?: number | undefined;
   /** Closes the mirror. */
   readonly signal?: AbortSignal | undefined;
@@ -52,7 +55,9 @@ export interface KvMirror extends Iterable<MirrorItem> {
 }
 
 /** Errors after which the same watch can continue. */
-const transientCodes = new Set(['RAFT_TIMEOUT', 'RAFT_OVERLOADED']);
+function isTransient(error: unknown): boolean {
+  return error instanceof RaftError && (error.code === 'RAFT_TIMEOUT' || error.code === 'RAFT_OVERLOADED');
+}
 
 const optionNames = [...callOptionNames, 'onChange', 'onError'];
 
@@ -79,6 +84,7 @@ export class Mirror implements KvMirror {
   readonly #stop: LinkedController;
   readonly #waits: MirrorWaits;
   readonly #prepare: Prepare | undefined;
+  readonly #retriesOpening: boolean;
   #items: Items = new Map();
   /** The cluster history that `#revision` belongs to. */
   #history: History | undefined;
@@ -94,6 +100,7 @@ export class Mirror implements KvMirror {
     checkMirrorOptions(options);
     const { onChange, onError, timeoutMs, signal } = options;
     this.#prepare = prepare;
+    this.#retriesOpening = timeoutMs === undefined || onError !== undefined;
     this.#dispatcher = dispatcher;
     this.#report = errorReporter(
       onError?.bind(options),
@@ -110,7 +117,7 @@ export class Mirror implements KvMirror {
   /** Resolves once the copy is complete. */
   async open(): Promise<KvMirror> {
     try {
-      const { items, watch } = await this.#loader.load();
+      const { items, watch } = await this.#firstLoad();
       if (this.#prepare !== undefined) await this.#prepareAll(difference(this.#items, items, 0));
       this.#replace(items, watch);
       void this.#follow(watch).finally(() => this.#stop.unlink());
@@ -118,6 +125,18 @@ export class Mirror implements KvMirror {
     } catch (error) {
       this.#stop.unlink();
       throw error;
+    }
+  }
+
+  async #firstLoad(): ReturnType<MirrorLoader['load']> {
+    for (;;) {
+      try {
+        return await this.#loader.load();
+      } catch (error) {
+        if (!this.#retriesOpening || !isTransient(error)) throw error;
+        this.#report(error);
+        await this.#dispatcher.pause(retryPauseMs, this.signal);
+      }
     }
   }
 
@@ -177,7 +196,7 @@ export class Mirror implements KvMirror {
       } catch (error) {
         if (this.signal.aborted) return;
         if (isGap(error) && watch !== undefined) watch = undefined;
-        else if (isGap(error) || (error instanceof RaftError && transientCodes.has(error.code))) {
+        else if (isGap(error) || isTransient(error)) {
           this.#report(error);
           await this.#dispatcher.pause(retryPauseMs, this.signal);
         } else {

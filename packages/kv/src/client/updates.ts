@@ -66,7 +66,12 @@ export class Updates {
     const timer = clock.setTimer(deadline, () => stop.abort(undefined));
     let conflicts = 0;
     const timeout = (): TimeoutError =>
-      new TimeoutError(`the ${this.#subject} was not applied within ${timeoutMs} ms (conflicts: ${conflicts})`);
+      new TimeoutError(
+        this.#dispatcher.missingCluster.explain(
+          `the ${this.#subject} was not applied within ${timeoutMs} ms (conflicts: ${conflicts})`,
+          timeoutMs,
+        ),
+      );
     const context: Attempt = {
       limits() {
         const leftMs = Math.ceil(deadline - clock.now());

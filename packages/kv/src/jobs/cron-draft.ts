@@ -8,6 +8,8 @@ const maxRecent = 20;
 const maxCrashes = 5;
 /** Includes shutdowns. A rolling restart can interrupt a long run once per instance. */
 const maxInterruptions = 100;
+/** A new job's first run may wait this long for the cluster to form without a warning about the times before it. */
+const firstStartMs = 300_000;
 
 export function hasCapacity({ running }: CronRecord, job: Registration): boolean {
   return running.length < (job.settings.overlap ? maxRuns : 1);
@@ -90,7 +92,8 @@ export class CronDraft {
     this.record = { ...record, pattern, timezone, since: patternStart(record, view), nextAt };
     // The record's next time is the first one that no instance has dealt with, unless it belongs to another pattern.
     const missed = Math.min(record.nextAt ?? Infinity, (hasSchedule(record, schedule) ? due : skippedFrom) ?? Infinity);
-    if (missed < (due ?? now)) this.#skip(missed, due ?? now);
+    const isFirstStart = due !== undefined && record.claimed.length === 0 && now - record.since < firstStartMs;
+    if (missed < (due ?? now) && !isFirstStart) this.#skip(missed, due ?? now);
     if (due === undefined) return;
     const start = { scheduledAt: due, attempt: 1, owner: this.#owner, startedAt: now, skippedFrom };
     const run: CronRun = { ...start, state: 'running', failures: 0, crashes: 0 };

@@ -3,13 +3,12 @@ import {
   type CallOptions,
   type Clock,
   type LogIndex,
-  NotLeaderError,
   onAbort,
   OverloadedError,
   type Timer,
 } from '@raft/core';
 import { clockOf } from '@raft/core/internal';
-import { ResponseThrottle } from '@raft/service/internal';
+import { noLeaderError, ResponseThrottle } from '@raft/service/internal';
 import { HistoryGoneError } from '../errors.js';
 import type { StoreAnswer, KvChanges, KvSelection } from '../types.js';
 import { GapCheck } from './gap-check.js';
@@ -156,7 +155,7 @@ export class Watches {
   /** Throws {@link NotLeaderError} if this node is not receiving changes, since its watches would wait forever. */
   #checkFollows(): void {
     const { leaderId, removed } = this.#node.status();
-    if (leaderId === undefined || removed) throw new NotLeaderError(undefined, undefined);
+    if (leaderId === undefined || removed) throw noLeaderError(this.#node);
   }
 
   #overloaded(): OverloadedError {

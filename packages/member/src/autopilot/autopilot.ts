@@ -87,6 +87,12 @@ class Pilot implements Autopilot, MembershipManager {
     return statusOf(this.#parts);
   }
 
+  obstacle(): string | undefined {
+    const { context, handover, standing } = this.#parts;
+    const isElecting = standing.isMember && context.clock.now() - standing.ledAt < context.timing.deadMs;
+    return isElecting || handover.state !== 'running' ? undefined : waitingFor(this.#parts);
+  }
+
   respond(request: Uint8Array, from: NodeId): Uint8Array {
     this.#checkArrival();
     return this.#exchange.respond(request, from);

@@ -32,12 +32,15 @@ interface Contact {
 }
 
 const never = Number.NEGATIVE_INFINITY;
+const maxRejecting = 256;
 
 /** Exchanges reports, and keeps the latest results. Nothing here waits for a slow instance. */
 export class Contacts {
   readonly #context: Context;
   readonly #host: ContactsHost;
   readonly #contacts = new Map<Address, Contact>();
+  /** The addresses whose rejection has been logged. It outlives their contacts, which are pruned between patrols. */
+  readonly #rejecting = new Set<Address>();
   #discardedAt = never;
   #isClosed = false;
 
@@ -46,9 +49,10 @@ export class Contacts {
     this.#host = host;
   }
 
-  /** Why a request to one of these addresses has failed, if it has. */
+  /** Why a request to one of these addresses has failed, if it has. An instance that has not started yet says the least. */
   problem(addresses: readonly Address[]): string | undefined {
-    const failed = addresses.find((address) => this.#contacts.get(address)?.error !== undefined);
+    const all = addresses.filter((address) => this.#contacts.get(address)?.error !== undefined);
+    const failed = all.find((address) => this.#contacts.get(address)?.refusedSince === undefined) ?? all[0];
     return failed === undefined ? undefined : `${failed}: ${messageOf(this.#contacts.get(failed)?.error)}`;
   }
 
@@ -142,10 +146,13 @@ export class Contacts {
       const report = decodeReportResponse(bytes);
       contact.response = { report, askedAt, sequence: request.sequence };
       contact.error = contact.refusedSince = undefined;
+      this.#rejecting.delete(address);
       if (!this.#isClosed) this.#host.receive(report, request, address, askedAt);
     } catch (error) {
       contact.response = undefined;
       contact.error = error;
+      if (error instanceof ChannelError && error.code === 'RAFT_CHANNEL_REFUSED' && error.delivered === 'no')
+        this.#logRejection(address, error.message);
       contact.failedAt = askedAt;
       const isRefused = error instanceof ChannelError && error.failure === 'noListener';
       contact.refusedSince = isRefused ? (contact.refusedSince ?? askedAt) : undefined;
@@ -154,6 +161,14 @@ export class Contacts {
     }
     contact.isAsking = false;
     wake();
+  }
+
+  /** Waiting does not fix a rejected handshake, as with a wrong token, so it is logged immediately. */
+  #logRejection(address: Address, reason: string): void {
+    if (this.#rejecting.has(address)) return;
+    if (this.#rejecting.size === maxRejecting) this.#rejecting.delete(this.#rejecting.values().next().value!);
+    this.#rejecting.add(address);
+    this.#context.log('warn', 'server_unreachable', `this instance was ${reason}`);
   }
 
   /** Disconnects from the addresses that are no longer polled. */

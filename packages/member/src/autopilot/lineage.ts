@@ -64,8 +64,7 @@ export class Lineage {
     const formed = `formed a new cluster with no data; its voters are ${voters.join(', ')}`;
     if (before === '' && predecessor === '') {
       // A first start cannot be told from a restart that has lost everything.
-      if (voters.includes(id))
-        log('warn', 'cluster_formed', `${formed}; unless this is the first start, the earlier data is lost`);
+      if (voters.includes(id)) log('info', 'cluster_formed', formed);
       return;
     }
     this.dataLosses++;

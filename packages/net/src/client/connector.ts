@@ -11,25 +11,25 @@ import type { ConnectorMember } from './member-client.js';
 
 export interface NetworkConnectorOptions {
   /** Rejects servers of another cluster. Default: accepts any cluster. */
-  readonly clusterId?: string;
+  readonly clusterId?: string | undefined;
   /** Rejects servers with another node id. Default: accepts any node. */
-  readonly nodeId?: NodeId;
+  readonly nodeId?: NodeId | undefined;
   /** The node that uses this connector, if any. Servers respond to its status requests without a token. */
   readonly member?: ConnectorMember | undefined;
   /** Enables TLS. `cert` and `key` are needed only if the server requires a client certificate. Default: none. */
-  readonly tls?: TlsConfig;
+  readonly tls?: TlsConfig | undefined;
   /** Requests in flight on one channel; the channel rejects more with `RAFT_CHANNEL_BUSY`. Default 65,536. */
-  readonly maxRequests?: number;
-  readonly logger?: Logger;
+  readonly maxRequests?: number | undefined;
+  readonly logger?: Logger | undefined;
   /** Default {@link systemClock}. */
-  readonly clock?: Clock;
+  readonly clock?: Clock | undefined;
   /** Supplies the jitter of the backoff. Default `Math.random`. */
-  readonly random?: Random;
+  readonly random?: Random | undefined;
 }
 
 /** Returns the options for a connector that acts on behalf of a transport's node. */
 export function memberOptions(
-  options: NetworkTransportOptions & { readonly tls?: TlsConfig },
+  options: NetworkTransportOptions & { readonly tls?: TlsConfig | undefined },
 ): NetworkConnectorOptions {
   const { clusterId, nodeId, clusterToken, tls } = options;
   return { clusterId, member: { nodeId, clusterToken }, ...(tls && { tls }) };

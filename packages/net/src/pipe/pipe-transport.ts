@@ -10,9 +10,9 @@ import type { Pipe, PipeEvents, PipeListener, PipeNetwork } from './pipe.js';
 
 export interface PipeTransportOptions extends NetworkTransportOptions {
   /** Maximum bytes queued for one peer. Beyond this, new messages are dropped. Default 64 MiB. */
-  readonly maxQueuedBytes?: number;
+  readonly maxQueuedBytes?: number | undefined;
   /** The largest message that the network carries; larger ones are dropped. Default 64 MiB. */
-  readonly maxMessageBytes?: number;
+  readonly maxMessageBytes?: number | undefined;
 }
 
 /**

@@ -18,18 +18,18 @@ export interface TlsConfig {
    */
   readonly clientAuth?: 'certificate' | 'token' | undefined;
   /** The name expected in server certificates. Default: the host in the server's address. */
-  readonly serverName?: string;
+  readonly serverName?: string | undefined;
   /**
    * Requires a peer's certificate to contain its node ID as the common name or a DNS name, and not to be a client-only
    * certificate. The same applies to a server's certificate if a specific node is expected. Default false: any
    * certificate signed by the CA can act as any node.
    */
-  readonly verifyNodeIds?: boolean;
+  readonly verifyNodeIds?: boolean | undefined;
   /**
    * Allows a rolling migration to TLS: plaintext connections are also accepted, and outbound connections fall back to
    * plaintext if the server does not support TLS. This mode provides no security. Default false.
    */
-  readonly optional?: boolean;
+  readonly optional?: boolean | undefined;
 }
 
 export const otherServerNames: unique symbol = Symbol('otherServerNames');

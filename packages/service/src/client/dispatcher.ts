@@ -5,6 +5,7 @@ import type { Command } from './batch.js';
 import { Discovery } from './discovery.js';
 import { KnownHistory } from './known-history.js';
 import { Lifetime } from './lifetime.js';
+import { MissingCluster } from './missing-cluster.js';
 import { type ClientOptions, resolveClientOptions, type ResolvedClientOptions } from './options.js';
 import { type Answer, type AnswerOf, type PreparedRequest, type Protocol, statusRequest } from './request.js';
 import { Servers } from './servers.js';
@@ -20,6 +21,7 @@ export class Dispatcher<Own extends Answer> {
   readonly history: KnownHistory = new KnownHistory();
   readonly servers: Servers;
   readonly options: ResolvedClientOptions;
+  readonly missingCluster: MissingCluster;
   readonly #lifetime: Lifetime;
   readonly #keeper: SessionKeeper;
   readonly #discovery: Discovery;
@@ -32,6 +34,7 @@ export class Dispatcher<Own extends Answer> {
     const options = (this.options = resolveClientOptions(given));
     const servers = (this.servers = new Servers(given.peers, given.connector, given.token));
     const lifetime = (this.#lifetime = new Lifetime(options.clock));
+    const missing = new MissingCluster(options.clock, () => (servers.count + 2) * options.backoffMs.max);
     const fillsGaps = protocol.filler !== undefined;
     const keeper = new SessionKeeper({ ...options, fillsGaps }, (request, limits) =>
       batching.call(request, limits, 'own'),
@@ -42,25 +45,37 @@ export class Dispatcher<Own extends Answer> {
       if (call.size > 1) connection.expectsBatches = true;
       session.send(call);
     });
-    const session: SessionStage = new SessionStage(options.sessions ? keeper : undefined, lifetime, {
-      send: (call) => history.send(call),
-      respond: (call, outcome) => batching.receive(call, outcome),
-    });
+    const session: SessionStage = new SessionStage(
+      options.sessions ? keeper : undefined,
+      lifetime,
+      {
+        send: (call) => history.send(call),
+        respond: (call, outcome) => batching.receive(call, outcome),
+      },
+      missing,
+    );
     const history: HistoryStage = new HistoryStage(this.history, protocol, {
       send: (call) => retry.send(call),
       respond: (call, outcome) => session.receive(call, outcome),
       forgetSession: () => keeper.drop(),
       forgetMembers: () => servers.forgetIndex(),
     });
-    const retry: RetryStage = new RetryStage(options, servers, lifetime, {
-      send: (attempt) => connection.send(attempt),
-      respond: (call, outcome) => history.receive(call, outcome),
-    });
+    const retry: RetryStage = new RetryStage(
+      options,
+      servers,
+      lifetime,
+      {
+        send: (attempt) => connection.send(attempt),
+        respond: (call, outcome) => history.receive(call, outcome),
+      },
+      missing,
+    );
     const connection = new ConnectionStage(
       { servers, discovery, protocol, lifetime, timeoutMs: options.timeoutMs },
       (sent, outcome) => retry.receive(sent, outcome),
     );
 
+    this.missingCluster = missing;
     this.#keeper = keeper;
     this.#discovery = discovery;
     this.#batching = batching;

@@ -93,6 +93,7 @@ async function closeSession(context: ServiceContext, body: Uint8Array, options: 
 /** After the barrier, this node has every membership that was committed before the request. */
 async function members(context: ServiceContext, _: Uint8Array, options: CallOptions): Promise<ResponseBody> {
   context.role.checkMember();
+  context.role.checkHasCluster();
   await context.barrier('linearizable', options);
   return { members: { membership: membershipToProto(context.node.status().membership) } };
 }

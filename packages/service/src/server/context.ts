@@ -148,6 +148,7 @@ export class ServiceContext {
       return perform(options);
     }
     if (!forward) throw this.role.notLeader();
+    this.role.checkHasCluster();
     const { timeoutMs = this.#defaultTimeoutMs, signal } = options;
     return wait.run(timeoutMs, signal, (leftMs) => perform({ ...options, timeoutMs: leftMs }));
   }
@@ -166,6 +167,7 @@ export class ServiceContext {
     read: (options: ReadOptions) => Promise<Answer>,
   ): Promise<Answer> {
     if (level !== 'local') this.role.checkMember();
+    if (!this.role.hasLeader && needsLeader(level)) this.role.checkHasCluster();
     const granted = level === 'lease' && this.options.leaseReads !== true ? 'linearizable' : level;
     const options: ServedReadOptions = {
       timeoutMs,

@@ -1,7 +1,8 @@
-import { type CallOptions, type LogIndex, NotLeaderError, SessionExpiredError } from '@raft/core';
+import { type CallOptions, type LogIndex, SessionExpiredError } from '@raft/core';
 import { membershipControlOf } from '@raft/core/internal';
 import { HistoryChangedError } from '../errors.js';
 import type { ClusterNode } from './node.js';
+import { noLeaderError } from './node-role.js';
 
 /**
  * Upper bound (exclusive) for history ids and log indexes. Session ids that include a history id are at or above this
@@ -55,7 +56,7 @@ export class HistoryGuard {
     if (this.#claims.size < maxClaims) this.#claims.add(claimed);
     this.#compareClaims();
     // Do not lead a client back to an earlier history.
-    throw id === 0 || this.#mayBeOutdated ? new NotLeaderError(undefined, undefined) : new HistoryChangedError(id);
+    throw id === 0 || this.#mayBeOutdated ? noLeaderError(this.#node) : new HistoryChangedError(id);
   }
 
   /** Whether the node is about to replace its state with that of a healed or other cluster. */
@@ -98,7 +99,7 @@ export class HistoryGuard {
       return sessionId;
     }
     const id = this.#currentId();
-    if (id === 0 && this.#node.status().storeId !== '') throw new NotLeaderError(undefined, undefined);
+    if (id === 0 && this.#node.status().storeId !== '') throw noLeaderError(this.#node);
     return (sessionId - id) % idRange;
   }
 

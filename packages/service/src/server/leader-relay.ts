@@ -19,11 +19,11 @@ const retryMs = 50;
 
 /**
  * Runs a request on the leader: calls `perform` if this node is the leader, and otherwise relays the request to the
- * leader's server. Retries until the deadline while there is no leader. Throws the leader's error,
+ * leader's server. Retries until the deadline during an election. Throws the leader's error,
  * {@link NotLeaderError}, {@link ChannelError}, or {@link UnknownOutcomeError} if the response to a change was lost.
  */
 export async function performAtLeader(
-  { node, clock }: Pick<ServiceContext, 'node' | 'clock'>,
+  { node, clock, role }: Pick<ServiceContext, 'node' | 'clock' | 'role'>,
   connector: Connector,
   request: SerializedRequest,
   { timeoutMs = 5000, signal }: CallOptions,
@@ -31,6 +31,7 @@ export async function performAtLeader(
 ): Promise<ResponseBody> {
   const deadline = clock.now() + timeoutMs;
   for (;;) {
+    role.checkHasCluster();
     const options = { timeoutMs: Math.max(1, deadline - clock.now()), signal };
     const { id, leaderId, membership } = node.status();
     const address = membership.addresses[leaderId ?? ''];

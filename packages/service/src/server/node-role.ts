@@ -1,7 +1,13 @@
 import { NotLeaderError, type ReadLevel } from '@raft/core';
+import { membershipControlOf } from '@raft/core/internal';
 import type { ClusterNode } from './node.js';
 
 export const needsLeader = (level: ReadLevel): boolean => level === 'linearizable' || level === 'lease';
+
+/** The error of a node that cannot name a leader. It says what the node is waiting for, if it has no cluster. */
+export function noLeaderError(node: object): NotLeaderError {
+  return new NotLeaderError(undefined, undefined, membershipControlOf(node)?.missingCluster);
+}
 
 /**
  * Tracks whether the node is the leader, knows a leader, and is a member. Every request needs this information, and
@@ -47,9 +53,20 @@ export class NodeRole {
     if (!this.#hasLeader && needsLeader(level)) throw this.notLeader();
   }
 
+  /**
+   * Throws {@link NotLeaderError} if the node has no working cluster. A request may wait here for an election. If it
+   * waited for a cluster, its client would time out without learning the cause, or that a write was not applied.
+   */
+  checkHasCluster(): void {
+    const reason = membershipControlOf(this.#node)?.missingCluster;
+    if (reason !== undefined) throw new NotLeaderError(undefined, undefined, reason);
+  }
+
   notLeader(): NotLeaderError {
     const { leaderId, membership } = this.#node.status();
-    return new NotLeaderError(leaderId, leaderId === undefined ? undefined : membership.addresses[leaderId]);
+    return leaderId === undefined
+      ? noLeaderError(this.#node)
+      : new NotLeaderError(leaderId, membership.addresses[leaderId]);
   }
 
   #follow(): boolean {

@@ -34,6 +34,7 @@ export function errorToProto(error: RaftError): kvV1.Error.$Properties {
   if (error instanceof OutOfOrderError) return { code, message, outOfOrder: true };
   if (error instanceof CommandVersionError && error.awaitsMember) return { code, message, awaitsMember: true };
   if (!(error instanceof NotLeaderError)) return { code, message, maybeDone: mayBeDone(error) };
+  if (error.reason !== undefined) return { code, message, lacksCluster: true };
   return { code, message, leaderId: error.leaderId ?? '', leaderAddress: error.leaderAddress ?? '' };
 }
 
@@ -47,6 +48,7 @@ export function errorFrom(proto: kvV1.Error.$Properties): { error: RaftError; ma
 function revive(proto: kvV1.Error.$Properties, message: string, maybeDone: boolean): RaftError {
   switch (proto.code) {
     case 'RAFT_NOT_LEADER':
+      if (proto.lacksCluster === true) return new NotLeaderError(undefined, undefined, message);
       return new NotLeaderError(proto.leaderId || undefined, proto.leaderAddress || undefined);
     case 'RAFT_INVALID_ARGUMENT':
       return new InvalidArgumentError(message);

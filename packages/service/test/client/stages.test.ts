@@ -16,6 +16,7 @@ import { ByteWindow } from '../../src/client/byte-window.js';
 import { type Attempt, ClientCall } from '../../src/client/call.js';
 import { KnownHistory } from '../../src/client/known-history.js';
 import { Lifetime } from '../../src/client/lifetime.js';
+import { MissingCluster } from '../../src/client/missing-cluster.js';
 import type { PreparedRequest } from '../../src/client/request.js';
 import { Servers } from '../../src/client/servers.js';
 import { SessionKeeper } from '../../src/client/session-keeper.js';
@@ -75,7 +76,7 @@ describe('the session stage', () => {
     let id = 0;
     const options = { clock: made.clock, keepAliveMs: 60_000, timeoutMs: 1000, fillsGaps };
     const keeper = new SessionKeeper(options, async () => ({ type: 'openSession', id: ++id }));
-    const stage = new SessionStage(keeper, made.lifetime, made.links);
+    const stage = new SessionStage(keeper, made.lifetime, made.links, new MissingCluster(made.lifetime.clock, () => 0));
     const [a, b, c] = [callOf('a', { bytes }), callOf('b', { bytes }), callOf('c', { bytes })];
     for (const call of [a, b, c]) stage.send(call);
     await made.clock.settle();
@@ -220,7 +221,13 @@ describe('the retry stage', () => {
     const made = neighbors();
     const options = { backoffMs: { min: 20, max: 20 }, random: () => 0 };
     const links = { ...made.links, send: ({ call }: Attempt) => made.links.send(call) };
-    const stage = new RetryStage(options, { count: 3, switchFrom() {}, timedOut() {} }, made.lifetime, links);
+    const stage = new RetryStage(
+      options,
+      { count: 3, switchFrom() {}, timedOut() {} },
+      made.lifetime,
+      links,
+      new MissingCluster(made.lifetime.clock, () => 0),
+    );
     const call = callOf('a');
     Object.assign(call.session, { slot: new SessionWindow(1, false).take(1) });
     const fail = (error: RaftError, wasOldest = false) =>

@@ -8,6 +8,7 @@ import type { Transport } from '../../transport.js';
 import type { Address, Configuration, LogIndex, NodeId } from '../../types.js';
 import type { AutopilotStatus, MembershipChange, MembershipOptions } from '../api.js';
 import { validateMemberVersion } from '../commands/command-versions.js';
+import type { Incidents } from '../incidents.js';
 import type { ResolvedOptions } from '../options/resolve-options.js';
 import type { Snapshots } from '../snapshots/snapshots.js';
 import type { StepScheduler } from '../steps/step-scheduler.js';
@@ -17,6 +18,8 @@ import type { MembershipChanges } from './changes.js';
 /** What a node needs from the autopilot in `@raft/member`, which manages its membership. */
 export interface MembershipManager {
   status(): AutopilotStatus;
+  /** What an instance without a leader is waiting for. Undefined while a member awaits an ordinary election. */
+  obstacle(): string | undefined;
   /** Handles a serialized request from another instance, and returns the serialized response. */
   respond(request: Uint8Array, from: NodeId): Uint8Array;
   /** The address that a member has advertised, which may be newer than the one in the configuration. */
@@ -47,6 +50,7 @@ export interface ControlHost {
   readonly steps: StepScheduler;
   readonly changes: MembershipChanges;
   readonly snapshots: Snapshots;
+  readonly incidents: Incidents;
   readonly failed: (what: string, error: unknown) => void;
 }
 
@@ -85,6 +89,27 @@ export class MembershipControl {
 
   get options(): Pick<ResolvedOptions['raft'], 'id' | 'electionTimeoutMs' | 'commandVersion' | 'automaticVersion'> {
     return this.#host.options.raft;
+  }
+
+  /**
+   * Why this node has no working cluster: it has not found one since it started, is suspended, or keeps failing to elect
+   * a leader. Undefined while it knows a leader, and during an ordinary election.
+   */
+  get missingCluster(): string | undefined {
+    const { incidents, options, raft } = this.#host;
+    if (raft.leaderId !== undefined) return undefined;
+    const obstacle = this.manager?.obstacle();
+    if (obstacle !== undefined) return `no leader is known: waiting for ${obstacle}`;
+    const reported = this.suspension ?? incidents.noLeaderReason;
+    if (reported !== undefined || incidents.hasKnownLeader) return reported;
+    const { addresses, voters } = raft.configuration;
+    const members =
+      voters.length > 0 ? voters.map((id) => [id, addresses[id]]) : Object.entries(options.bootstrap ?? {});
+    if (members.length === 0) return 'no leader is known: waiting for a cluster to add this node';
+    // A sole voter is about to elect itself.
+    if (members.every(([id]) => id === options.raft.id)) return undefined;
+    const listed = members.map(([id, address]) => (address ? `${id} (${address})` : id)).join(', ');
+    return `no leader is known: waiting for the members ${listed} to ${voters.length > 0 ? 'elect one' : 'form a cluster'}`;
   }
 
   /** Whether this node leads, its configuration is committed, and it could start a change. */

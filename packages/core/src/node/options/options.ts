@@ -19,13 +19,13 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    * Name of the cluster, 1 to 64 characters. Nodes with different cluster names reject each other.
    * @defaultValue `raft`: a name is only needed when several clusters share a network.
    */
-  readonly clusterId?: string;
+  readonly clusterId?: string | undefined;
   /**
    * Name of the Raft group, 1 to 64 characters, identical on all members. Groups that share a transport must have
    * different names.
    * @defaultValue `default`: a name is only needed when a process hosts several groups.
    */
-  readonly groupId?: GroupId;
+  readonly groupId?: GroupId | undefined;
   /** Keeps the log, the hard state and the snapshot of this group. The node opens and closes it. */
   readonly storage: Storage;
   /** Carries the messages between members. The caller starts and closes it, as several nodes may share it. */
@@ -39,14 +39,14 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    * members.
    * @defaultValue none: the node waits to be added to a cluster.
    */
-  readonly bootstrap?: Readonly<Record<NodeId, Address>>;
+  readonly bootstrap?: Readonly<Record<NodeId, Address>> | undefined;
   /**
    * Starts the log of a new cluster at the Unix time in microseconds, so that it does not reuse the indexes of a cluster
    * whose data was lost. It takes effect only if every voter in `bootstrap` sets it and takes part in the bootstrap. The
    * state machine must support snapshots.
    * @defaultValue false: the log starts at index 1.
    */
-  readonly bootstrapFromClock?: boolean;
+  readonly bootstrapFromClock?: boolean | undefined;
 
   // Elections (paper, section 5.2).
 
@@ -55,43 +55,43 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    * @defaultValue 100: five fit in the minimum election timeout, so one lost heartbeat does not trigger an election.
    * If every member has a longer timeout, an idle leader uses a fifth of the shortest one.
    */
-  readonly heartbeatIntervalMs?: number;
+  readonly heartbeatIntervalMs?: number | undefined;
   /**
    * Milliseconds without a leader before a node starts an election, chosen randomly from [min, max) for each term.
    * `min` must be at least twice `heartbeatIntervalMs`.
    * @defaultValue 500 to 1000: well above a round trip, an fsync or a GC pause (paper, section 5.6), while failover
    * takes about a second.
    */
-  readonly electionTimeoutMs?: { readonly min: number; readonly max: number };
+  readonly electionTimeoutMs?: { readonly min: number; readonly max: number } | undefined;
   /**
    * Whether a node runs a pre-vote before starting an election in a new term (thesis, section 9.6).
    * @defaultValue true: a partitioned node does not disrupt a healthy leader when it rejoins.
    */
-  readonly preVote?: boolean;
+  readonly preVote?: boolean | undefined;
   /**
    * Whether a leader steps down after an election timeout without contact with a quorum, and voters reject candidates
    * while their leader is alive (thesis, sections 6.2 and 4.2.3).
    * @defaultValue true: clients of a partitioned leader fail over to the new one.
    */
-  readonly checkQuorum?: boolean;
+  readonly checkQuorum?: boolean | undefined;
   /**
    * Leadership priority, a non-negative integer. A leader transfers leadership to a voter with a higher priority. A
    * node with priority 0 campaigns only after four election timeouts without a leader, in case no other node has the
    * latest entries.
    * @defaultValue 1: all nodes are equal, and an individual node can still be ranked lower.
    */
-  readonly priority?: number;
+  readonly priority?: number | undefined;
   /**
    * Maximum relative clock drift between nodes, in [0, 1). A leader's lease is shorter than the minimum election
    * timeout by this fraction (thesis, section 6.4.1).
    * @defaultValue 0.1: well above real clock drift, while a lease still covers most of the timeout.
    */
-  readonly maxClockDrift?: number;
+  readonly maxClockDrift?: number | undefined;
   /**
    * Whether an idle group stops sending heartbeats. Requires a transport that reports `peerDown`.
    * @defaultValue false: it only helps processes that host many groups.
    */
-  readonly quiesce?: boolean;
+  readonly quiesce?: boolean | undefined;
 
   // Commands.
 
@@ -101,48 +101,48 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    * cannot start or join.
    * @defaultValue the state machine's `commandVersions`. Without either, every command has version 0.
    */
-  readonly commandVersions?: CommandVersions<Command>;
+  readonly commandVersions?: CommandVersions<Command> | undefined;
   /**
    * Whether a follower forwards commands, membership changes and leadership transfers to the leader, waiting for an
    * election if necessary. If false, these calls reject immediately with {@link NotLeaderError}.
    * @defaultValue true: callers do not have to find the leader.
    */
-  readonly forward?: boolean;
+  readonly forward?: boolean | undefined;
   /**
    * Maximum size of a command in bytes. Larger commands are rejected.
    * @defaultValue 4 MiB: every member holds the whole entry in memory, and a large entry delays later ones.
    */
-  readonly maxEntryBytes?: number;
+  readonly maxEntryBytes?: number | undefined;
   /**
    * Maximum bytes of entries per AppendEntries message. A larger entry is sent on its own.
    * @defaultValue 1 MiB: per-message overhead is negligible, and a lost message is quick to resend.
    */
-  readonly maxMessageBytes?: number;
+  readonly maxMessageBytes?: number | undefined;
   /**
    * Maximum number of in-flight AppendEntries messages per follower.
    * @defaultValue 256: enough for small batches on a high-latency link.
    */
-  readonly maxInflightMessages?: number;
+  readonly maxInflightMessages?: number | undefined;
   /**
    * Maximum bytes of in-flight entries per follower.
    * @defaultValue 16 MiB: saturates a 1 Gbit/s link with a 130 ms round trip.
    */
-  readonly maxInflightBytes?: number;
+  readonly maxInflightBytes?: number | undefined;
   /**
    * Maximum bytes of uncommitted commands. Further proposals reject with {@link OverloadedError}.
    * @defaultValue 64 MiB: bounds memory use while there is no quorum.
    */
-  readonly maxUncommittedBytes?: number;
+  readonly maxUncommittedBytes?: number | undefined;
   /**
    * Maximum number of pending calls, counting each command of a batch. Further calls reject with {@link OverloadedError}.
    * @defaultValue 100,000: bounds memory use when callers outpace the cluster.
    */
-  readonly maxPending?: number;
+  readonly maxPending?: number | undefined;
   /**
    * Maximum bytes of entries cached for a lagging follower or state machine. Older entries are read from storage.
    * @defaultValue 32 MiB: twice the in-flight limit, so a follower that keeps up causes no disk reads.
    */
-  readonly cacheBytes?: number;
+  readonly cacheBytes?: number | undefined;
 
   // Snapshots (paper, section 7).
 
@@ -152,39 +152,39 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    * @defaultValue 100,000: bounds log replay on restart. Unless you set it, the threshold grows to one entry per 128
    * bytes of the previous snapshot, and does not trigger within 10 seconds of that snapshot.
    */
-  readonly snapshotThresholdEntries?: number;
+  readonly snapshotThresholdEntries?: number | undefined;
   /**
    * Bytes of applied entries that trigger a snapshot; 0 disables this trigger.
    * @defaultValue 64 MiB: bounds the log's disk usage and the data read on restart. Unless you set it, the threshold
    * grows to the size of the previous snapshot.
    */
-  readonly snapshotThresholdBytes?: number;
+  readonly snapshotThresholdBytes?: number | undefined;
   /**
    * Number of entries covered by the snapshot that are kept in the log.
    * @defaultValue 10,000: a briefly unreachable follower can catch up without a snapshot.
    */
-  readonly retainedEntries?: number;
+  readonly retainedEntries?: number | undefined;
   /**
    * Approximate size limit in bytes for `retainedEntries`. The limit on the entries that a leader retains for a
    * follower catching up after a snapshot is also derived from it.
    * @defaultValue 64 MiB: keeps the log small even with large entries.
    */
-  readonly retainedBytes?: number;
+  readonly retainedBytes?: number | undefined;
   /**
    * Maximum bytes of snapshot data per message.
    * @defaultValue 256 KiB: a chunk delays other messages by 20 ms at 100 Mbit/s.
    */
-  readonly snapshotChunkBytes?: number;
+  readonly snapshotChunkBytes?: number | undefined;
   /**
    * Maximum number of concurrent snapshot transfers. Other followers wait.
    * @defaultValue 2: each transfer competes with writes for disk and network bandwidth.
    */
-  readonly maxSnapshotStreams?: number;
+  readonly maxSnapshotStreams?: number | undefined;
   /**
    * Rate limit for sending snapshots, in bytes per second across all followers.
    * @defaultValue none, so there is no limit: transports prioritize all other messages over snapshots.
    */
-  readonly maxSnapshotBytesPerSecond?: number;
+  readonly maxSnapshotBytesPerSecond?: number | undefined;
 
   // Members and sessions.
 
@@ -192,18 +192,18 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    * Whether a voter that rejoins with empty storage is demoted to learner and promoted again once it catches up.
    * @defaultValue true: a node recovers from a disk replacement without operator action.
    */
-  readonly readmitWiped?: boolean;
+  readonly readmitWiped?: boolean | undefined;
   /**
    * Maximum number of sessions in the cluster. Opening a session through this node evicts up to 64 of the least
    * recently used sessions over the limit.
    * @defaultValue 10,000: bounds the space that sessions use in memory and in snapshots.
    */
-  readonly maxSessions?: number;
+  readonly maxSessions?: number | undefined;
   /**
    * Milliseconds of inactivity after which the leader expires a session.
    * @defaultValue 3,600,000: an hour is longer than a client keeps retrying.
    */
-  readonly sessionTimeoutMs?: number;
+  readonly sessionTimeoutMs?: number | undefined;
 
   // Environment. The simulator overrides these.
 
@@ -211,26 +211,26 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    * The clock that all timers and deadlines follow.
    * @defaultValue `systemClock()`: the monotonic clock of the process.
    */
-  readonly clock?: Clock;
+  readonly clock?: Clock | undefined;
   /**
    * Random numbers from [0, 1), for election timeouts and ids.
    * @defaultValue `Math.random`: pass a seeded generator to make a run reproducible.
    */
-  readonly random?: Random;
+  readonly random?: Random | undefined;
   /**
    * Receives the node's log messages.
    * @defaultValue `silent`: a library should not log unless asked to. Only misspelled options and errors thrown by
    * callbacks are reported on the console.
    */
-  readonly logger?: Logger;
+  readonly logger?: Logger | undefined;
 }
 
 /** The options that {@link RaftNode.configure} can change at runtime. */
-export type NodeSettings = Required<
-  Pick<
-    RaftNodeOptions<never, never, never, never>,
-    | ('heartbeatIntervalMs' | 'electionTimeoutMs')
-    | ('maxEntryBytes' | 'maxPending' | 'maxUncommittedBytes')
-    | ('snapshotThresholdEntries' | 'snapshotThresholdBytes' | 'retainedEntries')
-  >
->;
+export type NodeSettings = {
+  readonly [
+    Name in
+      | ('heartbeatIntervalMs' | 'electionTimeoutMs')
+      | ('maxEntryBytes' | 'maxPending' | 'maxUncommittedBytes')
+      | ('snapshotThresholdEntries' | 'snapshotThresholdBytes' | 'retainedEntries')
+  ]: NonNullable<RaftNodeOptions<never, never, never, never>[Name]>;
+};

@@ -87,7 +87,7 @@ export class Driver<Command, Result, Query, Answer> {
     const { maxInflightBytes, maxMessageBytes } = options.raft;
     const notLeader = (): NotLeaderError => notLeaderError(this.raft, transport);
     const noLeader = (): string | undefined =>
-      this.raft.leaderId === undefined ? (this.control.suspension ?? incidents.noLeader) : undefined;
+      this.raft.leaderId === undefined ? (this.control.missingCluster ?? 'no leader is known') : undefined;
     this.#host = host;
     this.steps = new StepScheduler(clock, () => this.step());
     const { standalone } = host.sharedTransport;
@@ -189,7 +189,17 @@ export class Driver<Command, Result, Query, Answer> {
     });
     const { raft, steps, changes, snapshots } = this;
     const { storeId } = restored;
-    this.control = new MembershipControl({ options, storeId, raft, transport, steps, changes, snapshots, failed });
+    this.control = new MembershipControl({
+      options,
+      storeId,
+      raft,
+      transport,
+      steps,
+      changes,
+      snapshots,
+      incidents,
+      failed,
+    });
     this.#sessionExpiry = new SessionExpiry(sessions, options.sessionTimeoutMs);
     this.#wakeThrottle = new WakeThrottle(host.sharedTransport, electionTimeoutMs.max, () => this.steps.schedule());
   }

@@ -5,6 +5,7 @@ import type { ErrorResponse } from '../../wire/response.js';
 import { assert } from '../assert.js';
 import type { Attempt, ClientCall, LateAnswer, RetryState } from '../call.js';
 import type { Lifetime } from '../lifetime.js';
+import type { MissingCluster } from '../missing-cluster.js';
 import type { ResolvedClientOptions } from '../options.js';
 import { type Part, partsByOutcome, singleParts, sliceAnswer } from '../parts.js';
 import { type Answer, type BatchAnswer, isBatchAnswer, isError } from '../request.js';
@@ -43,6 +44,7 @@ export class RetryStage {
   readonly #options: RetryOptions;
   readonly #servers: Pick<Servers, 'count' | 'switchFrom' | 'timedOut'>;
   readonly #lifetime: Lifetime;
+  readonly #missing: MissingCluster;
   readonly #links: RetryLinks;
 
   constructor(
@@ -50,11 +52,13 @@ export class RetryStage {
     servers: Pick<Servers, 'count' | 'switchFrom' | 'timedOut'>,
     lifetime: Lifetime,
     links: RetryLinks,
+    missing: MissingCluster,
   ) {
     this.#options = options;
     this.#servers = servers;
     this.#lifetime = lifetime;
     this.#links = links;
+    this.#missing = missing;
   }
 
   send(call: ClientCall): void {
@@ -69,6 +73,7 @@ export class RetryStage {
     const { call } = sent.attempt;
     assert(call.retry.attempt === sent.attempt, 'an attempt has one outcome');
     stateOf(call).attempt = undefined;
+    this.#missing.observe(call.request, outcome);
     this.#handle(call, outcome, sent);
   }
 
@@ -85,7 +90,7 @@ export class RetryStage {
     if (state.late !== undefined) return this.#useLateAnswer(call, state.late.answer);
     const leftMs = call.deadline - this.#lifetime.clock.now();
     const error =
-      this.#lifetime.interruption(call.limits.signal) ?? (leftMs > 0 ? undefined : timeoutError(call, -leftMs));
+      this.#lifetime.interruption(call.limits.signal) ?? (leftMs > 0 ? undefined : this.#timeoutError(call, -leftMs));
     if (error !== undefined) return this.#fail(call, error);
     assert(!state.isUncertain || call.isRetrySafe, 'a write that may have been applied is retried only in a session');
     const { sentIn } = call.history;
@@ -216,6 +221,15 @@ export class RetryStage {
     }
   }
 
+  #timeoutError({ limits, overtimeMs, retry: { lastError } }: ClientCall, lateMs: number): TimeoutError {
+    const limitMs = limits.timeoutMs + (lateMs >= overtimeMs ? overtimeMs : 0);
+    const last = lastError === undefined ? 'no server was contacted' : reasonOf(lastError);
+    let reason = this.#missing.reason(limits.timeoutMs + lateMs) ?? last;
+    // One server may lack a cluster while the call fails at the others for another reason.
+    if (reason !== last && this.#servers.count > 1) reason += `; last attempt: ${last}`;
+    return new TimeoutError(`timed out after ${limitMs} ms: ${reason}`, { reason, cause: lastError });
+  }
+
   #fail(call: ClientCall, error: RaftError): void {
     this.#links.respond(call, failure(call.finalError(error)));
   }
@@ -230,10 +244,4 @@ function attemptMs({ isRetrySafe, request, session }: ClientCall, leftMs: number
   if (!isRetrySafe) return leftMs;
   const halfMs = session.slot === undefined ? leftMs / 2 : Math.min(leftMs / 2, maxCommandAttemptMs);
   return Math.min(leftMs, Math.max(minAttemptMs, request.attemptMs ?? halfMs));
-}
-
-function timeoutError({ limits, overtimeMs, retry: { lastError } }: ClientCall, lateMs: number): TimeoutError {
-  const limitMs = limits.timeoutMs + (lateMs >= overtimeMs ? overtimeMs : 0);
-  const reason = lastError === undefined ? 'no server was contacted' : reasonOf(lastError);
-  return new TimeoutError(`timed out after ${limitMs} ms: ${reason}`, { reason, cause: lastError });
 }

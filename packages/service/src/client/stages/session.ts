@@ -5,6 +5,7 @@ import { assert } from '../assert.js';
 import { ByteWindow } from '../byte-window.js';
 import type { ClientCall, SessionState } from '../call.js';
 import type { Lifetime } from '../lifetime.js';
+import type { MissingCluster } from '../missing-cluster.js';
 import { isError } from '../request.js';
 import type { SessionKeeper } from '../session-keeper.js';
 import { maxSlots, type SessionWindow, type Slot } from '../session-window.js';
@@ -28,6 +29,7 @@ export class SessionStage implements Stage {
   /** Undefined if the client does not use sessions. */
   readonly #keeper: SessionKeeper | undefined;
   readonly #lifetime: Lifetime;
+  readonly #missing: MissingCluster;
   readonly #links: Links;
   /** The calls that cannot be sent yet, in call order. None is sent before the ones ahead of it. */
   readonly #waiting: ClientCall[] = [];
@@ -43,10 +45,11 @@ export class SessionStage implements Stage {
   #hasFailed = false;
   #isResuming = false;
 
-  constructor(keeper: SessionKeeper | undefined, lifetime: Lifetime, links: Links) {
+  constructor(keeper: SessionKeeper | undefined, lifetime: Lifetime, links: Links, missing: MissingCluster) {
     this.#keeper = keeper;
     this.#lifetime = lifetime;
     this.#links = links;
+    this.#missing = missing;
   }
 
   send(call: ClientCall): void {
@@ -195,6 +198,7 @@ export class SessionStage implements Stage {
         reason = `the session is at its limit of ${maxSlots} commands, and the oldest has not completed`;
       }
     }
+    reason = this.#missing.reason(timeoutMs) ?? reason;
     return new TimeoutError(`timed out after ${timeoutMs} ms: ${reason}`, { reason });
   }
 
