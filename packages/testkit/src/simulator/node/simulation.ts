@@ -307,7 +307,7 @@ class Simulation implements World, NodeScene, LoadScene {
     const { status } = member;
     if (status === undefined) return;
     member.checkHealth(status);
-    if (status.state !== 'running') return;
+    if (status.state !== 'running') return this.invariants.stopped(member.id, status);
     const { term, role, lastIndex, commitIndex, appliedIndex, membership } = status;
     this.trace.fact(
       this.agenda.now * 1000,

@@ -187,6 +187,13 @@ export class Invariants {
     seen.membership = status.membership;
   }
 
+  /** Replaces {@link stepped} for a node that is not running. A leader can commit entries and stop in the same step. */
+  stopped(id: NodeId, status: NodeStatus): void {
+    const seen = this.#seen.get(id);
+    if (seen?.role === 'leader' && status.commitIndex > this.ledger.committedIndex)
+      this.#checkCommit(id, seen, status, seen.term, this.#disk(id));
+  }
+
   #disk(id: NodeId): NodeDisk {
     return this.#disks.get(id) as NodeDisk;
   }
