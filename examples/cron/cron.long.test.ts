@@ -10,7 +10,7 @@ test(
   'no attempt happens twice, and runs continue while each instance stops in turn',
   { timeout: 300_000 },
   async () => {
-    const { start } = await prepareExample('run-once/main.ts');
+    const { start } = await prepareExample('cron/main.ts');
     const all = ['1', '2', '3'].map((id) => start(id));
     const awaitRuns = async (count: number): Promise<void> => {
       const before = runsOf(all).length;
@@ -30,7 +30,7 @@ test(
 );
 
 test('runs as a single node without an id', async () => {
-  const { start } = await prepareExample('run-once/main.ts');
+  const { start } = await prepareExample('cron/main.ts');
   const single = start();
   await single.says(/sending the report/);
   single.kill('SIGINT');
