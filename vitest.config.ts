@@ -39,7 +39,7 @@ export default defineConfig({
     projects: [
       // Tests of the built commands import the built packages too. Loading the sources would take over a second per file.
       { extends: true, test: { name: 'built', include: [ofCommands], ...fromBuild } },
-      // A worker thread can load only the build. The cases mostly wait for timers, so many of them can run at a time.
+      // A worker thread can load only the build. The cases mostly wait for timers, so they can run concurrently.
       { extends: true, test: { name: 'contract', include: [contract], ...fromBuild, maxConcurrency: 50 } },
       // Long tests measure their heap or spawn many processes, which takes longer from a worker with a large heap.
       { ...fromSource, test: { name: 'isolated', include: [long], exclude } },

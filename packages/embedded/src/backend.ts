@@ -2,10 +2,10 @@ import type { Connector, NodeId, RaftError } from '@raft/core';
 import { localConnector } from './local-connector.js';
 import type { EmbeddedNode, LocalMember } from './member.js';
 
-/** How the cluster object reaches its member, which runs in another process if `shared` is set. */
+/** The cluster object's interface to its member, which may run in a worker thread or in another process. */
 export interface Backend {
   readonly id: NodeId;
-  /** Undefined with `shared`. */
+  /** Undefined with `shared` or `thread`. */
   readonly node?: EmbeddedNode;
   /** With `shared`, returns the node while this process hosts it. */
   hostedNode?(): EmbeddedNode | undefined;

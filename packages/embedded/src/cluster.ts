@@ -8,9 +8,9 @@ export interface CloseOptions {
   readonly leave?: boolean | undefined;
 }
 
-/** This instance's membership in a cluster. Its members can be destructured. */
+/** This instance's membership in a cluster. Its properties and methods can be destructured. */
 export interface Cluster {
-  /** Keys, leases, locks and `once`. It calls the node in this process, which forwards writes to the leader. */
+  /** Keys, leases, locks and `once`. It calls this instance's node, which forwards writes to the leader. */
   readonly kv: KvClient;
   /** Runs a job on a schedule, on one instance at a time. */
   readonly cron: Cron;

@@ -25,7 +25,7 @@ export interface ConnectOptions {
   readonly logger?: Logger | undefined;
 }
 
-/** A client of a cluster. Its members can be destructured. */
+/** A client of a cluster. Its properties and methods can be destructured. */
 export interface ClusterConnection {
   /** Keys, leases, locks and `once`. */
   readonly kv: KvClient;

@@ -26,13 +26,13 @@ function split(pattern: string): string[] {
   return pattern.trim().split(/\s+/);
 }
 
-/** Rejects the patterns that cannot mean here what they mean in the dialect that they come from. */
+/** Rejects patterns from other cron dialects that would have a different meaning here. */
 export function checkDialect(pattern: string): void {
   const [prefix, zone] = /^\s*(?:CRON_)?TZ=(\S*)/i.exec(pattern) ?? [];
   if (prefix !== undefined) {
     throw invalidPattern(pattern, `remove "${prefix.trim()}" and pass the option { timezone: "${zone}" }`);
   }
-  // Croner would take it for a date.
+  // Croner would parse a pattern with a colon as a date.
   if (pattern.includes(':')) throw invalidPattern(pattern, expectedFields);
   const parts = split(pattern.replace(/^\s*cron\((.*)\)\s*$/, '$1'));
   // AWS requires "?" in exactly one of its two day fields, which would be the hour and the month here.
@@ -71,7 +71,10 @@ function isValid(parts: readonly string[]): boolean {
   }
 }
 
-/** Quartz counts weekdays from 1 for Sunday. Spring has "?" too but counts as we do, so the pattern may be right. */
+/**
+ * Warns if the weekday may use Quartz's numbering, in which Sunday is 1. This is not an error, because Spring's
+ * patterns also contain "?" and number the days as we do.
+ */
 export function weekdayWarning(pattern: string): string | undefined {
   const parts = split(pattern);
   const [dayOfMonth, , dayOfWeek = ''] = parts.slice(parts.length === 5 ? 2 : 3);
@@ -84,7 +87,7 @@ export function weekdayWarning(pattern: string): string | undefined {
   );
 }
 
-/** `zone` is what the runtime resolves `timezone` to, which is the intended zone for some users. */
+/** Warns about an ambiguous abbreviation. `zone` is the runtime's interpretation, which may be the intended one. */
 export function timezoneWarning(timezone: string, zone: string): string | undefined {
   if (!/^[a-z]{3}$/i.test(timezone) || unambiguousZones.has(timezone.toUpperCase())) return undefined;
   const meaning = /^[EM]ST$/i.test(timezone) ? 'has no daylight saving time' : `selects ${zone}`;

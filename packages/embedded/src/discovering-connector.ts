@@ -5,7 +5,10 @@ import type { Discover } from '@raft/net';
 import { createDiscovery } from '@raft/net/internal';
 import type { SeedingConnector } from '@raft/service/internal';
 
-/** The client's only server until a lookup succeeds. Its requests wait for the lookup, and fail with its error. */
+/**
+ * A placeholder address until a lookup succeeds. A request to it waits for the lookup and then fails, so that the
+ * client retries.
+ */
 export const noInstance: Address = 'discover';
 
 /** Minimum time between two lookups. A client asks for the addresses after every failed attempt. */

@@ -47,7 +47,7 @@ export function joinCluster<Machine extends AppStateMachine>(
 export function joinCluster(
   options: JoinOptions & MaybeWithNode,
 ): Promise<SharedCluster & Partial<Pick<Cluster, 'node'>>>;
-// Options that are declared as `JoinOptions` say nothing about `shared` and `thread`, and are taken to set neither.
+// If the options have the plain type `JoinOptions`, assume that neither `shared` nor `thread` is set.
 export function joinCluster<Machine extends AppStateMachine>(
   options: JoinOptions & WithMachine<Machine>,
 ): Promise<Cluster & WithApp<Machine>>;

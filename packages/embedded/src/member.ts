@@ -18,7 +18,7 @@ export type EmbeddedNode = RaftNode<Uint8Array, KvResult, KvQuery, KvAnswer>;
 
 /** A member that serves the clients of this machine too. */
 export interface LocalMember extends Member {
-  /** Makes a local client an administrator. */
+  /** The token that gives local clients the admin role. */
   readonly localToken: string;
   /** See `Backend.inspect`. */
   readonly inspect: (request: unknown) => Promise<unknown>;

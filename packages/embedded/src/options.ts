@@ -109,8 +109,8 @@ export interface JoinOptions {
    */
   readonly stateMachine?: AppStateMachine | URL | undefined;
   /**
-   * Versions the commands of `stateMachine`, for changes that their names do not show. Default: the state machine's own
-   * `commandVersions`, which is the only way with `thread`.
+   * Versions the commands of `stateMachine`, for when a command's behavior changes but its name does not. Default: the
+   * state machine's own `commandVersions`. With `thread`, set it on the state machine instead.
    */
   readonly commandVersions?: CommandVersions<never> | undefined;
   /**
@@ -308,7 +308,7 @@ function checkShape(options: JoinOptions): void {
       "commandVersions requires stateMachine; to limit the key-value store's version, use commandVersion",
     );
   if (options.commandVersion !== undefined) {
-    // Earlier releases assume that a node with a state machine of its own supports version 1.
+    // Earlier releases assume that a node with an application state machine supports version 1.
     checkInteger('commandVersion', options.commandVersion, options.stateMachine === undefined ? 0 : 1);
   }
   if (options.tls) checkObject('tls', options.tls);
@@ -357,7 +357,7 @@ export const logToStderr: Logger = (level, message, fields) => {
   const error = fields?.['error'];
   // Messages can contain text from the network. Indenting the error keeps its lines from passing for log entries.
   const details = error === undefined ? '' : ` ${escapeControls(inspect(error), '\n').replaceAll('\n', '\n  ')}`;
-  // The event name is the key to the troubleshooting page.
+  // Include the event name, so that users can look it up on the troubleshooting page.
   const event = typeof fields?.['event'] === 'string' ? ` [${fields['event']}]` : '';
   console.error(`raft ${level}: ${escapeControls(message + event)}${details}`);
 };

@@ -19,7 +19,10 @@ export async function storedClusterId(directory: string): Promise<string | undef
   }
 }
 
-/** Makes `open` reject a member's directory, which has the same cluster id when only `peers` is missing by mistake. */
+/**
+ * Makes `open` reject the directory of a member that has peers. If `peers` was omitted by mistake, the cluster id still
+ * matches, so the storage backend would accept the directory.
+ */
 export function requireSingleNode(storage: Storage, directory: string): void {
   const open = storage.open.bind(storage);
   storage.open = async (identity, onFailure) => {

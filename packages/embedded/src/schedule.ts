@@ -27,7 +27,7 @@ class Cache<Value> {
 const zones = new Cache<string>(1024);
 /** An evicted schedule keeps working for its jobs. Later jobs just do not share it. */
 const schedules = new Cache<Schedule>(20_000);
-/** Each instance has a table of 10,000 years, about 98 KB, so a schedule only borrows one and parses again if needed. */
+/** A Croner object takes about 98 KB for its table of years, so cache only a few and parse again after an eviction. */
 const croners = new Cache<Croner>(16);
 
 /** Enough for the previous, current and next time of jobs that are at different stages. */

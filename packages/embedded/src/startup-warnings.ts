@@ -4,8 +4,8 @@ import type { Suggestion } from '@raft/core/internal';
 import type { JoinOptions, ResolvedOptions } from './options.js';
 
 /**
- * The first deployment looks the same as a redeploy that has lost all data, so only the operator can tell. Outside
- * production, new clusters are routine.
+ * In production, logs a new cluster as a warning. Only the operator can tell a first deployment from a redeploy that
+ * has lost all data.
  */
 export function warningOfNewCluster(logger: Logger): Logger {
   if (process.env['NODE_ENV'] !== 'production') return logger;
@@ -15,7 +15,7 @@ export function warningOfNewCluster(logger: Logger): Logger {
       : logger(level, message, fields);
 }
 
-/** Credentials come from the operator's environment. */
+/** Logs the command that adds this node. It names the variables for the credentials, but never their values. */
 export function warnOfWaitingToJoin({ members, tls, clusterTokens }: ResolvedOptions, logger: Logger): void {
   if (members === undefined || !('join' in members) || !members.join) return;
   const needs: string[] = [];
@@ -42,7 +42,7 @@ const networkOptions = [
   'removeAfterMs',
 ] as const;
 
-/** These are not errors, so that the same call works where a variable turns off `discover` or `thread`. */
+/** Ignored options are not errors, so that the same call works where a variable turns off `discover` or `thread`. */
 export function warnOfIgnoredOptions(
   options: JoinOptions,
   { members, logger }: ResolvedOptions,

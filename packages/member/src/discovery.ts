@@ -45,7 +45,7 @@ export async function prepareDiscovery(options: MemberOptions, members: Discover
   };
 }
 
-/** An id that is left over from fixed members is harmless for as long as the directory exists. */
+/** Returns the stored id, or generates one. `given` may be left over from fixed peers, and must match the stored id. */
 async function readId(options: MemberOptions, given?: NodeId): Promise<NodeId> {
   const { storage, clusterId, directory, names, tuning } = options;
   if (directory === undefined) return generateNodeId(tuning.random);

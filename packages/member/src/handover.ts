@@ -7,7 +7,7 @@ export interface HandoverOptions {
   readonly leave?: boolean | undefined;
   /** Keeps the vote, because another process is about to start the same node. */
   readonly restarting?: boolean | undefined;
-  /** The limit for handing over the vote. Default: that of the autopilot. */
+  /** The timeout for handing over the vote. Default: ten times the maximum election timeout. */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -43,7 +43,7 @@ export class Handover {
     return this.#autopilot.handOver({ leave, timeoutMs });
   }
 
-  /** Spares the other voters an election timeout. */
+  /** Transfers leadership, so that the other voters do not have to wait for an election timeout. */
   async #transferLeadership(): Promise<void> {
     const { id, role, membership } = this.#node.status();
     if (role === 'leader' && membership.voters.some((voter) => voter !== id)) {

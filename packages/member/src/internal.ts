@@ -1,4 +1,4 @@
-/** @internal What raft-server and @raft/embedded share. Not covered by compatibility guarantees. */
+/** @internal Code that raft-server and @raft/embedded share. Not covered by compatibility guarantees. */
 export { resolveAutopilotSettings } from './autopilot/api.js';
 export type { HandoverOptions } from './handover.js';
 export { loadDiscovery, startMember } from './member.js';

@@ -18,7 +18,7 @@ export interface Member {
   readonly node: MemberNode;
   /** Serves the requests of clients. */
   readonly handler: CallHandler;
-  /** Completes the commands that messages suggest. */
+  /** A logger that adds this cluster's connection flags to the commands that its messages suggest. */
   readonly logger: Logger;
   /** Resolves with an error message if the data and the peers belong to different clusters. Never rejects. */
   readonly otherCluster: Promise<string | undefined>;
@@ -102,7 +102,10 @@ export async function startMember(options: MemberOptions): Promise<Member> {
 
 let loadedDiscovery: typeof prepareDiscovery | undefined;
 
-/** Fixed members need neither DNS lookups nor the autopilot. Call this in advance if the member starts much later. */
+/**
+ * Loads DNS discovery and the autopilot, which fixed members do not need. If the member starts much later, call this in
+ * advance, because an upgrade may replace the files in the meantime.
+ */
 export async function loadDiscovery(): Promise<typeof prepareDiscovery> {
   return (loadedDiscovery ??= (await import('./discovery.js')).prepareDiscovery);
 }
@@ -114,7 +117,7 @@ async function identify(options: MemberOptions): Promise<Partial<Discovery> & { 
   return { identity: { id, listen, advertise: () => advertise, adaptTls: (tls) => tls } };
 }
 
-/** Sets the store's version. That of an application's state machine, which is the second of a pair, is unchanged. */
+/** Pins the store's command version. The application's version, which is the second of the pair, is unchanged. */
 function pin(versions: CommandVersions<Uint8Array>, version: number): CommandVersions<Uint8Array> {
   const { latest, automatic = latest } = versions;
   const pinned = Math.min(version, firstVersion(latest));

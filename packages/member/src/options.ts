@@ -42,7 +42,7 @@ export interface Identity {
   readonly adaptTls: <Tls extends TlsConfig>(tls: Tls) => Tls;
 }
 
-/** What a host needs to serve the node in other ways, such as over HTTP. */
+/** Lets a host serve the node in other ways, such as over HTTP. */
 export interface Served {
   readonly node: MemberNode;
   readonly service: KvServiceOptions;
@@ -55,13 +55,13 @@ export interface TransportContext extends Identity {
   readonly served: () => Served;
 }
 
-/** What a node runs. It has the store's types, because the node takes only the store's commands and queries. */
+/** A node's state machine and service. They have the store's types, because only the store is called directly. */
 export interface Hosted {
   readonly stateMachine: StateMachine<Uint8Array, KvResult, KvQuery, KvAnswer>;
   readonly serve: (node: KvNode, options: KvServiceOptions) => CallHandler;
 }
 
-/** The host's flags or options, as messages name them. */
+/** The names of the host's flags or options, for use in messages. */
 export type OptionNames = Readonly<Record<'id' | 'directory' | 'peers' | 'join' | 'maxMemory', string>>;
 
 type SetByMember = 'id' | 'clusterId' | 'transport' | 'storage' | 'stateMachine' | 'bootstrap' | 'commandVersions';

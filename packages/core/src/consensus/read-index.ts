@@ -88,7 +88,7 @@ export function receiveReadIndex(state: RaftState, request: ReadIndex): void {
  *   and IDs are not reused (`takeRequestIds`), so a delayed or duplicate request is harmless.
  * - A vote is durable before it counts, so a restart cannot take a voter back to this term. Losing its disk can, and
  *   its request may arrive before any response reveals the loss. The request itself must therefore name the store.
- * - The quorum is the one that a round needs: that of the latest configuration, committed or not, with both majorities
+ * - As for a round, the quorum comes from the latest configuration, committed or not, with both majorities
  *   if it is joint. It overlaps every quorum that can elect the next leader, also after `continueAlone`.
  * - A transfer needs no exception, unlike with a lease: its target cannot win while both nodes are in this term.
  */

@@ -26,7 +26,7 @@ import { codecsOf, startsWith } from './formats.js';
 import type { AppMachine } from './instance.js';
 import { digestOf, splitSnapshot, writeSnapshot } from './snapshot.js';
 
-/** A command or query of the application. Those of the store are not wrapped. */
+/** Wraps a command or query of the application, to distinguish it from the store's commands and queries. */
 export class AppCall {
   readonly value: unknown;
 
@@ -202,7 +202,7 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
 
   recovered(index: LogIndex, context?: RecoveryContext): void {
     this.#store.recovered(index, context);
-    // Until it is enabled, snapshots omit the application's state, so a change would reach no other member.
+    // Snapshots omit the application's state until its commands are enabled, so a change would not be replicated.
     return this.#isEnabled ? this.#app.recovered?.(index, context) : undefined;
   }
 

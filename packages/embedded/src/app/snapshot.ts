@@ -46,8 +46,8 @@ function withLength(before: Uint8Array, length: number): Uint8Array {
 }
 
 /**
- * Splits a snapshot. `app` is undefined if the snapshot is older than the application's state machine. Read it before
- * `store`, which skips whatever is left of it.
+ * Splits a snapshot. `app` is undefined if the snapshot predates the application's state machine. Read `app` first,
+ * because reading `store` discards the rest of `app`.
  */
 export async function splitSnapshot(chunks: Chunks): Promise<{ app: Chunks | undefined; store: Chunks }> {
   const source = chunks[Symbol.asyncIterator]();

@@ -14,7 +14,7 @@ export class GuestList {
   readonly #appVersion: number;
   readonly #onChange: () => void;
 
-  /** `appVersion` is that of the host. */
+  /** `appVersion` is the host's {@link WorkerState.appVersion}. */
   constructor(appVersion: number, onChange: () => void) {
     this.#appVersion = appVersion;
     this.#onChange = onChange;

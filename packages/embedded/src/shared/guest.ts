@@ -13,7 +13,7 @@ const responseMarginMs = 250;
 /** Uses the node of another process. */
 export class Guest implements Role {
   readonly nodeId: NodeId;
-  /** That of the host. */
+  /** The host's {@link WorkerState.appVersion}. */
   readonly appVersion: number;
   readonly ended: Promise<RoleEnd>;
   readonly #host: HostRecord;
@@ -42,7 +42,7 @@ export class Guest implements Role {
     this.#control = this.#connector.connect(this.#address, { token: controlToken(host.token) });
     this.ended = this.#call({ type: 'attend', needsJsonRecord: false }, { timeoutMs: Infinity }).then(
       ({ shouldDefer = false }) => ({ shouldDefer }),
-      // The host has crashed or stalled. The lock tells which.
+      // The host has crashed or stalled. Try the lock, which is free only if the host has exited.
       () => ({ shouldDefer: false }),
     );
   }

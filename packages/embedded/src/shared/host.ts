@@ -15,7 +15,10 @@ import type { Role, RoleEnd } from './role.js';
 import { diskWaitMs, finishesWithin } from '../time-limit.js';
 import { explainMissing } from './missing-feature.js';
 
-/** A host without `whileLeader` jobs makes way for a guest with jobs after this long. It may be about to add its own. */
+/**
+ * How long a host without `whileLeader` jobs waits before it passes the node to a guest that has some. The host may be
+ * about to register its own.
+ */
 const yieldAfterMs = 1000;
 /** After a takeover, the guests of the previous host need this long to reconnect. */
 const reconnectMs = 300;

@@ -54,7 +54,8 @@ export class MeetingPoint {
     const first = await mkdir(this.path, { recursive: true, mode: 0o700 });
     await initializeSentinel(this.path);
     if (process.platform === 'win32') return;
-    // A restored copy may have lost its permissions. A needless chmod would look like a process of an earlier release.
+    // A restored backup may have lost its permissions. Call chmod only if necessary, because `hasEarlierReleaseJoined`
+    // would mistake the call for a process of an earlier release.
     if (((await stat(this.path)).mode & 0o777) !== 0o700)
       await chmod(this.path, 0o700).catch(explainMissing('file permissions', this.path));
     if (first === undefined) return;
@@ -154,12 +155,13 @@ export class MeetingPoint {
 
   /** Rejects if there is no record. The host may have exited since it wrote the record. */
   async read(): Promise<HostRecord> {
-    // Every host withdraws the JSON record of its predecessor, but one of an earlier release leaves the other in place.
+    // Prefer the JSON record. Every host removes its predecessor's JSON record, but a host of an earlier release leaves
+    // a stale `host` file in place.
     const text = await readFile(join(this.path, jsonRecordName), 'utf8').catch(undefinedIfMissing);
     return JSON.parse(text ?? (await readFile(join(this.path, recordName), 'utf8'))) as HostRecord;
   }
 
-  /** Each host has its own name, because closing a server unlinks its socket, possibly after the next host started. */
+  /** Each host uses a new socket name: closing a server unlinks its socket, possibly after the next host started. */
   newSocketName(): string {
     return `${randomBytes(8).toString('hex')}.sock`;
   }

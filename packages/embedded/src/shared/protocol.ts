@@ -3,11 +3,11 @@ import type { NodeId, RaftErrorCode } from '@raft/core';
 // A guest has one connection per client, for the same requests as a remote client sends, and one for the JSON messages
 // below. Processes of different versions meet during a reload, so fields may be added here, but never changed.
 
-/** What a host publishes for its guests. */
+/** The record that a host publishes so that guests can connect. */
 export interface HostRecord {
   readonly pid: number;
   readonly socket: string;
-  /** Windows ignores the permissions of the directory for a named pipe, so guests prove that they can read this. */
+  /** Proves that a guest can read this record. On Windows, the directory's permissions do not protect a named pipe. */
   readonly token: string;
   readonly clusterId: string;
   readonly nodeId: NodeId;

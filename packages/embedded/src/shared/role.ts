@@ -19,7 +19,7 @@ export interface Role {
   update(state: WorkerState): Promise<void>;
   ready(timeoutMs: number, signal: AbortSignal | undefined): Promise<void>;
   inspect(request: unknown, signal: AbortSignal | undefined): Promise<unknown>;
-  /** Gives up the role, while the member lives on. */
+  /** Gives up the role, so that the member can continue under another host. */
   release(): Promise<void>;
   /** Gives up the role because this process is closing. The last process stops the member. */
   close(leave: boolean): Promise<void>;

@@ -20,7 +20,7 @@ const deferMs = 250;
 const maxReleaseMs = 1000;
 /** After this long without a host, a process warns, and one that cannot host the node itself gives up. */
 const slowTakeoverMs = 10_000;
-/** After a temporary failure, a process tries to host again after the first delay, which doubles up to the second. */
+/** The bounds of the exponential backoff between attempts to host the node after a temporary failure. */
 const minRetryMs = 50;
 const maxRetryMs = 2000;
 
@@ -79,7 +79,7 @@ export class Roles {
     }
   }
 
-  /** Takes an error of the meeting point, and never one that may come from the state machine. */
+  /** Wraps the meeting point's system errors. Do not use it for errors that may come from the state machine. */
   readonly #throwAsStorageError = (cause: unknown): never => {
     if (cause instanceof RaftError || !(cause instanceof Error && ('syscall' in cause || isDenied(cause)))) throw cause;
     throw new StorageError(
@@ -100,8 +100,8 @@ export class Roles {
       if (guest instanceof Guest) {
         await this.#checkIdentity(guest);
         if (guest.appVersion >= search.state().appVersion) return guest;
-        // The host's state machine would take this process's new commands for old ones, and a replay by the new version
-        // would then give different results. The host makes way as soon as it knows.
+        // Wait for the older host to give up the node, which it does as soon as it sees this guest's version. Its state
+        // machine would apply new commands by the old rules, and a later replay would give different results.
         lockAt = (await guest.ended).shouldDefer ? realTime.now() + deferMs : 0;
         await guest.release();
       }
@@ -133,7 +133,7 @@ export class Roles {
     }
   }
 
-  /** Takes the error of a node in this process. Returns true if the process can keep running and look for a new role. */
+  /** Handles a failure of this process's node. Returns true if the process can continue and look for a new role. */
   survives(error: unknown): boolean {
     if (!isTemporaryFailure(error)) return this.#stopHostingIfTooOld(error);
     const now = realTime.now();

@@ -25,12 +25,12 @@ import { finishesWithin } from '../time-limit.js';
 const maxJoinMs = 60_000;
 /** How long `close` waits for a takeover by another process. */
 const maxCloseMs = 2000;
-/** How long it waits for a takeover by this process, which then finishes in the background. */
+/** How long `close` waits for a takeover by this process. After that, the takeover finishes in the background. */
 const maxOwnTakeoverMs = 20_000;
 
 const movingMessage = 'the node is moving to another process, or that process is not responding';
 
-/** Clients retry after a backoff, and replace a closed channel. */
+/** The channel during a takeover. It is closed, so clients reconnect after a backoff. */
 const noChannel: Channel = {
   closed: true,
   request: () => Promise.reject(new ChannelError('RAFT_CHANNEL_LOST', movingMessage, 'no')),
@@ -77,7 +77,7 @@ export async function joinShared(
  */
 class SharedBackend implements Backend {
   readonly id: NodeId;
-  /** Each role has its own. */
+  /** A placeholder. `Role.connect` supplies the current host's token. */
   readonly token = 'shared';
   readonly connector: Connector = forwardingConnector(() => this.#connect());
   readonly #roles: Roles;
@@ -152,7 +152,7 @@ class SharedBackend implements Backend {
     return this.#role.inspect(request, signal);
   }
 
-  /** Keeps the host from leaving the node to this process. */
+  /** Tells the host not to choose this process as its successor. */
   beginClose(): Promise<void> {
     return this.#update({ isClosing: true });
   }
@@ -165,7 +165,7 @@ class SharedBackend implements Backend {
   async stop(leave: boolean): Promise<void> {
     this.#deadline = realTime.now() + maxCloseMs;
     this.#requestStop({ leave });
-    // A role limits its own shutdown, but the search for one cannot notice the deadline while it waits for the disk.
+    // Closing a role has its own timeout, but `Roles.find` cannot check the deadline while it waits for the disk.
     if (!(await finishesWithin(this.#running, maxOwnTakeoverMs)) && !this.#isClosingRole) {
       throw new StorageError(
         'RAFT_STORAGE_IO',

@@ -61,5 +61,5 @@ export class WorkerConnector implements Connector {
   }
 }
 
-/** Responses are buffers on every other channel, and the values in them are views of the same type. */
+/** Returns a Buffer, as every other channel does, so that decoded values have the same type in every mode. */
 const asBuffer = (bytes: Uint8Array): Uint8Array => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);

@@ -6,7 +6,7 @@ import { toPortable } from './portable-errors.js';
 import type { LinkToApplication } from './protocol.js';
 import { clearTime, newSharedTime, setFromNow } from './shared-time.js';
 
-/** Registers the application's `whileLeader` jobs with the node, and keeps their runs told about the leader lease. */
+/** Registers the application's `whileLeader` jobs with the node, and publishes the lease deadline to their runs. */
 export class JobRelay {
   readonly #link: LinkToApplication;
   readonly #backend: Backend;

@@ -12,7 +12,7 @@ interface Job {
   attempt: Attempt | undefined;
 }
 
-/** Runs the `whileLeader` jobs in the application's thread, when the worker says so. */
+/** Runs the `whileLeader` jobs in the application's thread, at the worker's request. */
 export class JobRunner {
   readonly #link: LinkToWorker;
   readonly #jobs = new Map<number, Job>();

@@ -38,7 +38,7 @@ export class LeaseKeeper {
     };
     let lease = this.#leases.adopt(grant, observer);
     if (lease === undefined) {
-      // The threads know different histories, so all leases so far belong to one that has ended.
+      // The new lease is from a different cluster history, so the history of the existing leases has ended.
       this.endAll('the cluster was restored or restarted empty, or has healed');
       this.#client.close();
       this.#client = this.#connect();
@@ -59,7 +59,7 @@ export class LeaseKeeper {
     if (lease?.isHeld() === true) lease.end(new LeaseLostError('the lease has ended'));
   }
 
-  /** The leases are left to expire, because their holders may still be at work. */
+  /** Stops renewing all leases. They are not revoked, because their holders may still be working. */
   endAll(cause: string): void {
     for (const lease of this.#kept.values()) lease.end(new LeaseLostError(`lease ${lease.id} was lost: ${cause}`));
   }

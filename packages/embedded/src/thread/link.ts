@@ -5,7 +5,7 @@ import type { Portable } from './portable-errors.js';
 /** A worker or its parent port. */
 type Port = { on(event: string, listener: (envelope: Envelope) => void): unknown; postMessage(message: unknown): void };
 
-/** What one thread offers the other. `signal` is set if the caller can abort. */
+/** The methods that one thread exposes to the other. `signal` is set if the caller can abort. */
 type Methods<Offered> = Record<keyof Offered, (argument: never, signal: AbortSignal | undefined) => unknown>;
 
 type Message =
@@ -21,7 +21,7 @@ type Message =
   | { readonly type: 'result'; readonly id: number; readonly value: unknown }
   | { readonly type: 'failure'; readonly id: number; readonly error: Portable };
 
-/** Others use the port too, such as `node --watch` and monitoring agents. */
+/** Marks our messages, because `node --watch` and monitoring agents use the same port. */
 export type Envelope = { readonly raftLink?: Message } | null | undefined;
 
 interface Pending {

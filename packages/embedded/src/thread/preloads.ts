@@ -54,6 +54,6 @@ export function withoutPreloads(): WorkerOptions | undefined {
 export function registerTsx(): void {
   const tsx = nodeFlags().find(({ name, value = '' }) => name === '--import' && /(?:^|\/)tsx(?:\/|$)/.test(value));
   if (tsx === undefined || 'isInternalThread' in threads) return;
-  // The tsx command preloads a file of its own package, which need not be a dependency of the application.
+  // Resolve tsx relative to the preloaded file, because tsx may not be a dependency of the application.
   nodeModule.register('tsx/esm', { parentURL: new URL(tsx.value!, pathToFileURL('./')), data: {} });
 }

@@ -19,7 +19,7 @@ export interface Start {
   readonly owner: string;
   readonly maxBlockedMs: number;
   readonly clock: ClockReading;
-  /** The settings of `node:dns` affect only the thread that makes them. */
+  /** The application's `node:dns` settings, which a worker does not inherit. */
   readonly nameServers: readonly string[] | undefined;
   readonly dnsOrder: 'ipv4first' | 'ipv6first' | 'verbatim' | undefined;
 }
@@ -64,12 +64,12 @@ export interface JobRun {
   readonly job: number;
   readonly run: number;
   readonly token: number;
-  /** Until when no other node can start the job. */
+  /** No other node can start the job before this time. */
   readonly heldUntil: SharedTime;
 }
 
 export interface ApplicationMethods {
-  /** Bun and Deno drop the messages that arrive before the worker listens. */
+  /** Announces that the worker is listening. Bun and Deno drop messages that arrive earlier. */
   listening(argument: undefined): void;
   ping(nothing: undefined): void;
   log(line: {
@@ -89,6 +89,6 @@ export interface ApplicationMethods {
 export type LinkToWorker = Link<ApplicationMethods, WorkerMethods>;
 export type LinkToApplication = Link<WorkerMethods, ApplicationMethods>;
 
-/** Cloning a view would copy the whole buffer behind it. */
+/** Copies a view's bytes before they are posted, because a structured clone copies the whole underlying buffer. */
 export const compact = (bytes: Uint8Array): Uint8Array =>
   bytes.length === bytes.buffer.byteLength ? bytes : new Uint8Array(bytes);

@@ -5,7 +5,7 @@ let offsetMs = Number(process.hrtime.bigint()) / 1e6 - realTime.now();
 
 const nowMicros = (): number => (realTime.now() + offsetMs) * 1000;
 
-/** Both clocks at one moment. */
+/** The monotonic clock and the wall clock, read at the same moment. */
 export interface ClockReading {
   readonly micros: number;
   readonly wallMs: number;
@@ -24,7 +24,7 @@ export function alignClock({ micros, wallMs }: ClockReading): void {
     offsetMs = micros / 1000 + (realTime.wallNow() - wallMs) - realTime.now();
 }
 
-/** A point in time that one thread sets and another reads, without a message. It can be cloned with its memory. */
+/** A point in time that one thread sets and another reads, without a message. Clones share the same memory. */
 export type SharedTime = BigInt64Array<SharedArrayBuffer>;
 
 /** Returns a time that is infinitely long ago. */
@@ -49,7 +49,7 @@ export function msUntil(time: SharedTime): number {
   return micros === 0 ? Number.NEGATIVE_INFINITY : (micros - nowMicros()) / 1000;
 }
 
-/** The same by the wall clock, which keeps running while the machine is suspended. */
+/** Like {@link msUntil}, but by the wall clock, which keeps running while the machine is suspended. */
 export function wallMsUntil(time: SharedTime): number {
   return Number(Atomics.load(time, 1)) - realTime.wallNow();
 }

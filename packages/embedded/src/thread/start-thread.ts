@@ -32,7 +32,7 @@ export function startThread(options: JoinOptions): StartingThread {
   try {
     loading = launch();
   } catch {
-    // The error recurs in `join`.
+    // `join` launches the worker again and reports the error.
   }
   return {
     async join(resolved, owner) {

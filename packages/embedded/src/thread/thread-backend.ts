@@ -43,7 +43,7 @@ export function startMessage(options: JoinOptions, resolved: ResolvedOptions, ow
   };
 }
 
-/** The worker gets a copy, which would silently lack a getter's later values and a class's methods. */
+/** Rejects getters and class instances. The worker's copy would silently lack their later values and methods. */
 function checkPlain(name: string, value: unknown): void {
   if ((typeof value !== 'object' && typeof value !== 'function') || value === null || ArrayBuffer.isView(value)) return;
   const descriptors = Object.entries(Object.getOwnPropertyDescriptors(value));
@@ -137,7 +137,7 @@ export class ThreadBackend implements Backend {
   }
 
   async beginClose(): Promise<void> {
-    // A failure has let the process exit without waiting for the worker.
+    // Keep the process alive until the worker has stopped, even if `#fail` has called `unref`.
     this.#worker.ref();
     await Promise.allSettled([this.#link.call('beginClose', undefined)]);
   }

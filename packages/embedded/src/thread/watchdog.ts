@@ -9,7 +9,7 @@ export interface WatchdogHost {
   responded(): void;
 }
 
-/** Tells, in the worker, when the application's thread has not responded for `maxBlockedMs`. */
+/** Runs in the worker, and detects when the application's thread has not responded for `maxBlockedMs`. */
 export function startWatchdog(maxBlockedMs: number, host: WatchdogHost): Timer {
   const intervalMs = Math.min(250, Math.ceil(maxBlockedMs / 10));
   /** Undefined unless a ping is outstanding. */

@@ -51,7 +51,10 @@ export async function requestCronRun(
   return isAdded ? scheduledAt : undefined;
 }
 
-/** The time identifies the run. Patterns use whole seconds, and a time inside a claimed span would count as finished. */
+/**
+ * Picks a unique `scheduledAt` for a manual run. It avoids whole seconds, which patterns use, and claimed spans, in
+ * which the run would count as finished.
+ */
 function unusedTime({ claimed, running, recent }: CronRecord, now: number): number {
   const used = new Set([...running, ...recent].map(({ scheduledAt }) => scheduledAt));
   for (let time = now; ; time++) {

@@ -64,7 +64,7 @@ export class CronDraft {
     });
   }
 
-  /** Tells the next holder that these attempts did not crash their instance. It is too late once they are aborted. */
+  /** Tells the next holder that a shutdown, not a crash, interrupted these attempts. Call it before they abort. */
   markStopping(): void {
     for (const run of this.record.running)
       if (run.state === 'running') this.#replace(run, { ...run, state: 'stopping' });

@@ -12,7 +12,7 @@ import type { CronStore, Loaded } from './cron-store.js';
 import { plan } from './plan.js';
 import { type CronRecord, type CronRun, errorText } from './records.js';
 
-/** One visit to a job on one instance. */
+/** The inputs for one visit to a job. `cron-scheduler.ts` explains visits. */
 interface HolderSetup {
   readonly job: Registration;
   readonly dispatcher: Dispatcher<KeyValueResponse>;
@@ -47,7 +47,7 @@ export class CronHolder {
   #loaded: Loaded | undefined;
   /** The run that was last reported as holding up a scheduled time. */
   #blocking: number | undefined;
-  /** A job that has timed out is still running. Only a new lock gives the next attempt a token that fences it off. */
+  /** Set if a timed-out attempt is still running. The next attempt needs a new lock, whose token fences it off. */
   #needsNewToken = false;
   #wake: LinkedController | undefined;
 
@@ -58,7 +58,7 @@ export class CronHolder {
     this.#holding = new LinkedController(lease.signal, setup.aborting);
   }
 
-  /** Resolves when the lock can be released. No attempt outlives it. */
+  /** Resolves when all attempts have ended and the lock can be released. */
   async run(): Promise<void> {
     try {
       await this.#work();
@@ -116,7 +116,7 @@ export class CronHolder {
     try {
       if (this.#loaded !== undefined && job.unrecorded.length > 0) await this.#save(this.#draft());
     } catch (error) {
-      // A later visit can record the result, or reports that the run is repeated.
+      // A later visit either records the result or logs that the run is retried.
       const isRoutine = error instanceof LeaseLostError && !this.#setup.stopping.aborted;
       if (!isRoutine)
         job.warn('job_failed', `could not record a finished run, which may run again: ${errorText(error)}`);

@@ -29,7 +29,7 @@ export interface Finished {
   readonly run: CronRun;
   readonly end: Pick<CronAttempt, 'outcome' | 'durationMs' | 'error'>;
   readonly isRetried: boolean;
-  /** Whether it may be recorded under a later lock. */
+  /** Whether the result may be recorded under a later lock. */
   readonly survivesLoss: boolean;
 }
 
@@ -39,11 +39,11 @@ export function timeText(time: number): string {
 
 const none: readonly never[] = [];
 
-/** What one instance knows about one cron job. An idle job consists of nothing else, so this must stay small. */
+/** One instance's state for one cron job. Keep it small: it stays in memory for every idle job. */
 export class Registration implements Due {
   readonly settings: CronSettings;
   readonly inContext: InContext = captureContext();
-  /** Outlives a lost lock, so that this instance never takes over an attempt that it has finished. */
+  /** Results that are not saved yet. They outlive a lost lock, so this instance does not rerun a finished attempt. */
   unrecorded: readonly Finished[] = none;
   /** The revision at which this instance last read or wrote the record. Earlier changes are ignored. */
   revision: LogIndex = 0;
@@ -90,7 +90,7 @@ export class Registration implements Due {
     return { schedule, catchUp, now, registeredAt: this.#registeredAt };
   }
 
-  /** Takes note of a committed record. Returns it, with whatever it has lost since this instance last saw it. */
+  /** Remembers a committed record. Returns the record, with any state restored that the cluster has since lost. */
   see(stored: CronRecord | undefined): CronRecord | undefined {
     const before = this.#known;
     const wasRemoved = this.isRemoved;
@@ -103,7 +103,7 @@ export class Registration implements Due {
     if (this.isRemoved && !wasRemoved) {
       this.warn('job_removed', 'was removed, so it does not run until an instance registers it again');
     } else if (wasRemoved && !this.isRemoved) {
-      // The times at which the job did not exist are not made up.
+      // Do not catch up on times that passed while the job was removed.
       this.#registeredAt = wallNow(this.#client);
     } else if (before !== undefined && !this.isRemoved) {
       this.#warnIfOvertaken(before, record);
@@ -111,7 +111,10 @@ export class Registration implements Due {
     return record;
   }
 
-  /** A run of another pattern covers all earlier times, and its instance cannot know that one of ours was among them. */
+  /**
+   * Warns if an instance with a different pattern has skipped one of our times. Its claim covers all earlier times, and
+   * it does not know our pattern, so it cannot log the skip.
+   */
   #warnIfOvertaken(before: CronRecord, after: CronRecord): void {
     if (hasSchedule(after, this.settings.schedule)) return;
     const view = this.view();
@@ -123,7 +126,7 @@ export class Registration implements Due {
 
   /** Whether the record shows operators the wrong pattern or next time. */
   isOutdated({ nextAt = Infinity }: CronRecord, now: number): boolean {
-    // A time of another pattern that has just come is left to its instances, until it counts as missed.
+    // If a time of another pattern has just become due, give the instances with that pattern `lateMs` to run it.
     return nextAt < now - lateMs || (!this.#isAnnounced && nextAt > now);
   }
 

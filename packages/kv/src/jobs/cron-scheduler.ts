@@ -25,13 +25,13 @@ import { WriteBatcher } from './write-batcher.js';
 
 /** Timers follow the monotonic clock, so the wall clock is checked this often. */
 const maxSleepMs = 15_000;
-/** A smaller step back of the wall clock only delays the next runs by as much. */
+/** Backward clock jumps below this size are ignored, because they only delay the next runs by the same amount. */
 const minJumpMs = 1000;
-/** The number of jobs that are between their first read and their first write. It is the backpressure of a burst. */
+/** At most this many jobs can be between their first read and their first write, for backpressure during a burst. */
 const maxStarting = 64;
 /** A job that waits this long for its lock no longer counts as starting. */
 const maxStartingMs = 1000;
-/** How long an instance leaves a job to the one that ran it last, which needs longer if many jobs are due together. */
+/** The head start of the instance that ran a job last. It grows with the number of jobs, which may be due together. */
 const staggerMs = { min: 500, perJob: 15, max: 2000 };
 
 interface Visit {
@@ -123,7 +123,7 @@ export class CronScheduler {
     this.#updateTimer();
   }
 
-  /** Keeps watching the records and markers of all jobs. A hung server is left well within the shortest TTL. */
+  /** Watches the records and markers of all jobs. Fails over from a hung server well within the shortest TTL. */
   async #follow(ending: LinkedController, ttlMs: number): Promise<void> {
     const { signal } = ending;
     const { logger, backoffMs } = this.#dispatcher.options;
@@ -136,7 +136,7 @@ export class CronScheduler {
         const changes = await position.advance(signal);
         if (signal.aborted) break;
         for (const change of changes) this.#apply(change);
-        // Whatever was read before the watch began may have changed unseen.
+        // Reread all records, because they may have changed before the watch began.
         if (isFirst) this.#wakeAll(() => true);
         failures = 0;
       } catch (error) {
@@ -175,18 +175,19 @@ export class CronScheduler {
 
   #wake(job: Registration): void {
     const visit = this.#visits.get(job);
-    // Rounding down makes a tie of the jobs that a loop registers, which all instances do in the same order.
+    // Round down, so that jobs that are registered together get the same time and are shuffled. Otherwise, all
+    // instances would contend for them in the same order.
     if (visit === undefined) this.#schedule(job, Math.floor(wallNow(this.#dispatcher.options) / 10_000) * 10_000);
     else visit.changedAt = Infinity;
   }
 
-  /** The instance that wrote the record last goes first. The others usually see its claim before their turn comes. */
+  /** Schedules the next visit. The last writer of the record goes first, so the others usually see its claim. */
   #plan(job: Registration): void {
     const at = job.workAt();
     if (job.savedRevision !== 0 || at === Infinity) return this.#schedule(job, at);
     const { request, schedule } = job.settings;
     const wantedMs = Math.min(staggerMs.min + staggerMs.perJob * this.#size, staggerMs.max, request.ttlMs / 4);
-    // A frequent job must not miss a time because its last instance is gone.
+    // Limit the delay, so that a frequent job does not miss a run if the instance that ran it last is gone.
     const maxMs = Math.min(wantedMs, ((schedule.next(at) ?? Infinity) - at) / 2);
     this.#schedule(job, at + Math.floor(maxMs * (0.25 + 0.75 * this.#dispatcher.options.random())));
   }
@@ -241,7 +242,7 @@ export class CronScheduler {
     } catch (error) {
       // A lost lock is routine: the run learns of it through its signal, and the next holder logs the repeat.
       if (error instanceof LeaseLostError || (stopping.signal.aborted && error instanceof AbortedError)) {
-        // An instance with a result to record tries to be that holder.
+        // With a result still to record, try to reacquire the lock immediately.
         pauseMs = job.unrecorded.length > 0 ? 0 : options.backoffMs.max;
       } else {
         if (job.failures === 0) job.report('cannot be scheduled', error);
@@ -255,7 +256,6 @@ export class CronScheduler {
     else this.#schedule(job, wallNow(options) + Math.floor(pauseMs));
   }
 
-  /** Works until there is nothing to do. */
   async #work(job: Registration, visit: Visit): Promise<void> {
     const dispatcher = this.#dispatcher;
     const { clock } = dispatcher.options;

@@ -12,9 +12,9 @@ import { cronPrefix, type CronRecord, decodeCronRecord, encodeRecord, markerPref
 import type { WriteBatcher } from './write-batcher.js';
 
 export interface Loaded {
-  /** What the cluster has. */
+  /** The record as the cluster stores it. */
   readonly stored: CronRecord | undefined;
-  /** The same, unless the stored record has lost something that this instance remembers. */
+  /** `stored`, plus any state that the cluster has lost and this instance remembers. */
   readonly record: CronRecord | undefined;
 }
 

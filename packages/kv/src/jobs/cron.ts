@@ -22,13 +22,13 @@ export interface CronOptions {
   readonly timezone?: string | undefined;
   /** Whether a run that a crash or a shutdown interrupted is started again (`retry`, the default) or not (`skip`). */
   readonly ifInterrupted?: 'retry' | 'skip' | undefined;
-  /** How often a run that throws is retried. The delay doubles from one second to one minute. Default 3. */
+  /** How many times a failed run is retried. The delay doubles from one second to one minute. Default 3. */
   readonly retries?: number | undefined;
   /** Milliseconds after which an attempt's signal aborts and the attempt has failed. Default: no limit. */
   readonly runTimeoutMs?: number | undefined;
   /** Starts a run even if earlier ones are unfinished, up to 100 at a time. Default false. */
   readonly overlap?: boolean | undefined;
-  /** Makes up the latest run that was missed during downtime or an earlier run. Default true. */
+  /** Catches up on the latest run that was missed during downtime or an earlier run. Default true. */
   readonly catchUp?: boolean | undefined;
   /** Milliseconds after which the run of an instance that has died is taken over. At least 100. Default 10,000. */
   readonly ttlMs?: number | undefined;
@@ -66,7 +66,7 @@ export interface CronDefinition {
 
 const optionNames = ['timezone', 'ifInterrupted', 'retries', 'runTimeoutMs', 'overlap', 'catchUp', 'ttlMs', 'onError'];
 
-/** More jobs that are due together would not all start within a minute on a small machine. */
+/** With more jobs than this due together, a small machine could not start them all within a minute. */
 const maxJobs = 20_000;
 
 const schedulers = new WeakMap<KvClient, CronScheduler>();

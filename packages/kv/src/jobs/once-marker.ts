@@ -63,7 +63,7 @@ export class OnceMarker {
   /** This record only informs operators, so it must neither replace the job's error nor delay it for long. */
   async writeFailure(lease: HeldLease, record: OnceRecord, isRetried: boolean): Promise<void> {
     const [key, value] = [this.#request.lock, encodeRecord(record)];
-    // A run that may be repeated must not leave a marker. Nothing deletes its separate record, so that always expires.
+    // A marker would prevent the retry, so use a separate key. Nothing deletes that key, so it always gets a TTL.
     const set = isRetried
       ? { key: concat([key, toBytes(failedSuffix)]), value, ttlMs: this.#ttlMs ?? weekMs }
       : { key, value, ttlMs: this.#ttlMs };

@@ -8,7 +8,7 @@ export interface Schedule {
   next(time: number): number | undefined;
 }
 
-/** What one instance knows besides the record. */
+/** The inputs to planning that are local to one instance. */
 export interface Viewpoint {
   readonly schedule: Schedule;
   readonly catchUp: boolean;
@@ -46,7 +46,7 @@ export function hasSchedule(record: CronRecord, { pattern, timezone }: Schedule)
   return record.pattern === pattern && record.timezone === timezone;
 }
 
-/** The time after which this instance's pattern applies. A new job or pattern has nothing to make up. */
+/** The time after which this instance's pattern applies. A new job or pattern does not catch up on earlier times. */
 export function patternStart(record: CronRecord, { schedule, registeredAt }: Viewpoint): number {
   return hasSchedule(record, schedule) ? Math.min(record.since, registeredAt) : registeredAt;
 }

@@ -5,7 +5,7 @@ import type { Clock } from '@raft/core';
 /** Precedes a cron job's name in its lock and in its key. */
 export const cronPrefix = '__cron/';
 
-/** Precedes a cron job's name in the key that exists while an instance works on it. As long as {@link cronPrefix}. */
+/** The prefix of the key that exists while an instance works on a job. Must be as long as {@link cronPrefix}. */
 export const markerPrefix = '__cron:';
 
 /** How long the record of a removed cron job is kept. */
@@ -14,7 +14,7 @@ export const removedTtlMs: number = 7 * 24 * 3_600_000;
 /** Precedes a name in the lock and the key of `once`. Changing it would run every remembered job again. */
 export const oncePrefix = '__once/';
 
-/** Follows the name in the key of a `once` run that failed and may be repeated. Its own key would mark it as done. */
+/** The key suffix for a failed `once` run that may be retried. Without it, the key would mark the job as done. */
 export const failedSuffix = '\0failed';
 
 /** The most unfinished runs that a cron job can have. */
@@ -45,9 +45,9 @@ export interface CronAttempt {
 export interface CronRun extends Omit<CronAttempt, 'durationMs' | 'outcome' | 'error'> {
   /** `stopping`: it is running on an instance that is shutting down. `waiting`: the next attempt has not started. */
   readonly state: 'running' | 'stopping' | 'waiting';
-  /** The attempts that threw. */
+  /** The number of attempts that threw or timed out. */
   readonly failures: number;
-  /** The attempts that were interrupted other than by a shutdown. */
+  /** The number of attempts that were interrupted other than by a shutdown. */
   readonly crashes: number;
 }
 
@@ -57,7 +57,7 @@ export type Span = readonly [from: number, to: number];
 export interface CronRecord {
   readonly pattern: string;
   readonly timezone: string;
-  /** When the pattern took effect. Earlier times are not made up. */
+  /** When the pattern took effect. The job does not catch up on earlier times. */
   readonly since: number;
   /** In ascending order. */
   readonly claimed: readonly Span[];
@@ -125,7 +125,7 @@ function parse(text: string): unknown {
 type Check = (value: unknown) => boolean;
 
 const isText: Check = (value) => typeof value === 'string';
-/** Also a time that `Date` can represent. */
+/** The limit is the range of `Date`, because many of these numbers are timestamps. */
 const isNumber: Check = (value) => typeof value === 'number' && Math.abs(value) <= 8.64e15;
 
 function optional(check: Check): Check {

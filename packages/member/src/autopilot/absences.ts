@@ -10,7 +10,7 @@ export interface Interval {
   readonly known: readonly Address[];
   /** The addresses at which the last request found nothing listening. */
   readonly refused: ReadonlySet<Address>;
-  /** The time since the last observation, and the part of it in which lookups could show an omission. */
+  /** `elapsedMs` is the time since the last observation. `omittedMs` is the part of it with usable lookup results. */
   readonly elapsedMs: number;
   readonly omittedMs: number;
 }

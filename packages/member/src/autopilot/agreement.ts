@@ -66,7 +66,7 @@ export class Agreement {
     return this.#announced !== before;
   }
 
-  /** Takes note of a request or a response. */
+  /** Collects the confirmations in a request or a response. */
   receive({ formation, confirmed }: Report): void {
     const own = this.#confirmation;
     if (own === undefined || own.formation.clusterUuid !== formation?.clusterUuid) return;

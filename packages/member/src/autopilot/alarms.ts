@@ -36,7 +36,8 @@ export class Alarms {
     // A survivor of an earlier cluster joins the later one without help.
     const earlier = self.lastIndex < other.lastIndex ? self : other;
     if (!earlier.hasDirectory && earlier.leaderAddress === '') return;
-    // So does a cluster that meets its successor, unless it runs an earlier release or cannot call back.
+    // A cluster also joins its successor automatically, so delay the alarm. Joining fails only if the cluster runs an
+    // earlier release or cannot reach the successor.
     if (isSuccessor(self, other) || isSuccessor(other, self)) {
       if (this.#relative?.uuid !== clusterUuid) this.#relative = { uuid: clusterUuid, since: clock.now() };
       if (clock.now() - this.#relative.since < timing.deadMs) return;
@@ -53,7 +54,7 @@ export class Alarms {
     );
   }
 
-  /** `ledAt` is since when a node with data has been without a leader. `obstacle` keeps it from healing. */
+  /** Logs a lost majority. `ledAt` is when this node last had a leader, and `obstacle` says what blocks healing. */
   checkLeader(ledAt: number, obstacle: string, now: number): void {
     const { control, ephemeral, log, settings, timing } = this.#context;
     // A process that was paused has not looked for a leader in the meantime.

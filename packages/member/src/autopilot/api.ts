@@ -23,8 +23,8 @@ export interface AutopilotOptions extends AutopilotSettings {
    * node's election timeout.
    *
    * The node's id must live exactly as long as its data: call {@link generateNodeId} whenever the storage is new, and
-   * otherwise use the stored id. That is the host's only duty. A running node never needs a new id or empty storage,
-   * because a removed member joins again with the data that it has. Data from another cluster is reported and left alone.
+   * otherwise use the stored id. A removed member rejoins with its existing id and data. An ephemeral instance may
+   * give up its data to join a cluster that has replaced its own. Any other instance only reports the other cluster.
    */
   readonly node: object;
   /** The address at which other instances reach this one. It is read on every use, so a getter can correct it. */

@@ -15,7 +15,7 @@ export interface Reporter {
 
 export const staysForNow = ({ state, isDraining }: Report): boolean => state === 'running' || isDraining;
 
-/** What a leader has observed of the members and applicants during its term. */
+/** A leader's observations of the members and applicants during its term. */
 export class Census {
   readonly #context: Context;
   readonly #members: Members;

@@ -10,7 +10,7 @@ interface ContactsHost {
   readonly connector: Connector;
   /** Returns this instance's next report. */
   report(): Report;
-  /** Takes the response to `request`, which was sent to `address` at `askedAt`. */
+  /** Handles the response to `request`, which was sent to `address` at `askedAt`. */
   receive(response: Report, request: Report, address: Address, askedAt: number): void;
 }
 
@@ -49,7 +49,10 @@ export class Contacts {
     this.#host = host;
   }
 
-  /** Why a request to one of these addresses has failed, if it has. An instance that has not started yet says the least. */
+  /**
+   * Describes a failed request to one of these addresses, if any. Refused connections come last, because they usually
+   * mean only that an instance has not started yet.
+   */
   problem(addresses: readonly Address[]): string | undefined {
     const all = addresses.filter((address) => this.#contacts.get(address)?.error !== undefined);
     const failed = all.find((address) => this.#contacts.get(address)?.refusedSince === undefined) ?? all[0];
@@ -135,8 +138,8 @@ export class Contacts {
     const askedAt = (contact.askedAt = clock.now());
     const request = this.#host.report();
     contact.isAsking = true;
-    // A new channel skips the reconnection backoff of the old one. An instance with data in memory must reach a
-    // restarted one before that one forms an empty cluster.
+    // Open a new channel to skip the reconnection backoff. An ephemeral instance with data must reach restarted
+    // instances before they form an empty cluster.
     const isUrgent = contact.isDue || (request.hasLog && !request.hasDirectory);
     if (isUrgent && contact.refusedSince !== undefined) contact.channel?.close();
     contact.isDue = false;

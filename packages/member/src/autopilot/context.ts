@@ -3,7 +3,7 @@ import type { MembershipControl } from '@raft/core/internal';
 import type { AutopilotSettings, Scratch } from './api.js';
 import type { Timing } from './timing.js';
 
-/** What the parts of the autopilot share. */
+/** The dependencies and settings that all parts of the autopilot share. */
 export interface Context {
   readonly id: NodeId;
   readonly address: Address;

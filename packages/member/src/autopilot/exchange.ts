@@ -6,7 +6,7 @@ import type { Parts } from './parts.js';
 import { decodeReport, encodeReportResponse } from './report.js';
 import type { Report, Roster } from './report.js';
 
-/** Writes this instance's reports, and passes those of other instances to the parts that need them. */
+/** Builds this instance's reports, and dispatches incoming reports to the parts that need them. */
 export class Exchange {
   readonly #parts: Parts;
   readonly #incarnation: number;
@@ -58,9 +58,9 @@ export class Exchange {
       if (!seeker.hasLog && !survey.addresses.includes(report.address)) lookups.expedite();
       survey.receiveCall(report, this.report());
     }
-    // Only a response shows that the successor can be joined.
+    // Call the successor back, because only a response proves that it is reachable.
     if (seeker.lineage.yieldsTo(report)) contacts.poll(report.address, context.timing.searchMs);
-    // An instance that has yet to choose this cluster wants to know whether discovery leads here and back.
+    // Refresh our lookup. The caller compares our addresses with its own to decide whether to join this cluster.
     if (report.clusterUuid !== seeker.clusterUuid && report.leaderAddress === '')
       lookups.start(context.timing.searchMs);
     const roster = leader && { ...leader.rosterFor(report), otherClusters: alarms.otherClusters };
@@ -81,7 +81,7 @@ export class Exchange {
     this.follow(roster, request);
   }
 
-  /** Takes the leader's response to `request`. */
+  /** Applies the roster that the leader sent in response to `request`. */
   follow(roster: Omit<Roster, 'otherClusters'>, request: Report): void {
     this.#parts.standing.follow(roster);
     if (roster.mayStop) this.#parts.handover.permit(request);
@@ -92,7 +92,7 @@ export class Exchange {
     return handover.state === 'stopped' ? undefined : standing.leader;
   }
 
-  /** Takes note of a request or a response. Returns whether it comes from another instance of this cluster. */
+  /** Records a request or a response. Returns whether it comes from another instance of this cluster. */
   #receive(report: Report): boolean {
     const { alarms, context, members, seeker, standing, survey } = this.#parts;
     const { raft } = context.control;

@@ -12,14 +12,14 @@ export class Fence {
   readonly isEnabled: boolean;
   readonly #sources: Sources;
   readonly #restart: Restart;
-  /** When each address last responded, to this instance or its leader, with no cluster other than this one. */
+  /** When each address last responded to this instance or its leader, without reporting a rival cluster. */
   readonly #heardAt = new Map<Address, number>();
   /** The members that discovery has listed. */
   #listed = new Set<NodeId>();
-  /** When that last included every member. */
+  /** When `#listed` last included every member. */
   #allListedAt: number;
   #safeAt: number;
-  /** The last time at which the evidence was old enough for the others to have healed, until this instance resumes. */
+  /** When the evidence was last old enough for the others to have healed. Cleared when this instance resumes. */
   #overdueAt: number | undefined;
   #suspendedAt: number | undefined;
   #hasLogged = false;
@@ -39,7 +39,7 @@ export class Fence {
     return !this.isEnabled || this.#safeAt > contactAt + this.#sources.context.timing.idleMs;
   }
 
-  /** A new instance at a member's address counts too, because that member has ended. */
+  /** Records a response as evidence. A new instance at a member's address counts, since that member must be gone. */
   receiveResponse(address: Address, report: Report, askedAt: number): void {
     const { raft } = this.#sources.context.control;
     const { clusterUuid } = report.formation ?? report;

@@ -9,12 +9,12 @@ import type { Formation } from './report.js';
  * write or read it, the survivor keeps its data and retries.
  */
 export class FirstSnapshot {
-  /** What healing is waiting for, if the last attempt has failed. */
+  /** The reason why healing is blocked, if the last attempt has failed. */
   obstacle: string | undefined;
   readonly #context: Context;
   /** Set until the snapshot is stored. There is no way back to the old cluster, whose whole log may have been applied. */
   #pending: (() => Promise<void>) | undefined;
-  /** The end of the log when a trial last succeeded. */
+  /** The last log index at the time of the last successful trial snapshot. */
   #triedIndex = 0;
   #retryAt = Number.NEGATIVE_INFINITY;
 
@@ -27,8 +27,8 @@ export class FirstSnapshot {
   }
 
   /**
-   * Returns whether an ordinary snapshot has succeeded, and starts one if not. A survivor needs that before it proposes
-   * to heal, because its old cluster can still return until then.
+   * Returns whether a trial snapshot has succeeded, and starts one if not. A survivor tests its state machine before it
+   * proposes to heal, because afterward it cannot return to its old cluster.
    */
   passesTrial(): boolean {
     const { control } = this.#context;

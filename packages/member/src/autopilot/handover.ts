@@ -15,7 +15,7 @@ interface Ending {
   readonly resolve: () => void;
 }
 
-/** Stops an instance without costing the cluster: announces the intent, and waits until the leader has acted on it. */
+/** Stops an instance gracefully: announces the shutdown, and waits until the leader has acted on it. */
 export class Handover {
   state: RunState = 'running';
   readonly #context: Context;
@@ -70,7 +70,7 @@ export class Handover {
     return { state, isDraining, leaves, willLeave: this.#leaves && isDraining, isUrgent };
   }
 
-  /** Takes the leader's permission to stop. Leaders of earlier releases also give it to an instance that is draining. */
+  /** Records the leader's permission to stop, unless this instance was draining: earlier releases grant it too soon. */
   permit(request: Report): void {
     this.#mayStop ||= !request.isDraining;
   }
@@ -104,7 +104,7 @@ export class Handover {
     void Promise.all([...new Set(known)].map((address) => this.#contacts.send(address, timing.searchMs))).then(resolve);
   }
 
-  /** Whether there is an instance to which this one could pass its data by healing the cluster, or may soon be. */
+  /** Whether an instance is running, or may be starting, that could inherit this instance's data through healing. */
   #successor(): 'running' | 'possible' | undefined {
     const { address: own, ephemeral, settings } = this.#context;
     if (!ephemeral || settings.bootstrapExpect === 0 || !this.#seeker.hasLog) return undefined;

@@ -18,8 +18,9 @@ export function bestSurvivor(instances: readonly Report[]): Report | undefined {
 }
 
 /**
- * The addresses of removed members, according to every survivor that has the best log. One that joined after a member
- * died may not know where discovery lists that member. One that is behind may not know that an address is in use again.
+ * The addresses of removed members, combined from all survivors that have the best log. A single survivor may have
+ * joined too late to know a dead member's address. Survivors that are behind are ignored, because they may not know
+ * that an address is in use again.
  */
 export function removedAddresses(instances: readonly Report[]): Address[] {
   const best = bestSurvivor(instances);
@@ -49,9 +50,9 @@ export function votersInDoubt(
 type Origin = Pick<Report, 'clusterUuid' | 'healedFrom' | 'lastIndex'>;
 
 /**
- * Whether the cluster `own` must yield to that of `other`, which was healed from it or from a common ancestor. The
- * later one wins, because it has the higher fencing tokens. Being named as the predecessor of a cluster that started
- * empty is not enough: its founders may have seen another deployment.
+ * Whether `other` belongs to a cluster that was healed from `own` or from a common ancestor, so that `own` must yield.
+ * The later cluster wins, because it has the higher fencing tokens. A cluster that started empty does not count, even
+ * if it names `own` as its predecessor: its founders may have seen another deployment.
  */
 export function isSuccessor(other: Report, own: Origin): boolean {
   if (other.clusterUuid === own.clusterUuid || other.leaderAddress === '' || other.lastIndex <= own.lastIndex)

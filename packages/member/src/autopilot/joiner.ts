@@ -13,7 +13,7 @@ export class Joiner {
   readonly #survey: Survey;
   readonly #lineage: Lineage;
   readonly #restart: Restart;
-  /** The cluster that this instance hesitates to join, and since when. */
+  /** The cluster that this instance is considering joining, and when it was first chosen. */
   #doubt = { uuid: '', since: 0 };
 
   constructor(context: Context, survey: Survey, lineage: Lineage, restart: Restart) {
@@ -50,7 +50,7 @@ export class Joiner {
     const mayReturn = leaderlessMs < timing.doubtMs && !this.#restart.isPending;
     if (lastIndex > 0 && successor === undefined && (!choice.isCertain || mayReturn))
       return `a leader of its own cluster, although it has found ${found}`;
-    // Indexes never decrease on a node.
+    // A node's log index cannot decrease, so it can join an older cluster only after restarting empty.
     if (lastIndex > 0 && choice.member.lastIndex <= lastIndex) {
       const reason = `${found} is older than this instance's own`;
       this.#restart.startOver(reason);

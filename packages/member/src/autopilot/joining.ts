@@ -16,7 +16,7 @@ export interface Candidates {
 export interface Choice {
   /** A member of the cluster that knows its leader. */
   readonly member: Report;
-  /** False if the cluster's own lookups return other addresses than those of this instance. */
+  /** False if the cluster and this instance discover different addresses. */
   readonly isCertain: boolean;
 }
 
@@ -38,7 +38,7 @@ export function chooseCluster({ self, discovered, responses, failed }: Candidate
   if (second !== undefined && sizeOf(second) === sizeOf(first)) return undefined;
   const theirs = new Set(chosen.flatMap((report) => report.discovered));
   const common = discovered.filter((address) => theirs.has(address)).length;
-  // One stale record explains either of these, because an instance also finds the clusters that call it.
+  // Neither condition is enough alone: a single stale DNS record on either side could cause it.
   const listsSelf = [...theirs].some(isOwn);
   const isListed = sizeOf(first) > 0;
   // A cluster's lookups may not list this instance yet. They still return mostly the same addresses.
@@ -50,8 +50,8 @@ export function chooseCluster({ self, discovered, responses, failed }: Candidate
 }
 
 /**
- * Whether the sender of a request counts as discovered, even if no lookup lists it. Having this instance's address as
- * that of a former member is not enough, because addresses are reused across deployments.
+ * Whether the sender of a request counts as discovered, even if no lookup lists it. It is not enough that a former
+ * member of the caller's cluster had this instance's address, because addresses are reused across deployments.
  */
 export function isDiscoveredCaller(
   caller: Report,

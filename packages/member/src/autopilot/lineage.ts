@@ -12,7 +12,7 @@ export class Lineage {
   predecessor = '';
   /** The clusters whose data this one has inherited, latest first. */
   healedFrom: string[] = [];
-  /** How often this instance has seen its cluster healed or replaced. */
+  /** How many times this instance has seen its cluster healed or replaced. */
   dataLosses = 0;
   /** See `Timing.firstLockMs`. */
   grantsLocksAt: number = Number.NEGATIVE_INFINITY;
@@ -51,7 +51,7 @@ export class Lineage {
   #delayLocks(isFounder: boolean): void {
     const { clock, control, timing } = this.#context;
     const now = clock.now();
-    // The log began at the clock in microseconds, which tells an instance that joins how old the cluster is.
+    // A cluster's first index is its creation time in microseconds, so a joining instance can estimate its age.
     const ageMs = isFounder ? 0 : (clock.wallNow?.() ?? now) - control.raft.lastIndex / 1000;
     this.grantsLocksAt = now + timing.firstLockMs - Math.max(0, ageMs);
   }

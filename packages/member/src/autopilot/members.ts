@@ -10,11 +10,11 @@ export interface Acquaintance {
   readonly isAutomatic: boolean;
   readonly hasDirectory: boolean;
   readonly stopsFirst: boolean;
-  /** When this was learned. */
+  /** When this entry was last updated. */
   readonly at: number;
-  /** When it was first seen running again after a stop. */
+  /** When the instance was first seen running again after a stop. */
   readonly restartedAt?: number | undefined;
-  /** The source, unless it was the leader's roster. */
+  /** The report that this entry came from. Undefined if it came from the leader's roster. */
   readonly report?: Report;
 }
 
@@ -24,7 +24,7 @@ export const idsOf = ({ voters, outgoing, learners }: Configuration): NodeId[] =
 
 const maxUsedAddresses = 1000;
 
-/** What this instance knows about the other instances of its cluster, from their reports and the leader's roster. */
+/** Tracks the other instances of this cluster, from their reports and the leader's roster. */
 export class Members {
   /** The latest roster from a leader, and when it arrived. */
   latest: { readonly roster: Roster; readonly at: number } | undefined;
@@ -85,7 +85,7 @@ export class Members {
     return others.flatMap((id) => this.addressOf(id) ?? []);
   }
 
-  /** Whether a member has had the address, so that it says nothing about a new one. */
+  /** Whether a member has used the address. If so, its appearance in discovery does not imply a new instance. */
   hasUsed(address: Address): boolean {
     return this.#usedAddresses.has(address);
   }

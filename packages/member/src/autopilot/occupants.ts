@@ -36,7 +36,7 @@ export class Occupants {
     else if (this.#occupants.get(address)?.id !== id) this.#occupants.delete(address);
   }
 
-  /** Takes over the leader's list, because only the leader notices that an address is in use again. */
+  /** Adopts the leader's list of removed addresses, because only the leader notices that one is in use again. */
   adopt(removed: readonly Address[]): void {
     for (const address of this.removed) this.#occupants.delete(address);
     for (const address of removed) if (!this.#occupants.has(address)) this.#set(address, '');

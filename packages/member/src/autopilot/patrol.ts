@@ -31,7 +31,7 @@ export class Patrol {
     const { timing } = this.#context;
     if (this.leavingSince === undefined) this.#lookups.start(timing.patrolMs);
     else this.#lookups.start(this.#lookups.hasResultSince(this.leavingSince) ? timing.searchMs : 0);
-    // New instances may not discover this cluster. They form an empty one unless it calls within `stableMs`.
+    // New instances may not discover this cluster. Contact them within `stableMs`, before they form an empty one.
     for (const address of this.#unclaimed(this.#lookups.recent, now - timing.responsiveMs))
       this.#contacts.poll(address, timing.searchMs);
   }

@@ -9,8 +9,8 @@ export interface Member {
   /** False for a member with fixed peers. It cannot rejoin, so it is never promoted, demoted or removed. */
   readonly isAutomatic: boolean;
   /**
-   * A member that stops intends to come back with its data. One that leaves does not. One that retires will leave as
-   * soon as its application has finished, and gives up only its vote until then.
+   * `stop`: the member will return with its data. `leave`: it will not return. `retire`: it gives up its vote now, and
+   * leaves when its application has finished.
    */
   readonly intent: 'stay' | 'stop' | 'retire' | 'leave';
   /** It is stopping, but its application still uses the cluster. */
@@ -68,7 +68,7 @@ function wantedVoters({ members, targetVoters }: Situation): number {
   return voters.every(({ isAutomatic }) => isAutomatic) ? targetVoters : Math.max(targetVoters, voters.length);
 }
 
-/** Whether a vote is vacant and some instance is on its way to take it. */
+/** Whether the cluster needs another voter, and an applicant or a learner may soon become one. */
 function expectsSuccessor(situation: Situation, promote: readonly Member[] = []): boolean {
   const { members, hasApplicants } = situation;
   if (keptVoters(members).length + promote.length >= wantedVoters(situation)) return false;
@@ -76,7 +76,10 @@ function expectsSuccessor(situation: Situation, promote: readonly Member[] = [])
   return hasApplicants || members.some((member) => isCandidate(member) && !promote.includes(member));
 }
 
-/** The voter to which a stopping leader transfers leadership. A member with fixed peers would suspend the automation. */
+/**
+ * The voter to which a stopping leader transfers leadership. Voters with fixed peers come last, because they do not run
+ * the autopilot.
+ */
 export function successorOf({ members }: Situation): Member | undefined {
   if (members.some(({ isLeader, intent }) => isLeader && intent === 'stay')) return undefined;
   const ready = keptVoters(members).filter(({ isResponsive, isCurrent }) => isResponsive && isCurrent);
@@ -107,14 +110,15 @@ function retiringVoters(situation: Situation, promote: readonly Member[]): Membe
   const others = voters.filter(({ isLeader, isAutomatic }) => !isLeader && isAutomatic);
   const rank = (one: Member): number => [leaves(one), one.isDead, isLost(one), !one.isResponsive, true].indexOf(true);
   const ranked = others.toSorted((a, b) => rank(a) - rank(b));
-  // A dead or stopping voter loses its vote only to a successor. A leader that is about to go takes a vacancy with it.
+  // A dead or stopping voter loses its vote only to a successor. Healthy voters are demoted only if they exceed the
+  // target without counting a leader that is about to stop.
   const surplus = Math.max(0, voters.length + promote.length - wantedVoters(situation));
   const hasSpare = keptVoters(voters).length > wantedVoters(situation);
   const retiring = ranked.filter((one) => hasSpare || isLost(one)).slice(0, surplus);
-  // Below the target, a successor replaces a dead voter too. Adding to it would only raise the quorum.
+  // Even below the target, a promoted learner replaces a dead voter. Keeping both would only raise the quorum.
   const dead = ranked.filter((one) => one.isDead && !retiring.includes(one));
   retiring.push(...dead.slice(0, Math.max(0, promote.length - retiring.length)));
-  // A voter that leaves goes even without a successor.
+  // A leaving voter gives up its vote even without a successor, but waits for an expected one while it has time.
   const mayGo = (one: Member): boolean =>
     (leaves(one) || (isGoing(one) && keptVoters(voters).length + promote.length > 0)) &&
     (one.isUrgent || !expectsSuccessor(situation, promote));

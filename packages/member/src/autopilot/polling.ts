@@ -2,19 +2,20 @@ import type { Address } from '@raft/core';
 import { idsOf } from './members.js';
 import type { Parts } from './parts.js';
 
-// Whom an instance that does not lead sends its reports to.
+// Decides which addresses an instance sends its reports to while it is not the leader.
 
 /** In the steady state, a member reports to the leader once per election timeout, and does nothing else. */
 export function reportToLeader(parts: Parts, leaderAddress: Address): void {
   const { context, contacts, handover, lookups, standing } = parts;
   const { clock, control, ephemeral, id, timing } = context;
   const isManual = contacts.lacksAutopilot(leaderAddress);
-  // A leader with fixed peers changes nothing by itself, so there is nothing to wait for.
+  // A leader with fixed peers never changes the membership automatically, so there is no promotion to wait for.
   if (isManual && idsOf(control.raft.configuration).includes(id)) standing.hasJoined = true;
   const isIdle = (isManual || standing.isMember) && handover.state === 'running';
   contacts.poll(leaderAddress, isIdle ? timing.idleMs : timing.busyMs);
-  // If the voters have crashed and restart immediately, they must hear of this instance's data within `stableMs`.
-  // They find a listed instance without help, and more calls would add to an overload that has delayed the leader.
+  // If the voters crash and restart empty, they must learn of this instance's data within `stableMs`. Contact them only
+  // if discovery omits this instance. Otherwise they will find it, and if the leader is merely overloaded, more
+  // requests would make that worse.
   if (
     ephemeral &&
     clock.now() - control.raft.leaderContactAt > timing.responsiveMs &&

@@ -19,8 +19,8 @@ export function proposalOf(context: Context, instances: readonly Report[], unuse
     heals,
     clusterUuid: newUuid(random),
     predecessor: heals ? raft.clusterUuid : vanished,
-    // Revisions and fencing tokens are log indexes. Starting at the clock in microseconds keeps them above those of
-    // any cluster that this one replaces, even one that no founder has seen.
+    // Revisions and fencing tokens are log indexes. Start at the current time in microseconds, so that they keep
+    // increasing even if this cluster replaces one that no founder has seen.
     index: Math.max(2, Math.floor((clock.wallNow?.() ?? clock.now()) * 1000), unusedIndex),
     commandVersion: heals ? (raft.configuration.commandVersion ?? 0) : common,
     founders: instances.map(({ id, address, viewId }, position) => ({

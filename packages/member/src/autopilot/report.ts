@@ -75,7 +75,7 @@ export interface RosterEntry {
   readonly stopsFirst: boolean;
 }
 
-/** Every roster repeats the labels of all members. */
+/** Labels are kept short, because every roster includes the labels of all members. */
 const maxLabelLength = 64;
 
 /** Counts code points, so that no surrogate pair is split. */
@@ -87,7 +87,7 @@ export function truncateLabel(label: string): string {
         .join('');
 }
 
-/** Whether the instance has stopped, and its data has ended with it. */
+/** Whether an ephemeral instance has stopped and given up its membership, so that it will not return as a voter. */
 export const isGoneForGood = ({ state, leaves, hasDirectory }: Report): boolean =>
   state === 'stopped' && leaves && !hasDirectory;
 

@@ -29,7 +29,7 @@ export class Restart {
     this.#isPending = false;
   }
 
-  /** Returns why this instance must not lead yet, if it must not. */
+  /** Returns why this instance must not lead yet, or undefined if it may lead. */
   obstacle(now: number): string | undefined {
     if (!this.#isPending) return undefined;
     const { contacts, context, lookups } = this.#sources;
@@ -39,7 +39,7 @@ export class Restart {
     const rival = [...responses.values()].find((one) => this.#isRival(one) && (isEarly || this.#isSameDeployment(one)));
     if (rival !== undefined) return `this instance has restarted, and has found another cluster at ${rival.address}`;
     const failed = contacts.failed();
-    // The founders of such a cluster may be restarting too. At least one of them has replaced a member.
+    // The founders of a later cluster may be restarting too. At least one of them would be at a non-member address.
     const down = lookups.recent.filter((address) => failed.has(address));
     const members = Object.values(context.control.raft.configuration.addresses);
     if (down.length >= context.settings.bootstrapExpect && down.some((address) => !members.includes(address)))
@@ -66,7 +66,7 @@ export class Restart {
     return clusterUuid !== raft.clusterUuid && (leaderAddress !== '' || lastIndex > raft.lastIndex);
   }
 
-  /** One stale record that leads to another deployment must not keep this one down. */
+  /** Compares lookups, so that one stale DNS record for another deployment cannot keep this instance from leading. */
   #isSameDeployment({ discovered }: Report): boolean {
     const { recent } = this.#sources.lookups;
     return 2 * recent.filter((address) => discovered.includes(address)).length > recent.length;

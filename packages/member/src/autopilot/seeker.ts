@@ -53,7 +53,7 @@ export class Seeker {
     return this.joining || this.#context.control.raft.clusterUuid;
   }
 
-  /** A survivor that is joining another cluster is as good as empty, unless that cluster fails it. */
+  /** A survivor that is joining another cluster counts as empty, although it keeps its log in case the join fails. */
   get hasLog(): boolean {
     const { clusterUuid, lastIndex } = this.#context.control.raft;
     return lastIndex > 0 && (clusterUuid === '' || clusterUuid === this.clusterUuid);
@@ -69,7 +69,6 @@ export class Seeker {
     return { ...this.agreement.report(), predecessor, healedFrom: this.hasLog ? this.lineage.healedFrom : [] };
   }
 
-  /** Takes note of a request or a response. */
   receive(report: Report): void {
     this.lineage.receive(report);
     this.agreement.receive(report);
@@ -86,7 +85,7 @@ export class Seeker {
     return true;
   }
 
-  /** Called instead of `step` while there is nothing to seek. */
+  /** Called instead of `step` while this instance has no need to join, form or heal a cluster. */
   rest(): void {
     this.agreement.clearView();
     this.#survey.reset();

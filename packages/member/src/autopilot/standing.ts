@@ -5,7 +5,7 @@ import type { Members } from './members.js';
 import { Readiness } from './readiness.js';
 import type { Roster } from './report.js';
 
-/** Where this instance stands in its cluster: who leads, and whether it has joined. */
+/** Tracks the current leader, and whether this instance has joined its cluster. */
 export class Standing {
   readonly readiness: Readiness;
   /** Whether the leader has said that this instance votes, or is not needed as a voter. */

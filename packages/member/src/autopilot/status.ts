@@ -2,7 +2,7 @@ import type { AutopilotStatus, MemberStatus, NodeId } from '@raft/core';
 import { idsOf } from './members.js';
 import type { Parts } from './parts.js';
 
-// What the autopilot tells the application, the operator and the transport about the state of the cluster.
+// Describes the state of the cluster for the application, the operator and the transport.
 
 export function statusOf(parts: Parts): AutopilotStatus {
   const { alarms, context, members, seeker } = parts;
@@ -42,7 +42,7 @@ export function waitingFor(parts: Parts): string | undefined {
   return problem === undefined ? awaited : `${awaited} (${problem})`;
 }
 
-/** Whether it is expected that the peer cannot be reached. */
+/** Whether the peer is expected to be unreachable. */
 export function isAbsent(parts: Parts, id: NodeId): boolean {
   const { context, handover, members, standing } = parts;
   // Until it has joined, an instance has an outdated configuration, and the alarms report its problems.

@@ -20,24 +20,24 @@ interface Suspect {
   readonly isCertain: boolean;
 }
 
-/** What an instance without a leader finds out over time: where a cluster may be, and which instances are gone. */
+/** Tracks where a cluster may be running and which instances are gone, while this instance has no leader. */
 export class Survey {
-  /** A cluster that was seen at an address where it no longer is. Empty if there is none. */
+  /** The UUID of a cluster that has disappeared from an address where it was seen. Empty if there is none. */
   vanished = '';
   absences: Absences = new Map();
   readonly #context: Context;
   readonly #contacts: Contacts;
   readonly #lookups: Lookups;
   readonly #members: Members;
-  /** A cluster that has been seen does not cease to exist when a lookup omits it. */
+  /** The addresses that may have a cluster. They are remembered because a lookup can omit a running instance. */
   readonly #suspects = new Map<Address, Suspect>();
-  /** When each instance that counts as discovered by its requests sent the last one. */
+  /** When each caller that counts as discovered (`isDiscoveredCaller`) sent its last request. */
   readonly #calledAt = new Map<Address, number>();
   /** For how many milliseconds successful lookups have omitted each address that is of interest. */
   #omittedMs = new Map<Address, number>();
   /** The voters at whose addresses other instances have responded, and from when they count as gone. */
   readonly #replaced = new Map<NodeId, number>();
-  /** The instances that have just stopped for good. Their earlier responses are still around, or still arriving. */
+  /** The instances that recently stopped permanently. Their earlier responses may still be cached or in flight. */
   readonly #stoppedAt = new Map<NodeId, number>();
   #observedAt: number | undefined;
   /** The highest log index seen, less the time in microseconds at which it was current. */
@@ -108,7 +108,7 @@ export class Survey {
     this.#suspects.set(address, { clusterUuid, seenAt, isCertain: false });
   }
 
-  /** Takes note of a request or a response. A firewall may let requests through in only one direction. */
+  /** Records a report. Requests count as well as responses, because a firewall may block one direction. */
   receive(report: Report): void {
     const { address, hasLog, id } = report;
     this.#replaced.delete(id);
@@ -120,7 +120,7 @@ export class Survey {
     if (hasLog && this.#lookups.latest?.includes(address) === true) this.#suspect(address, report);
   }
 
-  /** Takes note of a request. A caller with data blocks a formation from now on, even if it cannot be called back. */
+  /** Records a request. A caller with data blocks a formation from now on, even if it cannot be called back. */
   receiveCall(caller: Report, self: Report): void {
     const { clock } = this.#context;
     const responses = this.#contacts.responses();
@@ -185,7 +185,8 @@ export class Survey {
     // Time in which this process was paused says nothing about discovery.
     const elapsedMs = Math.min(now - (this.#observedAt ?? now), this.#context.timing.idleMs);
     this.#observedAt = now;
-    // If members advertise names and discovery lists numbers, an address that refuses may be an omitted one.
+    // If members advertise host names and discovery lists IP addresses, a member that seems omitted may be at one of
+    // the addresses that refuse connections.
     const isComparable = addresses.includes(self.address) || !addresses.some((address) => refusing.has(address));
     const addedMs = lookup.length > 0 && isComparable ? elapsedMs : 0;
     const watched = [...this.#suspects.keys(), ...founders, ...this.#otherVoters.map(([, address]) => address)];

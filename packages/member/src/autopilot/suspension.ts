@@ -46,15 +46,16 @@ export function lastSafeAt({ heardAt, listings, wasListed }: Evidence, now: numb
 
 export interface Comeback {
   readonly missesMember: boolean;
-  /** For how long there has been evidence again. */
+  /** How long ago the instance regained evidence that no one is healing its cluster. */
   readonly safeMs: number;
-  /** The number of listed addresses at which an instance may be running that does not respond as one of this cluster. */
+  /** The number of listed addresses that may have a running instance, but do not respond as part of this cluster. */
   readonly unknown: number;
 }
 
 /**
- * Whether an instance may lead again after the others have had the time to heal. Being listed does not undo that, so it
- * first looks for a successor, and waits while enough instances to have founded one are out of reach.
+ * Whether an instance may lead again after the others have had time to heal. They may have done so even if discovery
+ * lists this instance again. It therefore looks for a successor cluster first, and waits while enough instances to have
+ * founded one are unreachable.
  */
 export function mayResume(
   { missesMember, safeMs, unknown }: Comeback,
@@ -64,7 +65,7 @@ export function mayResume(
   return !missesMember || (safeMs >= timing.deadMs && unknown < bootstrapExpect);
 }
 
-/** What a survivor has seen at an address where its old cluster may have been running. */
+/** A survivor's observations of an address where its old cluster may have been running. */
 export interface Absence {
   /**
    * `active`: it is listed and silent, or has a leader. `refusing`: it is listed, and nothing listens. `omitted`: it is

@@ -2,12 +2,12 @@
 export interface Timing {
   /** Between steps and reports while something is in progress. */
   readonly busyMs: number;
-  /** Between a member's reports to the leader otherwise. */
+  /** Between a member's reports to the leader in the steady state. */
   readonly idleMs: number;
   readonly requestTimeoutMs: number;
   /** Between lookups and polls of an instance that has no leader. */
   readonly searchMs: number;
-  /** Between the leader's lookups, which only serve to detect other clusters. */
+  /** Between the leader's lookups, which detect other clusters and new instances. */
   readonly patrolMs: number;
   /** How long a set of instances must be unchanged before it forms a cluster, and a learner caught up before it votes. */
   readonly stableMs: number;
@@ -24,9 +24,9 @@ export interface Timing {
   readonly deadMs: number;
   /** How long an ephemeral instance may lead without evidence that no one is healing its cluster. See `suspension.ts`. */
   readonly suspendMs: number;
-  /** The time after which the others rely on that: `suspendMs` plus a margin. It must not exceed `goneMs`. */
+  /** When survivors may assume that it has stopped leading: `suspendMs` plus a margin. Must not exceed `goneMs`. */
   readonly stoppedMs: number;
-  /** How long a problem lasts before it is logged as one. Also the default timeout of a handover. */
+  /** How long a problem must last before it is logged. Also the default timeout of a handover. */
   readonly alarmMs: number;
   /** How long lookups must omit an unreachable ephemeral instance before it counts as gone. */
   readonly goneMs: number;

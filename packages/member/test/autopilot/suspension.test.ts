@@ -45,7 +45,7 @@ interface Phase {
   readonly lookupsFail?: boolean;
 }
 
-/** What survivor `a` has seen after these phases. `b` is the other member, and `gone` was removed. */
+/** Survivor `a`'s observations after these phases. `b` is the other member, and `gone` was removed. */
 function absencesAfter(...phases: Phase[]) {
   const self = survivor('a', 'old', { removed: ['gone:1'] });
   let absences: Absences = new Map();

@@ -29,7 +29,7 @@ interface Unsupported {
   error(): CommandVersionError;
 }
 
-/** The proposals that must keep their order: those of an ordered session, or those of one kind among the rest. */
+/** A group of proposals that must keep their order. Each ordered session has a lane. The others are grouped by kind. */
 type Lane = LogIndex | 'session' | 'named' | 'unnamed';
 
 function laneOf({ ordered, names, type }: Proposal): Lane {

@@ -27,13 +27,13 @@ type Settled<Result> = { readonly result: Result } | { readonly error: unknown }
 
 export interface Ending<Result = unknown> {
   readonly outcome: 'completed' | 'failed' | 'interrupted';
-  /** What the job returned or threw. */
+  /** The job's return value or error. */
   readonly settled: Settled<Result>;
-  /** The error to report. A job that only passed on the abort of its signal has none. */
+  /** The error to report. Undefined if the job threw only because its signal aborted. */
   readonly failure?: { readonly error: unknown } | undefined;
   /**
-   * A holder can learn late that its lock was revoked. If this is set, the outcome is right even then, and may be
-   * recorded under a later lock. Any other outcome must be recorded under the attempt's own lock.
+   * Whether the outcome is valid even if the lock was revoked without the holder's knowledge. Such an outcome may be
+   * recorded under a later lock. Any other must be recorded under the attempt's own lock.
    */
   readonly survivesLoss?: boolean;
   /** Set if the job has timed out and has not stopped. */
@@ -152,7 +152,7 @@ export class Attempt {
   }
 }
 
-/** Whether a job only passed on the abort of its signal, directly or through the APIs that it gave the signal to. */
+/** Whether the job threw only because its signal aborted, directly or in an API that it passed the signal to. */
 function isCausedBy(error: unknown, reason: unknown): boolean {
   if (error instanceof AbortedError || (error instanceof Error && error.name === 'AbortError')) return true;
   for (let depth = 0; depth < 8 && error !== reason && error instanceof Error; depth++) error = error.cause;

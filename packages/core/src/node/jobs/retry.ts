@@ -6,7 +6,7 @@ export function retryDelayMs(kind: 'whileLeader' | 'cron', earlierFailures: numb
   return Math.min(min * 2 ** earlierFailures, max);
 }
 
-/** The backoff of a `whileLeader` job. It starts over once the job has gone without a failure for the longest delay. */
+/** The backoff of a `whileLeader` job. It resets once the job has run without failing for the maximum delay. */
 export class Restarts {
   retryAt: number = Number.NEGATIVE_INFINITY;
   #failures = 0;

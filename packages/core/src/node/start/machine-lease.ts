@@ -39,7 +39,7 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
   readonly #usage: Usage;
   /** The command version that the current state was told about. */
   #version = 0;
-  /** The state machine runs in the async context in which its node was created, whoever causes the call. */
+  /** The state machine always runs in the async context in which its node was created. */
   readonly inContext: InContext = captureContext();
   /** Receives failures that no caller waits for. */
   onFailure: (what: string, error: unknown) => void = () => {};
@@ -151,7 +151,7 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
   }
 }
 
-/** After each `yield`, a generator resumes in the async context of whoever calls `next`. */
+/** Binds an iterable to a context. Otherwise, a generator would resume in the async context of the caller of `next`. */
 function iterateIn<T>(inContext: InContext, iterable: AsyncIterable<T>): AsyncIterable<T> {
   // The caller reports a value of the wrong type.
   if (typeof iterable?.[Symbol.asyncIterator] !== 'function') return iterable;
