@@ -36,8 +36,8 @@ it('every link to a heading resolves', () => {
 });
 
 it('the index links to every page of the manual', () => {
-  // The examples have their own index.
-  const pages = manual.filter((path) => !/^(README|docs\/README|examples\/)/.test(path));
+  // The examples have their own index, and new users have no preview to upgrade from.
+  const pages = manual.filter((path) => !/^(README|docs\/(README|upgrading-previews)|examples\/)/.test(path));
   expect(pages.length).toBeGreaterThan(20);
   const index = prose('docs/README.md');
   expect(pages.filter((path) => !index.includes(`](${posix.relative('docs', path)})`))).toEqual([]);

@@ -39,8 +39,8 @@ test("the README's cron example works from packed tarballs in an empty folder", 
 
   const port = await freeBasePort();
   const ids = [1, 2, 3];
-  const PEERS = ids.map((id) => `${id}=127.0.0.1:${port + id}`).join();
-  const instances = ids.map((id) => start({ ID: `${id}`, PEERS }));
+  const DISCOVER = ids.map((id) => `127.0.0.1:${port + id}`).join();
+  const instances = ids.map((id) => start({ DISCOVER, LISTEN: `127.0.0.1:${port + id}`, DATA_DIR: `data/${id}` }));
   const single = start({});
   const runs = (): string[] =>
     instances.flatMap((instance) => instance.output().match(/^sending report \S+Z$/gm) ?? []);
