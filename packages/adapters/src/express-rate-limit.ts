@@ -26,8 +26,11 @@ export function rateLimitStore(kv: AdapterKv, options: AdapterOptions = {}): Rat
   const { prefix, timeoutMs } = resolveOptions(kv, options, { name: 'rateLimitStore', defaultPrefix: 'rate/' });
   let windowMs = 60_000;
   // An oversized key would fail the call, so with `passOnStoreError`, a long user name would bypass the limit.
-  const keyOf = (client: string): string =>
-    prefix + (client.length > maxClientLength ? createHash('sha256').update(client).digest('hex') : client);
+  // So would a `keyGenerator` that returns a missing header or a field of the body, which need not be a string.
+  const keyOf = (client: unknown): string => {
+    const name = typeof client === 'object' ? JSON.stringify(client) : String(client as string | number | undefined);
+    return prefix + (name.length > maxClientLength ? createHash('sha256').update(name).digest('hex') : name);
+  };
   const count = (totalHits: number, remainingMs = windowMs): RateLimitCount => ({
     totalHits,
     resetTime: new Date(Date.now() + (Number.isFinite(remainingMs) ? remainingMs : windowMs)),

@@ -32,6 +32,13 @@ test('counts a client whose name is too long for a key', async () => {
   expect(await store.increment('x'.repeat(5000))).toMatchObject({ totalHits: 1 });
 });
 
+test.each([
+  ['undefined', undefined],
+  ['a long array', ['y'.repeat(5000)]],
+])('counts a client whose name is %s', async (_, client) => {
+  expect(await store.increment(client as never)).toMatchObject({ totalHits: 1 });
+});
+
 test.each([{ prefix: '' }, { timeoutMs: 0 }, { timeout: 1 }])('rejects the options %o', (options) => {
   expect(() => rateLimitStore(kv, options as object)).toThrow(Object.keys(options)[0]);
 });
