@@ -253,7 +253,8 @@ export class KvClient extends ClusterClient {
    */
   async expire(key: Bytes, ttlMs: number, options: CallOptions = noOptions): Promise<ExpireResult> {
     options = checkCall('expire', options, callOptionNames);
-    return this.#ttls.expire(this.#arguments.key(key), checkInteger('ttlMs', ttlMs, 1), options);
+    // Copy the key, because the caller may reuse its buffer before the last request is sent.
+    return this.#ttls.expire(new Uint8Array(this.#arguments.key(key)), checkInteger('ttlMs', ttlMs, 1), options);
   }
 
   /**

@@ -31,6 +31,7 @@ async function expectCause({ kv }: ClusterConnection, cause: string): Promise<vo
     () => kv.get('key', limit),
     () => kv.set('key', 'value', limit),
     () => kv.members(limit),
+    () => Promise.all([kv.expire('renewed', 1000, { timeoutMs: 100 }), kv.delete('renewed', limit)]),
     () => kv.withLock('lock', () => {}, limit),
     () => kv.json('json/').update('key', () => 1, limit),
   ];

@@ -3,7 +3,7 @@ import type { ClientOptions } from '@raft/service';
 import { type Command, Dispatcher, type History } from '@raft/service/internal';
 import type { KeyValueResponse } from '../wire/response.js';
 import { kvProtocol } from './protocol.js';
-import { WriteOrder } from './write-order.js';
+import { copyCommand, WriteOrder } from './write-order.js';
 
 type Base = Dispatcher<KeyValueResponse>;
 
@@ -18,7 +18,7 @@ interface WriteNode {
 
 /** A dispatcher that can tell at which revisions the writes that overlap a read were applied. */
 export class KvDispatcher extends Dispatcher<KeyValueResponse> {
-  readonly order: WriteOrder = new WriteOrder(this.options);
+  readonly order: WriteOrder = new WriteOrder(this);
   #readers = 0;
   #last: WriteNode = {};
 
@@ -27,8 +27,9 @@ export class KvDispatcher extends Dispatcher<KeyValueResponse> {
   }
 
   override submit<Result>(command: Command<Result>, options: CallOptions): Promise<Result> {
-    if (this.order.isIdle) return this.submitNow(command, options);
-    return this.order.run(command, options, (rest) => this.submitNow(command, rest));
+    if (this.order.isIdle || !this.order.mustWait(command)) return this.submitNow(command, options);
+    const copy = copyCommand(command);
+    return this.order.run(copy, options, (rest) => this.submitNow(copy, rest));
   }
 
   /** Bypasses {@link order}, for the call that has reserved the key. */

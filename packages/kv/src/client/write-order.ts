@@ -1,6 +1,6 @@
 import { type CallOptions, onAbort, OverloadedError, TimeoutError } from '@raft/core';
 import { checkTimeout } from '@raft/core/internal';
-import type { Answer, Dispatcher } from '@raft/service/internal';
+import type { Answer, Command, Dispatcher } from '@raft/service/internal';
 import { type Bytes, toBinary, toBytes } from '../bytes.js';
 import { abortedError } from './signals.js';
 
@@ -8,8 +8,8 @@ import { abortedError } from './signals.js';
 export interface Footprint {
   readonly scope?: Bytes | undefined;
   readonly scopes?: readonly Bytes[] | undefined;
-  readonly compared?: readonly Bytes[];
-  readonly prefixes?: readonly Bytes[];
+  readonly compared?: readonly Bytes[] | undefined;
+  readonly prefixes?: readonly Bytes[] | undefined;
 }
 
 /**
@@ -19,10 +19,12 @@ export interface Footprint {
  */
 export class WriteOrder {
   readonly #options: Dispatcher<Answer>['options'];
+  readonly #missingCluster: Dispatcher<Answer>['missingCluster'];
   readonly #reserved = new Set<string>();
   readonly #waiting = new Set<{ readonly footprint: Footprint; start(): void }>();
 
-  constructor(options: Dispatcher<Answer>['options']) {
+  constructor({ options, missingCluster }: Pick<Dispatcher<Answer>, 'options' | 'missingCluster'>) {
+    this.#missingCluster = missingCluster;
     this.#options = options;
   }
 
@@ -41,13 +43,17 @@ export class WriteOrder {
     this.#advance();
   }
 
+  mustWait(footprint: Footprint): boolean {
+    return this.#waiting.size > 0 || this.#isBlocked(footprint);
+  }
+
   /** Calls `send` in call order, with the rest of the timeout. */
   run<Result>(
     footprint: Footprint,
     options: CallOptions,
     send: (options: CallOptions) => Promise<Result>,
   ): Promise<Result> {
-    if (this.#waiting.size === 0 && !this.#isBlocked(footprint)) return send(options);
+    if (!this.mustWait(footprint)) return send(options);
     return this.#enqueue(footprint, options, send);
   }
 
@@ -83,9 +89,10 @@ export class WriteOrder {
           resolve(sendNow());
         },
       };
-      const timer = clock.setTimer(deadline, () =>
-        fail(new TimeoutError(`the write was not applied: it waited ${timeoutMs} ms for an earlier expire()`)),
-      );
+      const timer = clock.setTimer(deadline, () => {
+        const message = `the write was not applied: it waited ${timeoutMs} ms for an earlier expire()`;
+        fail(new TimeoutError(this.#missingCluster.explain(message, timeoutMs)));
+      });
       const stopListening = signal && onAbort(signal, () => fail(abortedError(signal)));
       this.#waiting.add(write);
     });
@@ -104,6 +111,26 @@ export class WriteOrder {
       prefixes.map(binary).some((prefix) => [...this.#reserved].some((key) => key.startsWith(prefix)))
     );
   }
+}
+
+/** Copies a command that has to wait, because the caller may reuse its buffers as soon as the call returns. */
+export function copyCommand<Result>(command: Command<Result> & Footprint): Command<Result> & Footprint {
+  const { scope, scopes, compared, prefixes }: Footprint = command;
+  const bytes = new Uint8Array(command.length);
+  command.write(bytes, 0);
+  return {
+    ...command,
+    ...(scope !== undefined && { scope: copyKey(scope) }),
+    ...(scopes !== undefined && { scopes: scopes.map(copyKey) }),
+    compared: compared?.map(copyKey),
+    prefixes: prefixes?.map(copyKey),
+    write: (out, at) => out.set(bytes, at),
+    result: (answer) => command.result(answer),
+  };
+}
+
+function copyKey(key: Bytes): Uint8Array {
+  return new Uint8Array(toBytes(key));
 }
 
 function binary(key: Bytes): string {

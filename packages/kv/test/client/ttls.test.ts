@@ -71,6 +71,16 @@ describe('ttl and expire', () => {
     expect(caller.sent.some((request) => request.delete)).toBe(false);
   });
 
+  it('lets the caller reuse the buffers of expire and of a waiting write', async () => {
+    const { kv, run } = await start();
+    const [key, value] = [Buffer.from('key'), Buffer.from('2')];
+    const calls = Promise.all([kv.expire(key, 5000), kv.set(key, value)]);
+    key.fill('x');
+    value.fill('9');
+    expect((await run(calls))[0].existed).toBe(true);
+    expect(await run(kv.increment('key'))).toMatchObject({ value: 3 });
+  });
+
   it('sends waiting writes before a graceful close', async () => {
     const { kv, run, connect } = await start();
     await run(Promise.all([kv.expire('key', 5000), kv.delete('key'), kv[Symbol.asyncDispose]()]));
