@@ -86,13 +86,18 @@ it('calls name an address that responds in HTTP', async () => {
   await expectCause(await join({ discover, listen: discover[0], ephemeral: true }), 'it uses HTTP');
 });
 
-it('an instance logs once that its token is refused', async () => {
+it.each([
+  ['wrong', 'another-cluster-token-for-tests'],
+  ['missing', undefined],
+])('an instance logs once that its token is %s', async (_kind, clusterToken) => {
   const [a, b] = await addresses();
   const warnings: string[] = [];
   const logger: JoinOptions['logger'] = (level, message) => void (level === 'warn' && warnings.push(message));
-  await join({ discover: [a], listen: a, ephemeral: true });
-  const clusterToken = 'another-cluster-token-for-tests';
-  await expectCause(await join({ discover: [a, b], listen: b, ephemeral: true, clusterToken, logger }), 'token');
+  await join({ discover: [a], listen: a, ephemeral: true, clientTokens: undefined });
+  await expectCause(
+    await join({ discover: [a, b], listen: b, ephemeral: true, clusterToken, clientTokens: undefined, logger }),
+    'token',
+  );
   expect(warnings.filter((message) => message.includes('cluster token'))).toEqual([expect.stringContaining(a)]);
 });
 

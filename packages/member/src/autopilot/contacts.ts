@@ -156,6 +156,8 @@ export class Contacts {
       contact.error = error;
       if (error instanceof ChannelError && error.code === 'RAFT_CHANNEL_REFUSED' && error.delivered === 'no')
         this.#logRejection(address, error.message);
+      else if (error instanceof RaftError && error.code === 'RAFT_UNAUTHENTICATED')
+        this.#logRejection(address, `refused by ${address}: ${error.message}`);
       contact.failedAt = askedAt;
       const isRefused = error instanceof ChannelError && error.failure === 'noListener';
       contact.refusedSince = isRefused ? (contact.refusedSince ?? askedAt) : undefined;
@@ -166,7 +168,7 @@ export class Contacts {
     wake();
   }
 
-  /** Waiting does not fix a rejected handshake, as with a wrong token, so it is logged immediately. */
+  /** Waiting does not fix a rejection, as for a wrong or missing token, so it is logged immediately. */
   #logRejection(address: Address, reason: string): void {
     if (this.#rejecting.has(address)) return;
     if (this.#rejecting.size === maxRejecting) this.#rejecting.delete(this.#rejecting.values().next().value!);
