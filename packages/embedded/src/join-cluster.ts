@@ -1,3 +1,4 @@
+import { isAbsolute } from 'node:path';
 import type { CommandVersions } from '@raft/core';
 import type { App, AppStateMachine, CommandOf } from './app/types.js';
 import type { JoinOptions } from './options.js';
@@ -54,13 +55,15 @@ export function joinCluster<Machine extends AppStateMachine>(
 export function joinCluster(options: JoinOptions): Promise<Cluster>;
 export async function joinCluster(given: JoinOptions): Promise<SharedCluster> {
   const options = copyOptions(given);
+  // The application may change its working directory while the library loads.
+  const base = typeof options?.directory === 'string' && !isAbsolute(options.directory) ? process.cwd() : '';
   // Both threads need most of the library. Start the worker first, so that they load it in parallel.
   const thread =
     (options as JoinOptions | undefined)?.thread === true
       ? (await import('./thread/start-thread.js')).startThread(options)
       : undefined;
   try {
-    return await (await import('./start-instance.js')).startInstance(options, thread);
+    return await (await import('./start-instance.js')).startInstance(options, thread, base);
   } catch (error) {
     await thread?.cancel();
     throw error;

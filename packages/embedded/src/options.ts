@@ -181,14 +181,15 @@ export interface ResolvedOptions {
 }
 
 /** Throws {@link InvalidArgumentError}. The node and the transport validate the options that are passed on to them. */
-export function resolveOptions(options: JoinOptions): ResolvedOptions {
+export function resolveOptions(options: JoinOptions, workingDirectory = ''): ResolvedOptions {
   checkShape(options);
   const { clusterId = 'raft', clusterToken, listen } = options;
   const logger = guardLogger(options.logger ?? logToStderr);
   const id = typeof options.id === 'number' ? String(options.id) : options.id;
   const tls = options.tls === false ? undefined : options.tls;
   const clusterTokens = clusterToken === undefined ? undefined : parseTokens('clusterToken', clusterToken);
-  const directory = options.directory === undefined ? undefined : resolve(expandDirectory(options.directory, logger));
+  const directory =
+    options.directory === undefined ? undefined : resolve(workingDirectory, expandDirectory(options.directory, logger));
   const common = { id, clusterId, directory, tls, clusterTokens, logger };
   const { discover } = options;
   if (options.peers === undefined && discover === undefined) {

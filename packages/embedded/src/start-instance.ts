@@ -24,8 +24,12 @@ import type { StartingThread } from './thread/start-thread.js';
 import { finishesWithin } from './time-limit.js';
 
 /** Implements `joinCluster`. */
-export async function startInstance(given: JoinOptions, starting: StartingThread | undefined): Promise<SharedCluster> {
-  const resolved = resolveOptions(given);
+export async function startInstance(
+  given: JoinOptions,
+  starting: StartingThread | undefined,
+  workingDirectory: string,
+): Promise<SharedCluster> {
+  const resolved = resolveOptions(given, workingDirectory);
   const { logger } = resolved;
   const owner = resolveOwner(given.owner);
   const { closeGraceMs = 5000, onFatal = rethrow, stateMachine: machine } = given;
