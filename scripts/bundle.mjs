@@ -52,6 +52,8 @@ const { output } = await bundle.generate({
           /\/(service\/src\/(wire\/(request|response)|server\/(context|call-queue))|kv\/src\/(limits|wire\/command|server\/watch-scans)|core\/src\/version-pairs|monitor\/src\/(access|readiness))\.ts$/,
         ),
       },
+      // The client's backup and bench commands load on demand, and share many small modules with the other commands.
+      { name: 'cli', test: matches(/\/apps\/client\/src\/cli\.ts$/) },
     ],
   },
   // Strip comments to reduce startup time.

@@ -1,8 +1,5 @@
 import type { KvClient } from '@raft/kv';
 import { members, snapshot, status, transferLeader } from './administer.js';
-import { exportStore, warnOfOmittedState } from '../backup/export.js';
-import { importStore } from '../backup/import.js';
-import { bench } from './bench.js';
 import { check } from './check.js';
 import { configure } from './configure.js';
 import { jobs, removeJob, runJob } from './jobs.js';
@@ -67,12 +64,13 @@ export async function execute(
     case 'watch':
       return watch(request, client, options, context);
     case 'export': {
+      const { exportStore, warnOfOmittedState } = await import('../backup/export.js');
       const exported = await exportStore(request, client, options, context);
       await warnOfOmittedState(options.addresses, client, context.warn);
       return exported;
     }
     case 'import':
-      return importStore(request, client, options, context);
+      return (await import('../backup/import.js')).importStore(request, client, options, context);
     case 'status':
       return status(client, options);
     case 'members':
@@ -86,6 +84,6 @@ export async function execute(
     case 'configure':
       return configure(request, client, options);
     case 'bench':
-      return bench(request, client, options, context);
+      return (await import('./bench.js')).bench(request, client, options, context);
   }
 }
