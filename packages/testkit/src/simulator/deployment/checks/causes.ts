@@ -24,6 +24,11 @@ const claims: readonly (readonly [claim: RegExp, refutedBy: keyof Facts, truth: 
   [/overloaded/, 'wasHealthy', 'the load was light'],
 ];
 
+/** A cause from before the call states its age, and must have been true at that time. */
+export function ageOfCauseMs(error: unknown): number {
+  return Number(/\(as of (\d+) ms ago\)/.exec(String(error))?.[1] ?? 0);
+}
+
 /** Returns the truth if the error names a false cause. */
 export function refute(error: unknown, facts: Facts): string | undefined {
   if (error instanceof RaftError && error.code.startsWith('RAFT_HISTORY_') && !facts.hadOneHistory) return undefined;

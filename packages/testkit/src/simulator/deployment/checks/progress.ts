@@ -1,6 +1,6 @@
 import { messageOf } from '../../shared/violation.js';
 import type { Replica, Scene } from '../scene.js';
-import { refute } from './causes.js';
+import { ageOfCauseMs, refute } from './causes.js';
 
 export interface PendingCall {
   readonly name: 'write' | 'read' | 'lock' | 'once' | 'cron run' | 'watch';
@@ -79,11 +79,12 @@ export class Progress {
     this.#scene.note(failure());
     const wasHealthy = startedAt >= this.#dueFrom(call);
     this.#scene.check(!wasHealthy || timeoutMs < boundMs, () => `recovery: ${failure()} in a healthy cluster`);
+    const causeAt = Math.min(startedAt, this.#scene.agenda.now - ageOfCauseMs(error));
     const truth = refute(error, {
       wasHealthy: startedAt >= this.dueFrom,
       hadOneHistory: clusters.latest.isFirst,
       hadQuorum: startedAt >= Math.max(leadership.electedAt, leadership.disruptedUntil),
-      knewLeader: (this.#home ? [this.#home] : running).every((member) => startedAt >= member.knowsLeaderSince),
+      knewLeader: (this.#home ? [this.#home] : running).every((member) => causeAt >= member.knowsLeaderSince),
     });
     this.#scene.check(truth === undefined, () => `false cause: ${failure()}, but ${truth}`);
     this.#end(call);

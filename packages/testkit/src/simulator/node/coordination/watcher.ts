@@ -141,12 +141,19 @@ export class Watcher {
         scene.violated(error);
       }
     };
-    const onError = (error: unknown): void => client.note(() => `cannot update its mirror: ${messageOf(error)}`);
+    // A mirror keeps trying to open, which cannot succeed once all servers that the client knows have moved.
+    const stranded = new AbortController();
+    let isOpen = false;
+    const onError = (error: unknown): void => {
+      client.note(() => `cannot update its mirror: ${messageOf(error)}`);
+      if (!isOpen && !client.reachesCluster) stranded.abort();
+    };
     let mirror: KvMirror;
     try {
-      mirror = await kv.mirror(prefix, { timeoutMs: this.#timeoutMs(), onChange, onError });
+      mirror = await kv.mirror(prefix, { timeoutMs: this.#timeoutMs(), onChange, onError, signal: stranded.signal });
+      isOpen = true;
     } catch (error) {
-      if (error instanceof HistoryGoneError) return;
+      if (error instanceof HistoryGoneError || stranded.signal.aborted) return;
       throw error;
     }
     const check = new MirrorCheck(client.name, prefix, mirror, calledAt, this.#world.timeline.commands);
