@@ -282,6 +282,8 @@ const table: Record<string, Row[]> = {
   KvClient: [...clientRows, ['invalid maxKeyBytes', { ...clientOptions, maxKeyBytes: '1' }]],
   ...adminRows('kv'),
   'kv.get': [...bytesRows('key', (key) => [key]), ...readRows('k'), ...unknownRows(['k'], { revision: 1 })],
+  'kv.ttl': [...bytesRows('key', (key) => [key]), ...callRows('k')],
+  'kv.expire': [...bytesRows('key', (key) => [key, 1000]), ['NaN', 'k', Number.NaN], ...callRows('k', 1000)],
   'kv.getMany': [
     ...bytesRows('key', (key) => [[key]]),
     ...readRows(['k']),

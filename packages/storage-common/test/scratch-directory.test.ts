@@ -35,7 +35,8 @@ it('deletes nothing while the storage is open', async () => {
   const { directory, scratch } = await scratchWith(['store']);
   const release = await lockDirectory(scratch.path, () => {});
   await scratch.discard();
-  await expect(prepare(directory).finally(release)).rejects.toMatchObject({ code: 'RAFT_STORAGE_IN_USE' });
+  await expect(prepare(directory)).rejects.toMatchObject({ code: 'RAFT_STORAGE_IN_USE' });
+  await release();
   expect(list(scratch.path)).toEqual(['DISCARDED', 'LOCK', 'store']);
 });
 

@@ -48,7 +48,8 @@ describe('storage-level: WAL records with valid checksums', () => {
     const directory = await arranged(layout);
     await assert.rejects(openContent(directory), { code: 'RAFT_STORAGE_CORRUPT', message: /\.log is corrupt at/ });
     const inspector = await inspectLevelStorage({ directory });
-    await inspector.repair({ apply: true, copyTo: `${directory}-before` }).finally(() => inspector.close());
+    await inspector.repair({ apply: true, copyTo: `${directory}-before` });
+    await inspector.close();
     assert.equal((await openContent(directory)).content.entries.length, left);
   });
 

@@ -4,7 +4,7 @@ import type { Message } from '@raft/core';
 import { transportSuite } from '@raft/testkit';
 import type { TransportWorld } from '@raft/testkit';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
-import type { TcpTls, TcpTransportOptions } from '@raft/transport-tcp';
+import type { TcpTls } from '@raft/transport-tcp';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { makeAuthority } from '../../../tests/support/certificates.js';
@@ -38,7 +38,7 @@ describe('mutual TLS', () => {
     readonly received: Message[];
   }
 
-  async function start(nodeId: string, options: Partial<TcpTransportOptions> = {}): Promise<Started> {
+  async function start(nodeId: string, options: Partial<Parameters<typeof world.start>[0]> = {}): Promise<Started> {
     const log: string[] = [];
     const received: Message[] = [];
     const node = await world.start({

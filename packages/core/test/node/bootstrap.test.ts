@@ -41,7 +41,7 @@ test('a single voter elects itself, commits and reads', async () => {
 });
 
 test('a node without bootstrap never campaigns, and joins when a leader contacts it', async () => {
-  cluster = testCluster({ options: (id) => (id === '3' ? { bootstrap: undefined as never } : {}) });
+  cluster = testCluster({ options: (id) => (id === '3' ? { bootstrap: undefined } : {}) });
   const third = cluster.member('3');
   await cluster.transport('3').start();
   await third.node.start();

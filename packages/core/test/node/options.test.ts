@@ -154,6 +154,6 @@ describe('the doc comment of each option states its default', () => {
   test('options without a default are required', () => {
     const needed = documented.filter(([, text]) => text === undefined).map(([name]) => name);
     expect(needed).toEqual(['id', 'storage', 'transport', 'stateMachine']);
-    expect(documented).toHaveLength([...source.matchAll(/^ {2}readonly /gm)].length);
+    expect(documented).toHaveLength([...source.matchAll(/^ {2}readonly \w/gm)].length);
   });
 });
