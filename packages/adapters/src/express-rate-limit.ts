@@ -27,8 +27,8 @@ export function rateLimitStore(kv: AdapterKv, options: AdapterOptions = {}): Rat
   let windowMs = 60_000;
   // An oversized key would fail the call, so with `passOnStoreError`, a long user name would bypass the limit.
   // So would a `keyGenerator` that returns a missing header or a field of the body, which need not be a string.
-  const keyOf = (client: unknown): string => {
-    const name = typeof client === 'object' ? JSON.stringify(client) : String(client as string | number | undefined);
+  const keyOf = (client: string | number | object | undefined): string => {
+    const name = typeof client === 'object' ? JSON.stringify(client) : String(client);
     return prefix + (name.length > maxClientLength ? createHash('sha256').update(name).digest('hex') : name);
   };
   const count = (totalHits: number, remainingMs = windowMs): RateLimitCount => ({
