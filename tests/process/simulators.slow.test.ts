@@ -11,8 +11,8 @@ test.for([
   { level: 'core', seeds: isLong ? 300 : 20 },
   { level: 'node', seeds: isLong ? 60 : 4 },
   { level: 'membership', seeds: isLong ? 200 : 1 },
-  { level: 'recovery', seeds: isLong ? 40 : 1 },
-  { level: 'scratch', seeds: isLong ? 40 : 1 },
+  // In the gate, deployment.slow.test.ts plays each scenario of these levels.
+  ...(isLong ? ['recovery', 'scratch'] : []).map((level) => ({ level, seeds: 40 })),
 ])('the $level simulator finds no violation in $seeds seeds', { timeout: 900_000 }, ({ level, seeds }) => {
   const args = [program, '--level', level, '--from', String(seed), '--seeds', String(seeds), '--workers', '1'];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });

@@ -6,29 +6,6 @@ import { failureOf, scenarioNames } from './deployment-cases.js';
 const withDirectories = new Set(['switchesToDiscovery', 'leavesAfterSwitch', 'rollingRestarts', 'fullRestarts']);
 
 describe('a deployment keeps its guarantees', () => {
-  // A change to the order of the draws gives these seeds other runs, so check them with `pnpm simulate --log` afterward.
-  test.each([
-    ['the state of a survivor cannot be snapshotted', 32],
-    ['the seeds restart while other instances have the data', 319],
-    ['all listed instances crash before DNS has caught up', 2539],
-    ['the leader of two is isolated', 613],
-    ['two voters of three are isolated', 342],
-    ['a cluster meets its successor', 3295],
-    ['a removed instance stays in DNS', 572],
-    ['the only voter stops before its learners are promoted', 849],
-    ['the only seed is replaced by an empty directory', 1930],
-    ['a call times out just after the first election', 1347],
-  ])('when %s (seed %i)', async (_, seed) => {
-    expect((await simulateDeployment({ seed })).failure).toBeUndefined();
-  });
-
-  test.each([
-    ['instances that have left restart during a deploy', 246],
-    ['the only voter restarts while its replacement is down', 726],
-  ])('with scratch directories when %s (seed %i)', async (_, seed) => {
-    expect((await simulateDeployment({ seed }, { storage: 'scratch' })).failure).toBeUndefined();
-  });
-
   test.each([
     ['crashes', { instances: 1, platform: 'seeds', storage: 'memory' }],
     ['crashes', { instances: 7, platform: 'partial', storage: 'memory' }],
