@@ -129,10 +129,13 @@ export const changes: Readonly<Record<string, Scenario>> = {
   async fullRestarts(world, rng) {
     const old = rng.shuffled(world.running);
     const startedAt = world.agenda.now;
+    const { voters = [], learners = [] } = world.membership ?? {};
+    // Each new leader waits 3 s before it gives up on a silent member, which could be a successor.
+    const eachMs = voters.length + learners.length > old.length ? 5000 : 2000;
     if (rng.chance(0.5)) await world.stop(old, { leave: false });
     else for (const instance of old) await world.stop([instance], { leave: false });
     const tookMs = world.agenda.now - startedAt;
-    must(tookMs < 2000 * old.length + 1000, () => `stopping all instances took ${Math.round(tookMs)} ms`);
+    must(tookMs < eachMs * old.length + 1000, () => `stopping all instances took ${Math.round(tookMs)} ms`);
     if (world.ephemeral) world.clusters.allowed++;
     world.hasLostRoster = true;
     disturbDiscovery(world, rng);
