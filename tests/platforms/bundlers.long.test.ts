@@ -139,7 +139,9 @@ test('errors keep their names if terser is told to keep class names', async () =
 test('require() loads every library', () => {
   const names = packages
     .filter(({ manifest }) => manifest.name.startsWith('@raft/'))
-    .map(({ manifest: { name, exports } }) => (exports?.['.'] === undefined ? `${name}/internal` : name));
+    .flatMap(({ manifest: { name, exports = {} } }) =>
+      '.' in exports ? name : Object.keys(exports).map((path) => name + path.slice(1)),
+    );
   const script = `console.log(${JSON.stringify(names)}.map((name) => require(name)).length)`;
   expect(node(root, '-e', script)).toBe(`${names.length}\n`);
 });
