@@ -10,9 +10,11 @@ const program = fileURLToPath(new URL('../../packages/testkit/dist/simulator/mai
 test.for([
   { level: 'core', seeds: isLong ? 300 : 20 },
   { level: 'node', seeds: isLong ? 60 : 4 },
-  { level: 'membership', seeds: isLong ? 200 : 1 },
   // In the gate, deployment.slow.test.ts plays each scenario of these levels.
-  ...(isLong ? ['recovery', 'scratch'] : []).map((level) => ({ level, seeds: 40 })),
+  ...Object.entries(isLong ? { membership: 200, recovery: 40, scratch: 40 } : {}).map(([level, seeds]) => ({
+    level,
+    seeds,
+  })),
 ])('the $level simulator finds no violation in $seeds seeds', { timeout: 900_000 }, ({ level, seeds }) => {
   const args = [program, '--level', level, '--from', String(seed), '--seeds', String(seeds), '--workers', '1'];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
