@@ -79,7 +79,9 @@ export class Progress {
     this.#scene.note(failure());
     const wasHealthy = startedAt >= this.#dueFrom(call);
     this.#scene.check(!wasHealthy || timeoutMs < boundMs, () => `recovery: ${failure()} in a healthy cluster`);
-    const causeAt = Math.min(startedAt, this.#scene.agenda.now - ageOfCauseMs(error));
+    // The age counts from the timeout. A lock call rejects later, after it has tried to leave the queue.
+    const failedAt = Math.min(this.#scene.agenda.now, startedAt + timeoutMs);
+    const causeAt = Math.min(startedAt, failedAt - ageOfCauseMs(error));
     const truth = refute(error, {
       wasHealthy: startedAt >= this.dueFrom,
       hadOneHistory: clusters.latest.isFirst,
