@@ -45,7 +45,8 @@ export class LocalChannel implements Channel {
       };
       const sentAt = this.#clock.now();
       let timer = this.#clock.setTimer(sentAt + timeoutMs, () => {
-        const message = `the local node did not complete the request within ${Math.round(timeoutMs)} ms`;
+        // The node is usually waiting for the leader or a quorum, so do not blame it.
+        const message = `the cluster did not complete the request within ${Math.round(timeoutMs)} ms`;
         if (onLateAnswer === undefined) return cancel('RAFT_TIMEOUT', message);
         // Keep the call running. If a commit takes longer than an attempt, only late responses let the client progress.
         reject(new ChannelError('RAFT_TIMEOUT', message, 'maybe'));
