@@ -22,7 +22,7 @@ export interface FixedMembers {
 /** The autopilot manages the members. */
 export interface DiscoveredMembers {
   readonly discover: Discover;
-  /** Left over from fixed members. It must match the stored id. */
+  /** A member that switches from `peers` to `discover` may keep its `id` option, which must match the stored id. */
   readonly id: NodeId | undefined;
   /** Default: the port in `discover`, on all interfaces. */
   readonly listen: Address | undefined;

@@ -12,7 +12,7 @@ interface Confirmation {
   readonly formation: Formation;
   readonly confirmed: Set<NodeId>;
   readonly at: number;
-  /** The sequence number of this instance's last report before it confirmed. */
+  /** The sequence number of the last report that this instance sent before it confirmed the formation. */
   readonly sequence: number;
 }
 

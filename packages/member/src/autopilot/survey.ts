@@ -141,7 +141,7 @@ export class Survey {
     this.#observedAt = undefined;
   }
 
-  /** `joining` is the cluster that this instance has chosen. `founders` may become suspects. */
+  /** `joining` is the cluster that this instance has chosen. Also tracks how long lookups omit `founders`, which may have data. */
   observe(self: Report, joining: string, founders: readonly Address[], now: number): Observation {
     for (const [address, at] of this.#calledAt)
       if (now - at > this.#context.timing.deadMs) this.#calledAt.delete(address);
