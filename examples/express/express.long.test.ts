@@ -2,11 +2,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { prepareExample } from '../../tests/support/examples.js';
 
-async function startSite() {
+/** A busy machine can delay any call beyond the example's timeout, so only the `impatient` instance keeps that timeout. */
+async function startSite({ impatient = 0 } = {}) {
   const { port, launch } = await prepareExample('express/server.ts');
   async function start(id: number, release: number) {
     const env = { SESSION_SECRET: 'test', REQUESTS_PER_MINUTE: '1000000', DATA_DIR: `${release}-${id}` };
-    const program = launch('server', [`${id}`], env);
+    const program = launch('server', [`${id}`], id === impatient ? env : { ...env, SESSION_TIMEOUT_MS: '30000' });
     await program.says(/serving http/);
     return program;
   }
@@ -60,8 +61,8 @@ test('rolling deploys onto empty directories fail no request and lose no session
 });
 
 test('responds within a second without a quorum, and keeps its sessions', async () => {
-  const { start, call, instances } = await startSite();
-  const { cookie } = await call(1, '/login/ada');
+  const { start, call, instances } = await startSite({ impatient: 1 });
+  const { cookie } = await call(2, '/login/ada');
   for (const instance of instances.slice(1)) instance.kill('SIGKILL');
   await Promise.all(instances.slice(1).map(({ ended }) => ended));
 

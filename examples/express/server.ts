@@ -44,7 +44,7 @@ app.get('/', (_request, response) => void response.send('hello'));
 
 app.use(
   session({
-    store: sessionStore(cluster.kv),
+    store: sessionStore(cluster.kv, { timeoutMs: Number(process.env['SESSION_TIMEOUT_MS'] ?? 400) }),
     secret,
     resave: false,
     saveUninitialized: false,

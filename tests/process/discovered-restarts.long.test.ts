@@ -42,6 +42,7 @@ test.for(modes)('a stopped cluster starts again at new addresses (thread: $threa
   expect(await kv.get('kept')).toBeDefined();
   const addresses = Object.fromEntries(after.map(({ id, host }) => [id, `${host}:${port}`]));
   await expect.poll(async () => (await kv.members()).addresses).toEqual(addresses);
+  await expect.poll(() => platform.events('run').at(-1)?.host).toBeOneOf(after.map(({ host }) => host));
   await Promise.all(after.map((instance) => instance.stop()));
   expectNoDuplicateRun(platform);
   // The majority may have stopped before it acknowledged the lock holder's write.
