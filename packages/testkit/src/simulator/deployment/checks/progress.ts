@@ -81,7 +81,9 @@ export class Progress {
     this.#scene.check(!wasHealthy || timeoutMs < boundMs, () => `recovery: ${failure()} in a healthy cluster`);
     // The age counts from the timeout. A lock call rejects later, after it has tried to leave the queue.
     const failedAt = Math.min(this.#scene.agenda.now, startedAt + timeoutMs);
-    const causeAt = Math.min(startedAt, failedAt - ageOfCauseMs(error));
+    // A remote client dates a cause by its arrival, when it may have just stopped being true.
+    const transitMs = this.#home ? 0 : this.#scene.profile.roundTripMs / 2;
+    const causeAt = Math.min(startedAt, failedAt - ageOfCauseMs(error) - transitMs);
     const truth = refute(error, {
       wasHealthy: startedAt >= this.dueFrom,
       hadOneHistory: clusters.latest.isFirst,
