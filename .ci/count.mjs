@@ -15,6 +15,11 @@ for (const path of paths) {
     (file) => file.status === 'failed' && !file.assertionResults.some((test) => test.status === 'failed'),
   );
   for (const file of files) console.log(`test file failed: ${file.name}`);
+  // The runner printed its failures thousands of lines earlier, and a CI service may keep only the end of the log.
+  for (const { name, assertionResults } of report?.testResults ?? []) {
+    for (const { fullName, failureMessages } of assertionResults.filter((test) => test.status === 'failed').slice(0, 5))
+      console.log(`test failed in ${path}: ${name}: ${fullName}\n${failureMessages?.[0]?.slice(0, 600) ?? ''}`);
+  }
   // So can a run, for example with an error outside any test.
   const isBroken = !report?.success || report.numPassedTests === 0;
   passed += report?.numPassedTests ?? 0;
