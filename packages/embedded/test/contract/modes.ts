@@ -1,13 +1,13 @@
 // The contract suite. Each case states one promise of the manual, uses only the public API of the built package, and runs
 // unchanged in every mode. Cases that share a cluster run concurrently, so each uses its own key and lock names.
 import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import * as current from '@raft/embedded';
 import type { ClusterConnection, JoinOptions, SharedCluster } from '@raft/embedded';
 import { afterAll, expect, vi } from 'vitest';
 import { knowsCommit } from '../../../../scripts/earlier.mjs';
+import { memoryRoot } from '../../../../tests/support/memory-directory.js';
 import { freeBasePort } from '../../../../tests/support/ports.js';
 import { builtRelease, releases } from '../../../../tests/support/releases.js';
 
@@ -80,7 +80,8 @@ async function importRelease(): Promise<typeof current> {
 
 async function startCluster(setup: Setup, options: JoinOptions): Promise<TestCluster> {
   const { shared = false, thread = false, isClient, isMixed } = setup;
-  const root = await mkdtemp(join(tmpdir(), 'raft-contract-'));
+  // On a disk that other tests keep busy, an fsync can outlast a lock's TTL.
+  const root = await mkdtemp(join(memoryRoot(), 'raft-contract-'));
   const port = await freeBasePort();
   const addressOf = (id: string): string => `127.0.0.1:${port + 'abcd'.indexOf(id)}`;
   const peers = { a: addressOf('a'), b: addressOf('b'), c: addressOf('c') };
