@@ -52,7 +52,9 @@ export function rateLimitStore(kv: AdapterKv, options: AdapterOptions = {}): Rat
     },
     async decrement(client) {
       const key = keyOf(client);
-      await kv.transaction({ compare: [{ key, absent: false }], success: [{ increment: key, by: -1 }] }, { timeoutMs });
+      const refund = { compare: [{ key, absent: false }], success: [{ increment: key, by: -1 }] };
+      // The response has been sent, and some versions of the middleware would leave the rejection unhandled.
+      await kv.transaction(refund, { timeoutMs }).catch((error: Error) => process.emitWarning(error));
     },
     async resetKey(client) {
       await kv.delete(keyOf(client), { timeoutMs });

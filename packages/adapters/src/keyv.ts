@@ -24,8 +24,8 @@ export function keyvStore(kv: AdapterKv, options: AdapterOptions = {}): KeyvStor
   const scope = (): string => `${prefix}${encodeURIComponent(store.namespace ?? '')}/`;
   // Without a `has` method, Keyv checks the deadline in the value, which holds even after the cluster was down.
   const store: KeyvStore = {
-    // Keyv 5 enables iteration only for a fixed list of dialects.
-    opts: { dialect: 'etcd' },
+    // Keyv 5 enables iteration only for a fixed list of dialects, and 5.0 requires a URL.
+    opts: { dialect: 'etcd', url: '' },
     async get<Value>(key: string) {
       const found = await kv.get(scope() + key, { timeoutMs });
       return found && (decoder.decode(found.value) as Value);

@@ -2,7 +2,7 @@ import { promisify } from 'node:util';
 import { joinCluster } from '@raft/embedded';
 import express from 'express';
 import { rateLimit } from 'express-rate-limit';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, test, vi } from 'vitest';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { rateLimitStore } from '../src/express-rate-limit.js';
 import { sessionStore } from '../src/express-session.js';
@@ -22,7 +22,6 @@ test('every call has the short timeout', async () => {
     promisify((done) => sessions.touch('c', {}, done))(),
     promisify((done) => sessions.destroy('d', done))(),
     limits.increment('a'),
-    limits.decrement('b'),
     limits.get('c'),
     limits.resetKey('d'),
     cache.get('a'),
@@ -32,6 +31,12 @@ test('every call has the short timeout', async () => {
     cache.iterator().next(),
   ];
   await Promise.all(calls.map((call) => expect(call).rejects.toThrow('400 ms')));
+});
+
+test('a failed refund warns instead of rejecting', async () => {
+  using warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  await rateLimitStore(cluster.kv).decrement('a');
+  expect(warn).toHaveBeenCalledWith(expect.objectContaining({ message: expect.stringContaining('400 ms') }));
 });
 
 test.each([
