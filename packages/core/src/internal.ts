@@ -44,6 +44,7 @@ export type { OrderedPosition } from './node/sessions/order.js';
 export { checkedChunk } from './node/snapshots/framing.js';
 export { COMMAND_NAMES, commandNamesOf } from './node/commands/command-names.js';
 export { STATE_TOKEN } from './node/start/machine-lease.js';
+export { describeThrown } from './thrown.js';
 export { firstVersion, MAX_SECOND_VERSION, secondVersion, versionPair } from './version-pairs.js';
 export { commonVersion } from './version-pairs.js';
 export { warnOfBlock } from './blocked-loop.js';
