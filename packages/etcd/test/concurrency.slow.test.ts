@@ -1,6 +1,8 @@
+import { once } from 'node:events';
 import { expect, it } from 'vitest';
 import { CampaignRequest, LeaderResponse, UnlockRequest } from '../src/concurrency/schema.js';
 import type { EtcdOptions } from '../src/index.js';
+import { LeaseRequest } from '../src/wire/schema.js';
 import { Client, frame, messages, post, serve } from './port-support.js';
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
@@ -108,4 +110,21 @@ it.each([
     code: 0,
   });
   expect(await Promise.race(waiters)).toMatchObject({ code: 0 });
+});
+
+it('serves an Unlock on a connection that is full of renewal streams', async () => {
+  const { server, grant, queue } = await scene({ limits: { maxClientRequests: 16 } });
+  const lease = await grant();
+  const holder = await queue(lease);
+  const client = new Client(server);
+  await client.sync();
+  const renew = async () => {
+    const { stream, outcome } = client.open('Lease/LeaseKeepAlive');
+    stream.write(frame(LeaseRequest, { id: BigInt(lease) }));
+    return Promise.race([once(stream, 'data').then(() => 'renewed'), outcome.finally(() => stream.close())]);
+  };
+  for (let streams = 0; streams < 15; streams++) expect(await renew()).toBe('renewed');
+  expect(await renew()).toMatchObject({ code: 8 });
+  const unlock = frame(UnlockRequest, { key: Buffer.from(holder.key, 'base64') });
+  expect(await client.call('', unlock, { ':path': '/v3lockpb.Lock/Unlock' })).toMatchObject({ code: 0 });
 });

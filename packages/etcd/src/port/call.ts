@@ -192,11 +192,11 @@ export class Call implements EtcdStream<unknown>, RequestConsumer {
     }
   }
 
-  /** A stream holds no request while it waits. Lease renewals are exempt, because a lock's holder depends on them. */
+  /** A stream holds no request while it waits. */
   #admitIfWaiting(): boolean {
     const method = this.#method;
     const { waitingCalls } = this.#connection;
-    if ('open' in method) return method.isUrgent === true || waitingCalls.admit(this, 0);
+    if ('open' in method) return waitingCalls.admit(this, 0, method.isUrgent);
     return method.isWaiting !== true || waitingCalls.admit(this, this.#requests.reservedBytes);
   }
 

@@ -1,5 +1,7 @@
 /** The part of a connection's limits that waiting calls may use. */
 const share = 7 / 8;
+/** Streams that renew leases get more, because a lock's holder depends on them. */
+const urgentShare = 15 / 16;
 
 /**
  * The calls of one connection that wait for other calls, such as watches and lock requests. If they could fill the
@@ -13,14 +15,16 @@ export class WaitingCalls {
 
   /** Takes the connection's limits for calls of all kinds. */
   constructor(maxCalls: number, maxBytes: number) {
-    this.#maxCalls = Math.floor(share * maxCalls);
-    this.#maxBytes = share * maxBytes;
+    this.#maxCalls = maxCalls;
+    this.#maxBytes = maxBytes;
   }
 
   /** Returns whether the call may wait. If so, it counts until {@link delete}. */
-  admit(call: object, requestBytes: number): boolean {
+  admit(call: object, requestBytes: number, isUrgent = false): boolean {
     if (this.#requestBytes.has(call)) return true;
-    if (this.#requestBytes.size >= this.#maxCalls || this.#bytes + requestBytes > this.#maxBytes) return false;
+    const part = isUrgent ? urgentShare : share;
+    if (this.#requestBytes.size + 1 > part * this.#maxCalls) return false;
+    if (this.#bytes + requestBytes > part * this.#maxBytes) return false;
     this.#requestBytes.set(call, requestBytes);
     this.#bytes += requestBytes;
     return true;
