@@ -71,6 +71,14 @@ describe('the dashboard reports the problem:', () => {
       '2 of 3 voters are unreachable. Writes cannot commit without a quorum. Node 2 is not responding. Node 3 is isolated from its peers.',
       { ...report({ 2: 'silent' }), local: { processes: {}, isolated: ['3'], dropped: {}, load: 0 } },
     ],
+    [
+      'This instance has no cluster yet. It is waiting for 3 instances.',
+      {
+        ...report(),
+        nodes: report({ 1: { membership: { ...membership, voters: [] } } }).nodes.slice(0, 1),
+        waitingFor: '3 instances',
+      },
+    ],
     [en.twoClusters(), { ...report(), otherClusters: 1 }],
     ['Node 2 cannot append entries because its disk is full.', report({ 2: { diskFull: true } })],
     ['Node 2 has a slow disk: writes take 250 ms.', report({ 2: { writeMs: 250 } })],

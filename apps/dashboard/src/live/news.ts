@@ -109,7 +109,7 @@ export function findProblems(report: LiveReport): Say[] {
   const all: Say[] = [];
   if (report.otherClusters !== undefined) all.push((say) => say.twoClusters());
   const isKnown = report.nodes.some(({ status }) => status !== undefined);
-  if (isKnown && voters.length === 0) all.push((say) => say.noCluster());
+  if (isKnown && voters.length === 0) all.push((say) => say.noCluster(report.waitingFor));
   else if (stuck !== undefined) all.push((say) => say.noMajority(downIn(stuck), stuck.length));
   else if (isKnown && !hasLeader(report)) all.push((say) => say.noLeader());
   return [...all, ...report.nodes.flatMap((node) => problemsOf(node, report, isDown(node), leader))];

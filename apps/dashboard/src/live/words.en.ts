@@ -116,7 +116,10 @@ export const words = {
   twoClusters: () =>
     'Discovery finds another cluster, which grants its own locks. Stop one of the clusters; the log lists the addresses.',
   noLeader: () => 'There is no leader. Writes wait until one is elected.',
-  noCluster: () => 'This node is waiting to be added to a cluster.',
+  noCluster: (waitingFor?: string) =>
+    waitingFor === undefined
+      ? 'This node is waiting to be added to a cluster.'
+      : `This instance has no cluster yet. It is waiting for ${waitingFor}.`,
   isSilent: (id: string) => `Node ${id} is not responding.`,
   unavailable: (id: string, reason: string) => `The status of node ${id} is not available: ${reason}.`,
   isDown: (id: string) => `Node ${id} is down.`,

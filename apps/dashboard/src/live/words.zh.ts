@@ -103,7 +103,10 @@ export const words: LiveWords = {
   noMajority: (down, voters) => `${voters} 个投票成员中有 ${down} 个不可达。达不到法定人数，写入无法提交。`,
   twoClusters: () => '服务发现找到了另一个集群，它会独立授予锁。请停止其中一个集群；地址见日志。',
   noLeader: () => '目前没有领导者。写入等待选举完成。',
-  noCluster: () => '此节点尚不属于任何集群：它在等待被加入。',
+  noCluster: (waitingFor) =>
+    waitingFor === undefined
+      ? '此节点尚不属于任何集群：它在等待被加入。'
+      : `此实例尚不属于任何集群。它在等待：${waitingFor}。`,
   isSilent: (id) => `${id} 没有应答。`,
   unavailable: (id, reason) => `无法获取 ${id} 的状态：${reason}。`,
   isDown: (id) => `${id} 已停机。`,

@@ -19,6 +19,7 @@ export function memberSource(instruments: Instruments): { report(showNames: bool
         self: own.id,
         nodes: nodes.map((node) => ({ ...node, label: labels.get(node.id) })).toSorted(byName),
         ...(otherClusters > 0 && { otherClusters }),
+        waitingFor: own.autopilot?.waitingFor,
         store: instruments.machineOverview?.(showNames),
       };
     },

@@ -28,6 +28,8 @@ export interface LiveReport {
   readonly nodes: readonly LiveNode[];
   /** How many other clusters the reporting node's discovery finds; absent if none. */
   readonly otherClusters?: number;
+  /** What the reporting node's discovery is waiting for. */
+  readonly waitingFor?: string | undefined;
   /** See `Instruments.machineOverview`. */
   readonly store?: object | undefined;
   /** Set only by `raft-cluster`, whose page can also control the cluster. */
