@@ -239,6 +239,9 @@ describe('raft-server storage', () => {
     await expect(level('verify', '--data', root)).rejects.toThrow(
       /^not a storage directory: .* contains no simplefile or level data$/,
     );
+    const scratch = join(root, 'ephemeral', 'raft-scratch-v1');
+    await mkdir(scratch, { recursive: true });
+    await expect(level('verify', '--data', join(root, 'ephemeral'))).rejects.toThrow(`its data is in ${scratch}`);
     // The backend is detected automatically.
     expect((await tool('verify', '--data', other)).code).toBe(0);
     const [, [parted]] = await asJson('diff', '--data', other, '--other', await stopped('file-other', [1, 1, 3]));

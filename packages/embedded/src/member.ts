@@ -47,7 +47,10 @@ export async function startLocalMember(
   const localToken = randomUUID();
   const tokens = isOpen ? undefined : tokenLookup(clientTokens ?? {}, localToken);
   const { app, files, inspector } = code;
-  const scratch = root === undefined ? undefined : await files!.prepareScratch(directoryUse(root, options));
+  const scratch =
+    root === undefined
+      ? undefined
+      : await files!.warnIfStalled(root, logger, files!.prepareScratch(directoryUse(root, options)));
   const directory = scratch?.path ?? root;
   const storage = directory === undefined ? memoryStorage() : files!.fileStorage({ directory, logger });
   const clusterId = await clusterIdOf(storage, options, { ...resolved, directory }, code).catch((error: unknown) =>

@@ -6,7 +6,8 @@ export { storedNodeId } from './node-id.js';
 export { planRecovery, repairFirstError } from './recovery-plan.js';
 export { chooseRepair, hardStateAfterLoss, newStoreIdStep } from './repair-plan.js';
 export type { RepairAction } from './repair-plan.js';
-export { checkDirectoryUse, prepareScratch } from './scratch-directory.js';
+export { checkDirectoryUse, prepareScratch, scratchName } from './scratch-directory.js';
+export { warnIfStalled } from './slow-start.js';
 export type { DirectoryUse, ScratchDirectory } from './scratch-directory.js';
 export {
   MARK_BYTES,

@@ -14,7 +14,7 @@ import { syncDirectory } from './sync.js';
  *
  * A permanent member's files are at the top level, where nothing is ever deleted.
  */
-const scratchName = 'raft-scratch-v1';
+export const scratchName = 'raft-scratch-v1';
 const markName = 'DISCARDED';
 
 export interface ScratchDirectory {

@@ -59,7 +59,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
   const { clusterId, discovery, limits, logger, version } = options;
   const certificates = await openCertificates(options, logger);
   const scratch = options.storage.needsData
-    ? await (await import('./data-directory.js')).prepareData(options)
+    ? await (await import('./data-directory.js')).prepareData(options, logger)
     : undefined;
   const directory = scratch?.path ?? options.directory;
   // `--id` may stay on the command line of a node that switches from `--peers`, but it cannot name a new node.

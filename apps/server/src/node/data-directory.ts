@@ -2,18 +2,19 @@ import { constants } from 'node:fs';
 import { access, mkdir, open, readdir, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { StorageError } from '@raft/core';
-import { prepareScratch } from '@raft/storage-common/internal';
+import type { Logger } from '@raft/core';
+import { prepareScratch, warnIfStalled } from '@raft/storage-common/internal';
 import type { ScratchDirectory } from '@raft/storage-common/internal';
 import { detectStorage } from '../storages.js';
 import { UsageError } from '../usage-error.js';
 import type { ServerOptions } from './options.js';
 
 /** Prepares `--data`. Resolves with its scratch directory if the node is `--ephemeral`. Throws {@link UsageError}. */
-export async function prepareData({
-  directory,
-  discovery,
-  storageName,
-}: ServerOptions): Promise<ScratchDirectory | undefined> {
+export function prepareData(options: ServerOptions, logger: Logger): Promise<ScratchDirectory | undefined> {
+  return warnIfStalled(options.directory, logger, prepare(options));
+}
+
+async function prepare({ directory, discovery, storageName }: ServerOptions): Promise<ScratchDirectory | undefined> {
   await prepareDirectory(directory, storageName);
   const use = { directory, isEphemeral: discovery?.ephemeral === true, option: '--ephemeral' };
   const scratch = await prepareScratch(use).catch((cause: unknown) => {

@@ -1,6 +1,8 @@
 import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
 import { StorageError } from '@raft/core';
 import type { StorageInspector } from '@raft/core';
+import { scratchName } from '@raft/storage-common/internal';
 import { detectStorage, inspectableNames, storages } from '../storages.js';
 import type { StorageName } from '../storages.js';
 import { UsageError } from '../usage-error.js';
@@ -33,6 +35,8 @@ async function kindOf(directory: string, asked: StorageOptions['storage']): Prom
   }
   const found = detectStorage(files);
   if (found === undefined) {
+    if (files.includes(scratchName))
+      throw new UsageError(`${directory} is a scratch directory; its data is in ${join(directory, scratchName)}`);
     const what = files.length === 0 ? 'is empty' : `contains no ${inspectableNames.join(' or ')} data`;
     throw new UsageError(`not a storage directory: ${directory} ${what}`);
   }

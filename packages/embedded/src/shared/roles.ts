@@ -1,6 +1,6 @@
 import { RaftError, StorageError, TimeoutError } from '@raft/core';
 import { realTime } from '@raft/core/internal';
-import { checkDirectoryUse, isDenied, missingFeatureHint } from '@raft/storage-common/internal';
+import { checkDirectoryUse, isDenied, missingFeatureHint, warnIfStalled } from '@raft/storage-common/internal';
 import { instanceOf } from '../app/instance.js';
 import type { MemberCode } from '../member-code.js';
 import { startLocalMember } from '../member.js';
@@ -65,8 +65,8 @@ export class Roles {
   async find(search: Search): Promise<Host | Guest> {
     if (search.isTakeover) return this.#find(search);
     const use = directoryUse(this.#directory, this.#options);
-    await checkDirectoryUse(use);
-    await this.#meetingPoint.create().catch(this.#throwAsStorageError);
+    const creating = checkDirectoryUse(use).then(() => this.#meetingPoint.create().catch(this.#throwAsStorageError));
+    await warnIfStalled(this.#directory, this.#resolved.logger, creating);
     const role = await this.#find(search);
     if (role instanceof Host) return role;
     try {
