@@ -1,7 +1,7 @@
 import { FrameError, frameChecksum, frameHeaderBytes, readUint32 } from './frame.js';
 
-/** The first four bytes of an HTTP/1 response or request. */
-const httpStart = /^(?:HTTP|GET |HEAD|POST|PUT |PATC|DELE|OPTI)/;
+/** The first four bytes of an HTTP/1 response or request, or of an HTTP/2 connection. */
+const httpStart = /^(?:HTTP|GET |HEAD|POST|PUT |PATC|DELE|OPTI|PRI )/;
 
 /** The first two buffer sizes for a frame that spans chunks. After that, the buffer grows only as data arrives. */
 const firstCapacityBytes = 64 * 1024;

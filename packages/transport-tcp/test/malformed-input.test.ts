@@ -64,6 +64,7 @@ const envelope = encodeEnvelope('g', [numbered('9', '1', 1)]);
 describe('malformed input closes the connection with a log line, and affects no other', () => {
   test.each<[string, Buffer | undefined, Uint8Array, RegExp]>([
     ['an HTTP request', undefined, Buffer.from('GET / HTTP/1.1\r\n\r\n'), /an unidentified process.*it uses HTTP/],
+    ['a gRPC client', undefined, Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'), /it uses HTTP/],
     ['a large frame before the handshake', undefined, frame(FrameKind.hello, new Uint8Array(5000)), /limit 4096/],
     [
       'an envelope before the handshake',

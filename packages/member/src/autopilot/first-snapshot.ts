@@ -73,7 +73,7 @@ export class FirstSnapshot {
       if (error instanceof NodeStoppedError) return;
       this.#retryAt = clock.now() + timing.alarmMs;
       const obstacle = `a working snapshot of the state machine (${messageOf(error)})`;
-      const message = `cannot heal the cluster without ${obstacle}; this instance keeps its data until it stops`;
+      const message = `cannot heal the cluster without ${obstacle}; this instance keeps its data`;
       if (obstacle !== this.obstacle) log('error', 'healing_failed', message, { error });
       this.obstacle = obstacle;
     }

@@ -43,7 +43,7 @@ export class Restart {
     const down = lookups.recent.filter((address) => failed.has(address));
     const members = Object.values(context.control.raft.configuration.addresses);
     if (down.length >= context.settings.bootstrapExpect && down.some((address) => !members.includes(address)))
-      return `this instance has restarted, and has no response from ${down.join(', ')}, which may have a later cluster`;
+      return `this instance has restarted, and has no response from ${down.join(', ')}, which may have a later cluster; start those instances, or remove them from discovery`;
     const isChecked = (address: Address): boolean => responses.has(address) || failed.has(address);
     if (!isEarly || (lookups.hasResultSince(this.#startedAt) && lookups.recent.every(isChecked))) return undefined;
     return 'this instance has restarted, and is checking whether its cluster was healed without it';

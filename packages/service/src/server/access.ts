@@ -83,7 +83,7 @@ function rejection(needed: ClientRole, caller: Caller | undefined, grant: Grant 
   if (grant?.role === undefined) {
     return new RaftError(
       'RAFT_UNAUTHENTICATED',
-      'unknown token; use one that the server is configured with (raft-server --auth-tokens)',
+      'unknown token; use one that the server is configured with (clientTokens, or raft-server --auth-tokens)',
     );
   }
   const what = `the token ${JSON.stringify(grant.name)} has the ${grant.role} role, but ${need}`;
