@@ -85,11 +85,20 @@ export const healings: Readonly<Record<string, Scenario>> = {
   /** The old voters have been gone for longer than a TTL by the time the cluster heals, so locks resume with writes. */
   locksResume: ephemeralOnly(async (world, rng) => {
     await world.growTo(3);
+    const { opening, ttlMs } = world.profile;
+    const { voters, learners } = world.membership!;
+    // A founder that crashed before its first report is not known to stop first, so the delay counts from the healing.
+    const hasUnknownMember =
+      opening === 'crashesWhileForming' && voters.length + learners.length > world.running.length;
     const victims = blockingVoters(world, rng);
     await loseMajority(world, victims);
     world.startMany(victims.length);
-    await world.sleep(world.profile.ttlMs);
-    await world.until('locks to resume', 22_000 - world.profile.ttlMs, () => world.jobs.holders.length === 1);
+    await world.sleep(ttlMs);
+    await world.until(
+      'locks to resume',
+      22_000 - (hasUnknownMember ? 0 : ttlMs),
+      () => world.jobs.holders.length === 1,
+    );
   }),
 
   /** The majority is only cut off. Whatever the others see, they must wait for it. */
