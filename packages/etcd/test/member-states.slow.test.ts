@@ -195,6 +195,19 @@ describe('methods and health checks', () => {
     expect(await open.outcome).toEqual(noLeader);
   });
 
+  it('ends a stream that requires a leader on a learner that is cut off', async () => {
+    const cluster = createCluster();
+    const server = await serve({ limits }, cluster.member);
+    await serving(cluster, server);
+    await cluster.nodes[0].changeMembership({ learners: ['3'] });
+    await expect.poll(() => cluster.member.status().role).toBe('learner');
+    const open = new Client(server).open('Watch/Watch', { hasleader: 'true' });
+    open.stream.write(watch);
+    await once(open.stream, 'data');
+    cluster.network.isolate('3');
+    expect(await open.outcome).toEqual(noLeader);
+  });
+
   it.each(['removed', 'stopped'])('ends the watches and gRPC connections of a member that is %s', async (state) => {
     const cluster = createCluster();
     const server = await serve({ limits }, cluster.member);

@@ -249,7 +249,7 @@ export class Call implements EtcdStream<unknown>, RequestConsumer {
   }
 
   get #lacksLeader(): boolean {
-    return this.#requiresLeader && !this.#host.context.service.role.hasLeader;
+    return this.#requiresLeader && !this.#host.context.service.role.hearsLeader;
   }
 
   /** A transaction needs only the read role until it is known to write. */

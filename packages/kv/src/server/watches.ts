@@ -3,11 +3,12 @@ import {
   type CallOptions,
   type Clock,
   type LogIndex,
+  NotLeaderError,
   onAbort,
   OverloadedError,
   type Timer,
 } from '@raft/core';
-import { clockOf } from '@raft/core/internal';
+import { clockOf, membershipControlOf } from '@raft/core/internal';
 import { noLeaderError, ResponseThrottle } from '@raft/service/internal';
 import { HistoryGoneError } from '../errors.js';
 import type { StoreAnswer, KvChanges, KvSelection } from '../types.js';
@@ -156,6 +157,8 @@ export class Watches {
   #checkFollows(): void {
     const { leaderId, removed } = this.#node.status();
     if (leaderId === undefined || removed) throw noLeaderError(this.#node);
+    if (membershipControlOf(this.#node)?.isLeaderSilent === true)
+      throw new NotLeaderError(undefined, undefined, `this node has lost contact with its leader, node ${leaderId}`);
   }
 
   #overloaded(): OverloadedError {

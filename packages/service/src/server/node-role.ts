@@ -33,6 +33,11 @@ export class NodeRole {
     return this.#hasLeader;
   }
 
+  /** Like {@link hasLeader}, but also false on a learner that is cut off from its leader. */
+  get hearsLeader(): boolean {
+    return this.hasLeader && membershipControlOf(this.#node)?.isLeaderSilent !== true;
+  }
+
   /** Throws {@link NotLeaderError}. */
   checkLeader(): void {
     if (!this.isLeader) throw this.notLeader();

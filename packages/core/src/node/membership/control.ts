@@ -112,6 +112,17 @@ export class MembershipControl {
     return `no leader is known: waiting for the members ${listed} to ${voters.length > 0 ? 'elect one' : 'form a cluster'}`;
   }
 
+  /**
+   * Whether the leader that this node follows has been silent for long enough to have been replaced. A voter would have
+   * campaigned by then, but a node that cannot campaign, such as a learner, keeps its `leaderId` indefinitely.
+   */
+  get isLeaderSilent(): boolean {
+    const { isQuiescent, leaderContactAt, role } = this.#host.raft;
+    return (
+      role !== 'leader' && !isQuiescent && this.clock.now() - leaderContactAt > 2 * this.options.electionTimeoutMs.max
+    );
+  }
+
   /** Whether this node leads, its configuration is committed, and it could start a change. */
   get canChange(): boolean {
     return this.#host.raft.previewMembership({}).refusal === undefined;
