@@ -61,6 +61,19 @@ function group() {
 }
 
 describe('automatic membership over TCP', () => {
+  it('logs what a new instance is waiting for', async () => {
+    const { start, lines } = group();
+    await start();
+    await expect.poll(() => lines.find(({ event }) => event === 'discovery_waiting')?.message).toContain('found 1');
+  });
+
+  it('still counts as a member while it has no leader', async () => {
+    const [survivor, ...others] = await group().startReady(3);
+    await Promise.all(others.map(({ node }) => node.stop()));
+    await expect.poll(() => survivor!.node.status().autopilot?.waitingFor).toContain('a response from');
+    expect(survivor!.node.status().autopilot?.phase).toBe('member');
+  });
+
   it('passes the cluster from blue to green instances, and warns only when it begins and ends', async () => {
     const { startReady, lines } = group();
     const blue = await startReady(3);

@@ -11,3 +11,12 @@ it('does not count a suspension as time without a majority', () => {
   alarms.checkLeader(0, 'a leader', 40_000);
   expect(events).toEqual(['majority_lost']);
 });
+
+it('logs each reason for waiting once, after it has lasted 3 s', () => {
+  const { context, events } = fakeContext();
+  const alarms = new Alarms(context);
+  for (const now of [0, 2999]) alarms.checkProgress('DNS', now);
+  expect(events).toEqual([]);
+  for (const now of [3000, 9000]) alarms.checkProgress('DNS', now);
+  expect(events).toEqual(['discovery_waiting']);
+});

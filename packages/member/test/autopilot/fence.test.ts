@@ -127,3 +127,12 @@ it.each([
     expect(context.control.suspension !== undefined).toBe(isSuspended);
   },
 );
+
+it('looks up every 500 ms while a member is missing', async () => {
+  const { dns, mayLeadAfter } = start();
+  await mayLeadAfter(1000, [b, c], all);
+  await mayLeadAfter(4000, [b], all);
+  dns.lookups = 0;
+  await mayLeadAfter(5000, [b], all);
+  expect(dns.lookups).toBe(10);
+});

@@ -1,4 +1,5 @@
 import { expect, it, vi } from 'vitest';
+import { Patrol } from '../../src/autopilot/patrol.js';
 import { search } from '../../src/autopilot/polling.js';
 import { fakeContext } from './context.js';
 
@@ -8,4 +9,12 @@ it('looks up twice as often just before it forms a cluster', () => {
   for (const isSettling of [false, true])
     search({ ...parts, lookups, seeker: { addresses: [], agreement: { isSettling, takeProgress() {} } } } as never);
   expect(lookups.start.mock.calls).toEqual([[500], [250]]);
+});
+
+it('looks for a successor immediately when a leader starts to leave, and then at the usual interval', () => {
+  const lookups = { start: vi.fn(), hasResultSince: vi.fn().mockReturnValueOnce(false).mockReturnValue(true) };
+  const patrol = new Patrol({ context: fakeContext().context, lookups } as never, {} as never);
+  patrol.leavingSince = 0;
+  for (const now of [0, 100]) patrol.step(now);
+  expect(lookups.start.mock.calls).toEqual([[0], [500]]);
 });
