@@ -70,7 +70,7 @@ describe('automatic membership over TCP', () => {
   it('still counts as a member while it has no leader', async () => {
     const [survivor, ...others] = await group().startReady(3);
     await Promise.all(others.map(({ node }) => node.stop()));
-    await expect.poll(() => survivor!.node.status().autopilot?.waitingFor).toContain('a response from');
+    await expect.poll(() => survivor!.node.status().autopilot?.waitingFor).toContain('instances to heal');
     expect(survivor!.node.status().autopilot?.phase).toBe('member');
   });
 
