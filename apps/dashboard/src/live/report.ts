@@ -9,7 +9,7 @@ export interface LiveReport {
   readonly nodes: readonly LiveNode[];
   /** How many other clusters the serving node's discovery finds. Absent if none. */
   readonly otherClusters?: number;
-  /** What the serving node's discovery is waiting for. */
+  /** The condition that the serving node's discovery is waiting for. */
   readonly waitingFor?: string;
   /** Present if the nodes run the key-value store. */
   readonly store?: StoreOverview;

@@ -28,7 +28,7 @@ export interface LiveReport {
   readonly nodes: readonly LiveNode[];
   /** How many other clusters the reporting node's discovery finds; absent if none. */
   readonly otherClusters?: number;
-  /** What the reporting node's discovery is waiting for. */
+  /** The condition that the reporting node's discovery is waiting for. */
   readonly waitingFor?: string | undefined;
   /** See `Instruments.machineOverview`. */
   readonly store?: object | undefined;
