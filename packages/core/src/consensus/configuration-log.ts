@@ -1,5 +1,5 @@
-import type { LogIndex } from '../types.js';
-import { emptyConfiguration } from './configuration.js';
+import type { Configuration, LogIndex } from '../types.js';
+import { emptyConfiguration, withMemberRecords } from './configuration.js';
 import type { ConfigurationAt } from './options.js';
 
 const none: ConfigurationAt = { index: 0, configuration: emptyConfiguration };
@@ -27,11 +27,7 @@ export class ConfigurationLog {
   }
 
   append({ index, configuration }: ConfigurationAt): void {
-    const before = this.latest.configuration;
-    // Inherit these fields if they are missing: a leader whose version does not support them omits them.
-    const clusterUuid = configuration.clusterUuid ?? before.clusterUuid;
-    const commandVersion = configuration.commandVersion ?? before.commandVersion;
-    this.#entries.push({ index, configuration: { ...configuration, clusterUuid, commandVersion } });
+    this.#entries.push({ index, configuration: repaired(this.latest.configuration, configuration) });
   }
 
   /** Deletes the configurations from `index` on, reverting to the previous one (thesis, section 4.1). */
@@ -45,10 +41,11 @@ export class ConfigurationLog {
     if (inEffect > 0) this.#entries.splice(0, inEffect);
   }
 
-  /** Replaces all configurations with `next`, after a snapshot has replaced the log. */
-  reset(next: ConfigurationAt): void {
-    this.append(next);
-    this.#entries.splice(0, this.#entries.length - 1);
+  /** Replaces all configurations with that of a snapshot that has replaced the log. */
+  reset({ index, configuration }: ConfigurationAt): void {
+    // A member may have been readmitted with another store in the entries that this node has skipped.
+    const before = { ...this.latest.configuration, stores: {} };
+    this.#entries.splice(0, this.#entries.length, { index, configuration: repaired(before, configuration) });
   }
 
   /** Searches backward, because most lookups are for recent entries. Returns -1 if all entries are after `index`. */
@@ -57,4 +54,14 @@ export class ConfigurationLog {
     while (position >= 0 && this.#entries[position]!.index > index) position--;
     return position;
   }
+}
+
+/**
+ * Repairs an entry from a leader of an earlier release. Such a leader omits the fields that it does not support, and the
+ * records of a removed voter in C(old,new). If it finishes a newer leader's change, it leaves those records in C(new).
+ */
+function repaired(before: Configuration, next: Configuration): Configuration {
+  const clusterUuid = next.clusterUuid ?? before.clusterUuid;
+  const commandVersion = next.commandVersion ?? before.commandVersion;
+  return withMemberRecords(before, { ...next, clusterUuid, commandVersion });
 }

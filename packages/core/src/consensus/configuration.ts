@@ -22,6 +22,27 @@ export function membersOf(configuration: Configuration): Set<NodeId> {
   return new Set([...configuration.voters, ...configuration.outgoing, ...configuration.learners]);
 }
 
+/**
+ * Gives `next` the address, store ID and command names of exactly its members. An outgoing voter keeps those that it had
+ * `before`: it counts until C(new), so the others must be able to reach it, and must notice if it loses its disk.
+ */
+export function withMemberRecords(before: Configuration, next: Configuration): Configuration {
+  const members = membersOf(next);
+  const recordsOf = (field: 'addresses' | 'stores' | 'commandNames'): Record<NodeId, string> =>
+    Object.fromEntries([
+      ...Object.entries(before[field] ?? {}).filter(([id]) => next.outgoing.includes(id)),
+      ...Object.entries(next[field] ?? {}).filter(([id]) => members.has(id)),
+    ]);
+  const { commandNames: _, ...rest } = next;
+  const commandNames = recordsOf('commandNames');
+  return {
+    ...rest,
+    addresses: recordsOf('addresses'),
+    stores: recordsOf('stores'),
+    ...(Object.keys(commandNames).length > 0 && { commandNames }),
+  };
+}
+
 /** Computes `returning`: voters demoted to learners after losing their storage, until they are promoted or removed. */
 export function withReturning(before: Configuration, after: Omit<Configuration, 'returning'>): Configuration {
   const hasLostVote = (id: NodeId): boolean => {

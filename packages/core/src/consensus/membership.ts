@@ -1,6 +1,6 @@
 import { EntryType } from '../types.js';
 import type { Address, Configuration, LogIndex, NodeId } from '../types.js';
-import { encodeConfiguration, isVoter, membersOf, withReturning } from './configuration.js';
+import { encodeConfiguration, isVoter, membersOf, withMemberRecords, withReturning } from './configuration.js';
 import type { ChangeRejection } from './effects.js';
 import { hasOtherStorage, storeOf, withStores } from './extensions/store-identity.js';
 import { appendEntry, startHeartbeatRound } from './leader.js';
@@ -59,7 +59,7 @@ export function changeMembership(state: RaftState, change: Change): ChangeOutcom
   const { configuration } = state;
   if (isSame(configuration, next)) return { refusal: undefined, index: state.configurationIndex, joint: false };
   const joint = !isEqual(next.voters, configuration.voters);
-  const first = joint ? { ...next, outgoing: configuration.voters } : next;
+  const first = joint ? withMemberRecords(configuration, { ...next, outgoing: configuration.voters }) : next;
   const index = appendEntry(state, EntryType.configuration, encodeConfiguration(first));
   return { refusal: undefined, index, joint };
 }
@@ -74,7 +74,7 @@ export function configurationCommitted(state: Leader): void {
   if (configuration.outgoing.length > 0) {
     const demoted = configuration.learners.filter((id) => configuration.outgoing.includes(id));
     const stores = withStores(state, configuration.stores, demoted);
-    const next = withReturning(configuration, { ...configuration, outgoing: [], stores });
+    const next = successorOf(configuration, { outgoing: [], stores });
     appendEntry(state, EntryType.configuration, encodeConfiguration(next));
   } else if (!isVoter(configuration, state.id)) {
     startHeartbeatRound(state);
@@ -183,21 +183,18 @@ function apply(state: Leader, { add = [], remove = [], learners = [], addresses 
   const without = (ids: readonly NodeId[], other: readonly NodeId[]): NodeId[] =>
     ids.filter((id) => !other.includes(id));
   const merged = (ids: readonly NodeId[], more: readonly NodeId[]): NodeId[] => [...new Set([...ids, ...more])].sort();
-  const remaining = <T>(record: Readonly<Record<NodeId, T>>): Record<NodeId, T> =>
-    Object.fromEntries(Object.entries(record).filter(([id]) => !remove.includes(id)));
-  const next = {
-    clusterUuid: configuration.clusterUuid,
-    commandVersion: configuration.commandVersion,
-    ...(configuration.commandNames && { commandNames: remaining(configuration.commandNames) }),
-    voters: merged(without(configuration.voters, [...remove, ...learners]), add),
-    outgoing: [],
-    learners: merged(without(configuration.learners, [...remove, ...add]), learners),
-    addresses: { ...remaining(configuration.addresses), ...addresses },
-  };
   // Record the current store ID of each new member or voter. A demoted voter keeps the ID that it voted with.
   const joining = [...add, ...learners].filter((id) => !configuration.voters.includes(id));
-  return withReturning(configuration, { ...next, stores: withStores(state, remaining(configuration.stores), joining) });
+  return successorOf(configuration, {
+    voters: merged(without(configuration.voters, [...remove, ...learners]), add),
+    learners: merged(without(configuration.learners, [...remove, ...add]), learners),
+    addresses: { ...configuration.addresses, ...addresses },
+    stores: withStores(state, configuration.stores, joining),
+  });
 }
+
+const successorOf = (before: Configuration, changed: Partial<Configuration>): Configuration =>
+  withMemberRecords(before, withReturning(before, { ...before, ...changed }));
 
 const isEqual = (a: readonly NodeId[], b: readonly NodeId[]): boolean =>
   a.length === b.length && a.every((id, position) => id === b[position]);
