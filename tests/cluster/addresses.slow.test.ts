@@ -205,3 +205,37 @@ test('an unreachable member is logged once, with every address that was tried an
   await new Promise<void>((resolve) => void clock.setTimer(clock.now() + 500, resolve));
   expect(warnings()).toBe(1);
 });
+
+test.each([
+  ['follower', 2],
+  ['leader', 2],
+  ['follower', 3],
+  ['leader', 3],
+])(
+  'a %s of %i voters that advertises no address is removed, learns it, and is then disconnected',
+  async (role, size) => {
+    // A node that listens on a wildcard address advertises none, so a transport can reach only the listed peers.
+    const listed = new Map<NodeId, ReadonlyMap<NodeId, Address>>();
+    cluster.makeTransport = (options: Parameters<typeof tcpTransport>[0]) => {
+      const transport = tcpTransport(options);
+      const [send, setPeers] = [transport.send.bind(transport), transport.setPeers.bind(transport)];
+      transport.setPeers = (group, addresses, others) => {
+        listed.set(options.nodeId, addresses);
+        setPeers(group, addresses, others);
+      };
+      transport.send = (group, messages) =>
+        send(
+          group,
+          messages.filter(({ from, to }) => listed.get(from)?.has(to)),
+        );
+      return transport;
+    };
+    await bootstrap(Object.fromEntries(Object.entries(at(0, 1, 2)).slice(0, size)));
+    const { node } = [...cluster.running.values()].find((each) => each.node.status().role === role)!;
+    const { id } = node.status();
+    await cluster.change({ remove: [id] });
+    await expect.poll(() => node.status().removed).toBe(true);
+    await cluster.writes();
+    await expect.poll(() => [...listed.values()].some((addresses) => addresses.has(id))).toBe(false);
+  },
+);

@@ -1,4 +1,5 @@
 import { membersOf } from '../../consensus/configuration.js';
+import type { RaftStatus } from '../../consensus/status.js';
 import type { Address, Configuration, NodeId } from '../../types.js';
 import type { MembershipChange } from '../api.js';
 
@@ -22,6 +23,14 @@ export function peerAddresses(configuration: Configuration, bootstrap: AddressBo
     addresses: new Map([...given, ...Object.entries(configuration.addresses)]),
     others: new Map(given.map(([id, address]) => [id, [address]])),
   };
+}
+
+/**
+ * Whether this node still has messages for a node that its latest configuration has removed. A removed leader needs
+ * responses until that configuration is committed, and a removed follower receives the log until it knows that.
+ */
+export function isDeparting(raft: RaftStatus, id: NodeId): boolean {
+  return raft.configurationIndex > raft.commitIndex || raft.progress.has(id);
 }
 
 /** Returns the reason if the change has a missing, invalid or duplicate address. For `host:port` transports only. */

@@ -12,7 +12,7 @@ import type { Incidents } from '../incidents.js';
 import type { ResolvedOptions } from '../options/resolve-options.js';
 import type { Snapshots } from '../snapshots/snapshots.js';
 import type { StepScheduler } from '../steps/step-scheduler.js';
-import { peerAddresses } from './addresses.js';
+import { isDeparting, peerAddresses } from './addresses.js';
 import type { MembershipChanges } from './changes.js';
 
 /** What a node needs from the autopilot in `@raft/member`, which manages its membership. */
@@ -61,6 +61,9 @@ export class MembershipControl {
   suspension: string | undefined;
   readonly #host: ControlHost;
   #peers: ReadonlyMap<NodeId, Address> = new Map();
+  /** The peers without a manager, and those of them that are no longer members. */
+  #fixedPeers: ReadonlyMap<NodeId, Address> = new Map();
+  #departing: readonly NodeId[] = [];
   /** The last arguments of `setPeers` under a manager, as JSON for change detection. */
   #peersKey = '';
   /** The number of running operations that send messages to every member. */
@@ -233,7 +236,17 @@ export class MembershipControl {
     const { configuration } = raft;
     const { manager } = this;
     const all = peerAddresses(configuration, options.bootstrap);
-    if (manager === undefined) return transport.setPeers(options.groupId, all.addresses, all.others);
+    if (manager === undefined) {
+      // Without its address, a removed node that advertises none would be unreachable. Managed members always advertise.
+      const committed = Object.entries(raft.configurationAt(raft.commitIndex).configuration.addresses);
+      const departing = [...committed, ...this.#fixedPeers].filter(
+        ([id]) => !all.addresses.has(id) && isDeparting(raft, id),
+      );
+      this.#departing = departing.map(([id]) => id);
+      this.#fixedPeers = new Map([...all.addresses, ...departing]);
+      return transport.setPeers(options.groupId, this.#fixedPeers, all.others);
+    }
+    this.#departing = [];
     const needsAll = raft.role === 'leader' || this.#broadcasts > 0;
     const needed = membersOf(needsAll ? configuration : { ...configuration, learners: [] });
     const isKept = (id: NodeId): boolean => needed.has(id) || (!prune && this.#peers.has(id));
@@ -243,5 +256,10 @@ export class MembershipControl {
     if (key === this.#peersKey) return;
     this.#peersKey = key;
     transport.setPeers(options.groupId, this.#peers, others, (id) => manager.isAbsent(id));
+  }
+
+  /** Called after each step has sent its messages. */
+  dropDepartedPeers(): void {
+    for (const id of this.#departing) if (!isDeparting(this.#host.raft, id)) return this.updatePeers();
   }
 }

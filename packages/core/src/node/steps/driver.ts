@@ -303,6 +303,7 @@ export class Driver<Command, Result, Query, Answer> {
     // A new leader of a managed cluster is not connected to the learners yet.
     if (effects.roleChange?.role === 'leader' && this.control.manager !== undefined) this.control.updatePeers();
     if (effects.messages.length > 0) transport.send(options.groupId, effects.messages);
+    this.control.dropDepartedPeers();
     for (const request of effects.loads) this.#log.load(request);
     this.snapshots.execute(effects);
     this.control.foundFromClock();
