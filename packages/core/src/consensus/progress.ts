@@ -20,6 +20,9 @@ export class Progress {
   state: 'probe' | 'replicate' | 'snapshot' = 'probe';
   /** The leader's heartbeat round when `matchIndex` was learned. A later rejection shows that entries were lost. */
   matchedRound = 0;
+  /** The index from which a rejection last made the leader resend entries, and its heartbeat round at that time. */
+  resentFrom: LogIndex = 0;
+  resentRound = 0;
   /** The highest heartbeat rounds sent to and acknowledged by the follower. */
   sentRound = 0;
   ackedRound = 0;

@@ -88,7 +88,12 @@ export function replyToLeader(state: RaftState): void {
   startReporting(state);
   const matchIndex = state.isSwitchingCluster ? 0 : Math.min(state.follower.agreedIndex, state.log.durableIndex);
   if (!state.follower.mustReply && matchIndex <= state.follower.repliedMatchIndex) return;
-  reply(state, state.leaderId, state.follower.receivedRound, matchIndex, rejectionOf(state));
+  // A rejection has the round of the rejected message, which tells the leader whether it has resent the entries since.
+  // A heartbeat that overtook that message needs a separate response.
+  const { receivedRound, rejectedAppend } = state.follower;
+  const round = rejectedAppend?.round ?? receivedRound;
+  reply(state, state.leaderId, round, matchIndex, rejectionOf(state));
+  if (round < receivedRound) reply(state, state.leaderId, receivedRound, matchIndex, undefined);
   state.follower.mustReply = false;
   state.follower.wantedVersion = undefined;
   state.follower.rejectedAppend = undefined;
@@ -241,7 +246,7 @@ export function receiveAppendEntriesResponse(state: RaftState, message: AppendEn
   progress.ackedRound = Math.max(progress.ackedRound, round);
   if (rejection !== undefined) {
     forgetLostEntries(progress, round, rejection);
-    decrementNextIndex(state, progress, rejection);
+    decrementNextIndex(state, progress, round, rejection);
   }
   updateMatchIndex(state, progress, matchIndex);
   completeReads(state);
@@ -257,15 +262,22 @@ export function updateMatchIndex(state: Leader, progress: Progress, matchIndex: 
 
 /** If AppendEntries fails because of log inconsistency: decrement nextIndex and retry, a whole term at a time. */
 function decrementNextIndex(
-  state: RaftState,
+  state: Leader,
   progress: Progress,
+  round: number,
   { prevLogIndex, hintIndex, hintTerm }: Rejection,
 ): void {
   const isCurrent =
     progress.state === 'probe' ? prevLogIndex === progress.nextIndex - 1 : prevLogIndex < progress.nextIndex;
   if (!isCurrent || progress.state === 'snapshot' || prevLogIndex <= progress.matchIndex) return;
   const agreeAt = state.log.lastIndexWithTermAtMost(hintIndex, hintTerm);
-  progress.probe(Math.min(agreeAt + 1, prevLogIndex));
+  const nextIndex = Math.min(agreeAt + 1, prevLogIndex);
+  // After one lost message, the follower rejects every message that was in flight behind it. Only the first rejection
+  // is news. If the resent entries are lost too, a message of the next heartbeat round reveals that.
+  if (nextIndex === progress.resentFrom && round <= progress.resentRound) return;
+  progress.resentFrom = nextIndex;
+  progress.resentRound = state.leader.round;
+  progress.probe(nextIndex);
 }
 
 /** Resets matchIndex if the follower has lost entries that it acknowledged, so that they are replicated again. */

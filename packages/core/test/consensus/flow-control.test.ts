@@ -434,3 +434,46 @@ describe('the size of uncommitted entries', () => {
     expect(cluster.raft('1').validateProposal(300)).toBeUndefined();
   });
 });
+
+describe('a lost message in the pipeline', () => {
+  /** Sends entries 2 to 11 to node 2 in ten messages, loses the first, and returns the others. */
+  function loseFirst(cluster: Cluster) {
+    for (let times = 0; times < 10; times++) cluster.propose('1');
+    return cluster.take('1', '2').slice(1);
+  }
+
+  it.each([
+    ['', false],
+    [', even if heartbeats overtake the rejected messages', true],
+  ])('makes the leader resend the entries once%s', (_, hasHeartbeats) => {
+    const cluster = streaming();
+    const resent: AppendEntries[] = [];
+    for (const message of loseFirst(cluster)) {
+      cluster.inject(message);
+      cluster.deliver('2', '1');
+      if (hasHeartbeats) cluster.timeout('1');
+      for (const sent of cluster.take('1', '2') as AppendEntries[]) {
+        if (sent.entries.length > 0) resent.push(sent);
+        else if (sent.inOrder !== true) cluster.inject(sent);
+      }
+    }
+    expect(ranges(resent)).toEqual([[2, 11]]);
+  });
+
+  it('is resent again after the next heartbeat if it is lost twice', () => {
+    const cluster = streaming();
+    for (const message of loseFirst(cluster)) cluster.inject(message);
+    cluster.deliver('2', '1');
+    cluster.dropAll();
+    cluster.beat('1', HEARTBEAT_MS);
+    expect(progress(cluster).matchIndex).toBe(11);
+  });
+
+  it('does not hide a heartbeat that arrives together with a rejected message', () => {
+    const cluster = streaming();
+    cluster.host('2').inbox.push(...loseFirst(cluster));
+    const read = cluster.read('1');
+    cluster.exchange('1', '2');
+    expect(cluster.reads.get(read)).toBe(1);
+  });
+});
