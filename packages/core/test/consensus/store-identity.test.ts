@@ -351,3 +351,23 @@ describe('a member that returns with a different store ID', () => {
     expect(cluster.raft('1').wipedMembers).toEqual([]);
   });
 });
+
+test('a late response from a lost store does not make the acknowledgments of its replacement count', () => {
+  const cluster = recorded();
+  cluster.timeout('1');
+  cluster.deliver('1', '3');
+  const late = cluster.take('3', '1');
+  cluster.isolate('2');
+  cluster.wipe('3', 'new');
+  cluster.beat('1', ELECTION_MS.min);
+  cluster.holdDisk('1');
+  const index = cluster.propose('1');
+  const read = cluster.read('1');
+  cluster.settle();
+  expect(cluster.raft('1').progress.get('3')?.matchIndex).toBe(index);
+  for (const message of late) cluster.inject(message);
+  cluster.sync('1');
+  expect(cluster.raft('1').commitIndex).toBe(index - 1);
+  expect(cluster.reads.has(read)).toBe(false);
+  expect(cluster.reads.has(cluster.read('1', 'lease'))).toBe(false);
+});
