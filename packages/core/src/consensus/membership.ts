@@ -2,6 +2,7 @@ import { EntryType } from '../types.js';
 import type { Address, Configuration, LogIndex, NodeId } from '../types.js';
 import { encodeConfiguration, isVoter, membersOf, withMemberRecords, withReturning } from './configuration.js';
 import type { ChangeRejection } from './effects.js';
+import { isHandingOver } from './extensions/leader-jobs.js';
 import { hasOtherStorage, storeOf, withStores } from './extensions/store-identity.js';
 import { appendEntry, startHeartbeatRound } from './leader.js';
 import type { Leader, RaftState } from './state.js';
@@ -139,7 +140,7 @@ function validateTiming(state: Leader, { expected }: Change): ChangeRejection | 
   const since = membershipIndex(state);
   if (since > log.commitIndex || state.configuration.outgoing.length > 0) return { why: 'inProgress', index };
   if (state.disk.retryAt !== undefined) return { why: 'diskFull' };
-  if (state.transfer !== undefined) return { why: 'transferring' };
+  if (isHandingOver(state)) return { why: 'transferring' };
   return expected === undefined || (expected >= since && expected <= index) ? undefined : { why: 'conflict', index };
 }
 

@@ -405,3 +405,11 @@ describe('removed members (thesis, sections 4.2.2 and 4.2.3)', () => {
     expect(cluster.raft('2').deadline).toBe(Number.POSITIVE_INFINITY);
   });
 });
+
+it('a removed leader that is waiting for its job to end starts no further change', () => {
+  const cluster = cluster3();
+  cluster.call('1', (raft, now) => raft.jobs('running', now));
+  cluster.change('1', { remove: ['1'] });
+  cluster.settle();
+  expect(cluster.change('1', { add: ['4'] })).toEqual({ why: 'transferring' });
+});
