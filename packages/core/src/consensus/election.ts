@@ -8,7 +8,7 @@ import { isDiskHealthy } from './extensions/disk-health.js';
 import { countCampaign, recordVoteResponse, recordRemoval, removalOf } from './extensions/missing-votes.js';
 import { victoryReason } from './extensions/priority.js';
 import { followQuiescence, isQuiescent } from './extensions/quiescence.js';
-import { hasLostStorage, hasOtherStorage, isVoteUnreliable } from './extensions/store-identity.js';
+import { hasLostStorage, hasOtherStorage, isVoteUnreliable, mayHaveLostStorage } from './extensions/store-identity.js';
 import { quorumOf } from './followers.js';
 import { becomeLeader } from './leader.js';
 import { storePromise } from './lease.js';
@@ -124,7 +124,7 @@ const isBoundByEarlierPromise = ({ earlierPromiseEndsAt, now }: RaftState): bool
 /** Whether this server is eligible to become leader, regardless of its priority. */
 export function canCampaign(state: RaftState): boolean {
   if (state.founding !== undefined || state.needsSnapshot || hasLostStorage(state)) return false;
-  if (state.removedBy !== undefined) return false;
+  if (state.removedBy !== undefined || mayHaveLostStorage(state)) return false;
   if (state.isSwitchingCluster || !state.mayLead) return false;
   // Vote requests are not sent until the term and vote are durable. Campaigning again before then would only restart
   // the wait.

@@ -30,6 +30,7 @@ export function receiveAppendEntries(state: RaftState, message: AppendEntries): 
   recognizeLeader(state, message);
   adoptLeaderVersions(state, message);
   state.follower.firstCommit ??= leaderCommit;
+  state.leaderCommit = Math.max(state.leaderCommit, leaderCommit);
   // 2. Reply false if the log has no entry at prevLogIndex whose term matches prevLogTerm. The log of another
   //    cluster matches nothing, whatever its terms are.
   if (state.isSwitchingCluster ? prevLogIndex + entries.length > 0 : !hasPrevious(log, message)) {

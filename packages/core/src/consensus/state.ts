@@ -88,6 +88,8 @@ export class RaftState {
   readonly memberVersions: Map<NodeId, number> = new Map();
   /** The last index that the host has reported as applied (`extensions/command-names.ts`). */
   appliedIndex = 0;
+  /** The highest commit index that a leader has sent to this process (`extensions/store-identity.ts`). */
+  leaderCommit: LogIndex = 0;
   /** Set until the log has its first entry. */
   founding: Founding | undefined;
   /** Until this node has that cluster's log, the only cluster whose messages are accepted. Empty for any. */

@@ -371,3 +371,20 @@ test('a late response from a lost store does not make the acknowledgments of its
   expect(cluster.reads.has(read)).toBe(false);
   expect(cluster.reads.has(cluster.read('1', 'lease'))).toBe(false);
 });
+
+test('a sole founder that lost its disk does not elect itself while it has only the start of the log', () => {
+  const configuration = { ...emptyConfiguration, voters: ['1'] };
+  const founded = { configuration, configurations: { 1: configuration }, logs: { 1: [1] } };
+  const cluster = recorded({ ...founded, nonMembers: ['2', '3'], maxMessageBytes: 1 });
+  cluster.change('1', { add: ['2', '3'] });
+  cluster.beat('1', 2 * HEARTBEAT_MS);
+  cluster.wipe('1', 'new');
+  cluster.isolate('1');
+  cluster.elect('2');
+  cluster.timeout('2');
+  cluster.exchange('2', '1');
+  cluster.inject(cluster.take('2', '1')[0]!);
+  expect(cluster.raft('1').configuration.voters).toEqual(['1']);
+  cluster.timeout('1');
+  expect(cluster.view('1').role).toBe('follower');
+});

@@ -25,6 +25,7 @@ export function expectCluster(state: RaftState, clusterUuid: string): void {
   if (clusterUuid === state.expectedClusterUuid) return;
   const wasSwitching = state.isSwitchingCluster;
   state.expectedClusterUuid = clusterUuid;
+  state.leaderCommit = 0;
   if (wasSwitching || state.isSwitchingCluster) {
     // A new term ends everything that is in progress with the other cluster, such as a snapshot transfer.
     becomeFollower(state, state.currentTerm + 1, undefined, 'switching to another cluster');

@@ -20,6 +20,14 @@ export function hasLostStorage({ configuration, id, options }: RaftState): boole
 }
 
 /**
+ * Whether this node lacks committed entries that may record another store for it. A node with a new disk receives the
+ * log from its start, where the configuration has no store IDs yet, and may even name this node as the only voter.
+ */
+export function mayHaveLostStorage({ configuration, id, leaderCommit, log, options }: RaftState): boolean {
+  return log.lastIndex < leaderCommit && options.storeId !== '' && configuration.stores[id] === undefined;
+}
+
+/**
  * Whether this node or the candidate may have lost its record of a vote. The check is skipped if the candidate's log is
  * ahead: that log may contain a readmission that this node has not seen, and the candidate counts the vote only if it
  * does.
