@@ -102,6 +102,9 @@ function foundsFromClock(state: RaftState, founding: Founding): boolean {
  * election).
  */
 function recordBootstrapResponse(state: RaftState, founding: Founding, message: RequestVoteResponse): void {
+  // A late response to a campaign from before this node lost its disk says nothing about the sender's log.
+  const isForPoll = message.preVote && (message.term === 1 || message.term === state.currentTerm + 1);
+  if (message.granted && !isForPoll) return;
   if (message.granted || message.term <= 1) founding.newcomers.add(message.from);
   else founding.established = message.from;
   foundIfAllAreNew(state, founding);
