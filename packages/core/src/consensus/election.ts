@@ -3,6 +3,7 @@ import type { NodeId, Term } from '../types.js';
 import { assert } from './assert.js';
 import { isVoter } from './configuration.js';
 import type { RoleChange } from './effects.js';
+import { recordBlockedCandidate } from './extensions/blocking-learner.js';
 import { initialVersions } from './extensions/command-version.js';
 import { isDiskHealthy } from './extensions/disk-health.js';
 import { countCampaign, recordVoteResponse, recordRemoval, removalOf } from './extensions/missing-votes.js';
@@ -82,7 +83,9 @@ function endLeadership(state: Leader): void {
   failReads(state);
 }
 
-function resetAttempts({ attempts }: RaftState): void {
+function resetAttempts(state: RaftState): void {
+  const { attempts } = state;
+  state.blocksCandidate = false;
   attempts.candidacies = 0;
   attempts.campaigns = 0;
   attempts.leaderQueries = 0;
@@ -128,7 +131,7 @@ export function canCampaign(state: RaftState): boolean {
   if (state.isSwitchingCluster || !state.mayLead) return false;
   // Vote requests are not sent until the term and vote are durable. Campaigning again before then would only restart
   // the wait.
-  return state.isHardStateDurable && isDiskHealthy(state) && countsAsVoter(state);
+  return state.isHardStateDurable && isDiskHealthy(state) && (countsAsVoter(state) || state.blocksCandidate);
 }
 
 /** A voter still counts until its removal is committed, because it may be the only one with all committed entries. */
@@ -207,6 +210,7 @@ export function receiveRequestVote(state: RaftState, request: RequestVote): void
   const { from, preVote } = request;
   const granted = preVote ? grantsPreVote(state, request) : grantsVote(state, request);
   if (preVote && granted) yieldToRival(state, request);
+  if (!granted) recordBlockedCandidate(state, request);
   // A candidate that is no longer a member learns it from the response.
   const removedBy = granted ? undefined : removalOf(state, request);
   // If `followLaterTerm` did not adopt the term (exception 2), ignore the candidate.

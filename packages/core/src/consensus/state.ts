@@ -83,6 +83,8 @@ export class RaftState {
   readonly forwarding: Forwarding = { taken: new Map(), nextRequestId: undefined };
   /** The other voters' responses in the last campaign. */
   readonly voteResponses: Map<NodeId, 'granted' | 'refused' | 'wiped'> = new Map();
+  /** This node is not a voter, but a candidate may need its vote (`extensions/blocking-learner.ts`). */
+  blocksCandidate = false;
   jobs: JobActivity = 'none';
   /** The command versions that other members are known to support, from vote messages or from the leader. */
   readonly memberVersions: Map<NodeId, number> = new Map();

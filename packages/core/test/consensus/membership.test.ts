@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { bootstrapConfiguration, emptyConfiguration } from '../../src/consensus/configuration.js';
+import { bootstrapConfiguration, emptyConfiguration, encodeConfiguration } from '../../src/consensus/configuration.js';
+import { EntryType } from '../../src/types.js';
 import { Cluster, ELECTION_MS, HEARTBEAT_MS } from './support/cluster.js';
 
 const votersOf = (cluster: Cluster, id: string): readonly string[] => cluster.raft(id).configuration.voters;
@@ -412,4 +413,33 @@ it('a removed leader that is waiting for its job to end starts no further change
   cluster.change('1', { remove: ['1'] });
   cluster.settle();
   expect(cluster.change('1', { add: ['4'] })).toEqual({ why: 'transferring' });
+});
+
+describe('a learner whose log is ahead of a candidate that has promoted it', () => {
+  function afterAbortedPromotion(logs: Record<string, number[]>, commitIndex: number): Cluster {
+    const configuration = { ...emptyConfiguration, voters: ['1', '2', '3'], learners: ['4'] };
+    const cluster = new Cluster({ configuration, logs, hardStates: { 4: { commitIndex } }, checked: false });
+    const joint = { ...configuration, voters: ['1', '2', '3', '4'], outgoing: configuration.voters, learners: [] };
+    const entry = { index: 2, term: 1, type: EntryType.configuration, data: encodeConfiguration(joint) };
+    cluster.host('1').disk.append({ hardState: { term: 2, votedFor: undefined, commitIndex: 1 }, entries: [entry] });
+    cluster.restart('1');
+    cluster.crash('2');
+    cluster.timeout('1');
+    cluster.settle();
+    return cluster;
+  }
+
+  it('campaigns, because no voter can win, and then hands over to a voter', () => {
+    const cluster = afterAbortedPromotion({ 1: [1], 2: [1, 2], 3: [1], 4: [1, 2] }, 1);
+    cluster.timeout('4');
+    cluster.settle();
+    expect(['1', '3']).toContain(cluster.view('4').leaderId);
+    expect(cluster.raft('1')).toMatchObject({ configuration: { learners: ['4'], outgoing: [] } });
+    expect(cluster.raft('4').wouldCampaign).toBe(false);
+  });
+
+  it('leaves the election to the voters if the candidate lacks a committed entry', () => {
+    const cluster = afterAbortedPromotion({ 1: [1], 2: [1, 2], 3: [1, 2], 4: [1, 2] }, 2);
+    expect(cluster.raft('4').wouldCampaign).toBe(false);
+  });
 });
