@@ -1,0 +1,126 @@
+import type { Property } from './properties.js';
+
+/** A change to one file in `packages/core/src/consensus`, and the property whose check must detect it. */
+export interface Bug {
+  readonly violates: Property;
+  readonly file: string;
+  readonly replace: string;
+  readonly with: string;
+}
+
+export const bugs = {
+  'a voter votes twice in a term': {
+    violates: 'election safety',
+    file: 'election.ts',
+    replace: '!isFree || ',
+    with: '',
+  },
+  'a vote is sent before it is durable': {
+    violates: 'election safety',
+    file: 'flush.ts',
+    replace: '!state.isHardStateDurable || ',
+    with: '',
+  },
+  'a voter ignores the election restriction': {
+    violates: 'leader completeness',
+    file: 'election.ts',
+    replace: 'isUpToDate && ',
+    with: '',
+  },
+  'the consistency check ignores the term': {
+    violates: 'log matching',
+    file: 'replication.ts',
+    replace: 'log.termAt(prevLogIndex) === prevLogTerm',
+    with: 'prevLogIndex <= log.lastIndex',
+  },
+  'entries of earlier terms commit by counting replicas': {
+    violates: 'leader completeness',
+    file: 'replication.ts',
+    replace: ' || log.termAt(index) !== state.currentTerm',
+    with: '',
+  },
+  'a full disk makes a leader drop its entries': {
+    violates: 'leader append-only',
+    file: 'log.ts',
+    replace: 'const end = this.#endInFlight;',
+    with: 'const end = this.#endInFlight; this.truncate(end + 1);',
+  },
+  'a snapshot keeps a conflicting log': {
+    violates: 'state machine safety',
+    file: 'snapshot.ts',
+    replace: 'log.termAt(meta.index) === meta.term',
+    with: 'meta.index <= log.lastIndex',
+  },
+  'a learner that blocks the election never campaigns': {
+    violates: 'recovery',
+    file: 'election.ts',
+    replace: ' || state.blocksCandidate',
+    with: '',
+  },
+  'a joint commit ignores the old voters': {
+    violates: 'leader completeness',
+    file: 'quorum.ts',
+    replace: 'majorityValue(configuration.outgoing, valueOf)',
+    with: 'Infinity',
+  },
+  'C(old,new) forgets the store of an outgoing voter': {
+    violates: 'leader completeness',
+    file: 'configuration.ts',
+    replace: 'next.outgoing.includes(id)',
+    with: 'false',
+  },
+  'a vote from a new disk counts during a change': {
+    violates: 'leader completeness',
+    file: 'election.ts',
+    replace: 'if (hasOtherStorage(',
+    with: 'if (state.configuration.outgoing.length === 0 && hasOtherStorage(',
+  },
+  'a new leader confirms reads before it has committed': {
+    violates: 'linearizable reads',
+    file: 'read-index.ts',
+    replace: 'term !== state.currentTerm || log.commitIndex < leader.emptyEntryIndex',
+    with: 'term !== state.currentTerm',
+  },
+  'a read from a new disk confirms the leader': {
+    violates: 'linearizable reads',
+    file: 'read-index.ts',
+    replace: ' || hasOtherStorage(configuration, from, storeId)',
+    with: '',
+  },
+  'a late response from a lost disk makes the new disk count': {
+    violates: 'linearizable reads',
+    file: 'extensions/store-identity.ts',
+    replace: 'progress.ackedRound = 0;',
+    with: '',
+  },
+  'a transfer keeps the lease': {
+    violates: 'one lease holder',
+    file: 'transfer.ts',
+    replace: 'state.leader.isLeaseRevoked = true;',
+    with: '',
+  },
+  'a voter forgets its promise to the leader': {
+    violates: 'one lease holder',
+    file: 'election.ts',
+    replace: ' || now - leaderContactAt < timeoutMs',
+    with: '',
+  },
+  'the leader of three voters continues alone': {
+    violates: 'leader completeness',
+    file: 'extensions/two-voters.ts',
+    replace: ' || more.length > 0',
+    with: '',
+  },
+  'a majority founds a cluster without asking the others': {
+    violates: 'state machine safety',
+    file: 'extensions/founding.ts',
+    replace: '!configuration.voters.every((id) => newcomers.has(id))',
+    with: '2 * newcomers.size <= configuration.voters.length',
+  },
+  'a campaign does not wake quiescent followers': {
+    violates: 'recovery',
+    file: 'raft.ts',
+    replace: 'wakeForMessage(state, message);',
+    with: "if (message.type !== 'requestVote') wakeForMessage(state, message);",
+  },
+} as const satisfies Record<string, Bug>;

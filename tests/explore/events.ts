@@ -1,0 +1,143 @@
+import type { BoundName } from './bounds.js';
+import { describeChange } from './describe.js';
+import type { Scenario } from './scenarios.js';
+import { defaults } from './server.js';
+import type { Server } from './server.js';
+
+/** Something that happens to one server. */
+export interface Event {
+  readonly label: string;
+  readonly bound?: BoundName;
+  /** Whether the server's disk operations in flight will never complete. */
+  readonly cancels?: 'writes' | 'all';
+  readonly isPossible?: (server: Server) => boolean;
+  readonly run: (server: Server) => unknown;
+}
+
+const LONG_AGO = -1e6;
+const CLOCK_STEP_MS = defaults.electionTimeoutMs.min / 2 + 10;
+const leads = ({ raft }: Server): boolean => raft.role === 'leader';
+
+export const timeout: Event = {
+  label: 'reaches its election timeout',
+  bound: 'timeouts',
+  isPossible: ({ isTimed, now, raft, state }) =>
+    state.founding !== undefined || (!state.isLeader() && (isTimed ? raft.wakesAt <= now : raft.wakesAt < Infinity)),
+  run({ now, raft, state }) {
+    state.electionDeadline = now;
+    raft.tick(now);
+  },
+};
+
+export const heartbeat: Event = {
+  label: 'starts a heartbeat round',
+  bound: 'heartbeats',
+  isPossible: leads,
+  run({ isTimed, now, raft, state }) {
+    const leader = state.leader!;
+    leader.heartbeatAt = now;
+    if (!isTimed) {
+      // The leader has waited long enough for silent members, for entries in flight, and for quiescence.
+      Object.assign(leader, { since: LONG_AGO }, state.options.quiesce && { idleSince: LONG_AGO });
+      for (const progress of leader.progress.values()) progress.sentInOrderAt = LONG_AGO;
+    }
+    raft.tick(now);
+  },
+};
+
+const quorumTimeout: Event = {
+  label: 'has not heard from a quorum for an election timeout',
+  bound: 'quorumTimeouts',
+  isPossible: leads,
+  run({ now, raft, state }) {
+    for (const progress of state.leader!.progress.values()) progress.contactAt = LONG_AGO;
+    raft.tick(now);
+  },
+};
+
+export const clockStep: Event = {
+  label: `${CLOCK_STEP_MS} ms pass`,
+  bound: 'clockSteps',
+  run: (server) => server.raft.wake((server.now += CLOCK_STEP_MS)),
+};
+
+export const write: Event = {
+  label: 'accepts a write',
+  bound: 'writes',
+  isPossible: ({ raft }) => raft.validateProposal(1) === undefined,
+  run: ({ disk, now, raft }) => raft.propose(new TextEncoder().encode(disk.storeId), now),
+};
+
+/** The read's ID is the index that it must see, so checking its result needs no further state. */
+export const read = (committedIndex: number): Event => ({
+  label: 'starts a linearizable read',
+  bound: 'reads',
+  isPossible: ({ raft }) => raft.leaderId !== undefined,
+  run: ({ now, raft }) => raft.read(committedIndex, 'linearizable', now),
+});
+
+const snapshot: Event = {
+  label: 'takes a snapshot',
+  bound: 'snapshots',
+  isPossible: ({ disk, raft }) => raft.applicableIndex > (disk.snapshot?.meta.index ?? 0),
+  run({ disk, now, raft }) {
+    const index = raft.applicableIndex;
+    const { configuration, index: configurationIndex } = raft.configurationAt(index);
+    disk.snapshot = { meta: { index, term: raft.termAt(index)!, configuration, configurationIndex }, chunks: [] };
+    raft.snapshotTaken(disk.snapshot.meta, now);
+  },
+};
+
+export const crash: Event = {
+  label: 'crashes and restarts',
+  bound: 'crashes',
+  cancels: 'all',
+  run: (server) => server.restart(),
+};
+
+export const lostDisk: Event = {
+  label: 'restarts with an empty disk',
+  bound: 'lostDisks',
+  cancels: 'all',
+  run: (server) => server.loseDisk(),
+};
+
+export const fullDisk: Event = {
+  label: 'finds its disk full',
+  bound: 'fullDisks',
+  cancels: 'writes',
+  isPossible: ({ disk }) => (disk.unsynced[0]?.batch.entries.length ?? 0) > 0,
+  run: ({ disk, now, raft }) => raft.storageFull(disk.refuse()!, now),
+};
+
+const diskRetry: Event = {
+  label: 'retries its full disk',
+  isPossible: ({ now, state }) => (state.disk.retryAt ?? now) > now,
+  run: ({ now, state }) => (state.disk.retryAt = now),
+};
+
+const disconnect: Event = {
+  label: 'loses the connection to its leader',
+  bound: 'disconnects',
+  isPossible: ({ raft }) => raft.role === 'follower' && raft.leaderId !== undefined,
+  run: ({ now, raft }) => raft.peerDown(raft.leaderId!, now),
+};
+
+/** The events that the search may start on any one server, except for reads. */
+export function eventsOf({ bounds, changes = [], voters }: Scenario): Event[] {
+  const membership = changes.map((change): Event => ({
+    label: `starts a membership change: ${describeChange(change)}`,
+    bound: 'changes',
+    isPossible: ({ raft }) => raft.previewMembership(change).refusal === undefined,
+    run: ({ now, raft }) => raft.changeMembership(change, now),
+  }));
+  const transfers = voters.map((target): Event => ({
+    label: `transfers leadership to ${target}`,
+    bound: 'transfers',
+    isPossible: leads,
+    run: ({ now, raft }) => raft.transferLeadership(target, now),
+  }));
+  const timers = [timeout, quorumTimeout, heartbeat, diskRetry];
+  const all = [write, ...membership, ...transfers, snapshot, ...timers, crash, lostDisk, fullDisk, disconnect];
+  return all.filter(({ bound = 'fullDisks' }) => bounds[bound] !== undefined);
+}

@@ -1,0 +1,166 @@
+import type { NodeId } from '@raft/core';
+import type { Change, RaftOptions } from '@raft/core/consensus';
+import type { BoundName, Bounds } from './bounds.js';
+import type { bugs } from './bugs.js';
+
+export interface Scenario {
+  /** Nodes are numbered from 1, voters first. */
+  readonly voters: readonly NodeId[];
+  readonly learners?: readonly NodeId[];
+  /** Starts before the cluster is founded, instead of with node 1 as its leader. */
+  readonly startsEmpty?: boolean;
+  readonly options?: Partial<RaftOptions>;
+  /** See `Raft.allowContinuingAlone`. */
+  readonly continuesAlone?: boolean;
+  /** The node option of the same name. Default true. */
+  readonly readmitWiped?: boolean;
+  readonly changes?: readonly Change[];
+  readonly bounds: Bounds;
+  /** Limits a kind of step to these nodes. */
+  readonly only?: Readonly<Partial<Record<BoundName, readonly number[]>>>;
+  /** The bounds that `--deep` raises. */
+  readonly deep: Bounds;
+  readonly bug: keyof typeof bugs;
+}
+
+const voters = ['1', '2', '3'];
+/** Elections as in the paper, where any candidate deposes a leader. Conflicting logs then need fewer steps. */
+const paper = { preVote: false, checkQuorum: false };
+const replacement = { voters, learners: ['4'], changes: [{ add: ['4'], remove: ['3'] }] };
+const lossDuringReplacement = (node: number): Scenario => ({
+  ...replacement,
+  bounds: { changes: 1, lostDisks: 1, timeouts: 1, losses: 1 },
+  only: { changes: [1], lostDisks: [node] },
+  deep: { timeouts: 2 },
+  bug: 'a vote from a new disk counts during a change',
+});
+
+export const scenarios: Readonly<Record<string, Scenario>> = {
+  election: {
+    voters,
+    options: paper,
+    bounds: { timeouts: 2, crashes: 1, losses: Infinity },
+    deep: { delays: 1 },
+    bug: 'a vote is sent before it is durable',
+  },
+  'every-order': {
+    voters,
+    options: paper,
+    bounds: { writes: 1, timeouts: 1, losses: Infinity, delays: Infinity },
+    only: { writes: [1], timeouts: [2], crashes: [3] },
+    deep: { crashes: 1 },
+    bug: 'a voter ignores the election restriction',
+  },
+  'conflicting-logs': {
+    voters,
+    bounds: { writes: 1, timeouts: 2, quorumTimeouts: 1, batches: 1 },
+    deep: { duplicates: 1 },
+    bug: 'the consistency check ignores the term',
+  },
+  'figure-8': {
+    voters,
+    options: { ...paper, maxMessageBytes: 1 },
+    bounds: { writes: 1, timeouts: 3, losses: Infinity },
+    only: { writes: [1], timeouts: [1, 2], crashes: [3] },
+    deep: { crashes: 1 },
+    bug: 'entries of earlier terms commit by counting replicas',
+  },
+  'full-disk': {
+    voters,
+    bounds: { writes: 1, timeouts: 1, fullDisks: 1, crashes: 1 },
+    deep: { fullDisks: 2, losses: 1 },
+    bug: 'a full disk makes a leader drop its entries',
+  },
+  snapshot: {
+    voters,
+    bounds: { writes: 1, timeouts: 1, snapshots: 1, heartbeats: 1, crashes: 1 },
+    only: { timeouts: [2], snapshots: [2], crashes: [1] },
+    deep: { delays: 1, batches: 1 },
+    bug: 'a snapshot keeps a conflicting log',
+  },
+  joint: {
+    ...replacement,
+    changes: [...replacement.changes, { add: ['4'], remove: ['1'] }],
+    bounds: { changes: 1, timeouts: 1, quorumTimeouts: 1 },
+    deep: { crashes: 1, snapshots: 1 },
+    bug: 'a joint commit ignores the old voters',
+  },
+  promotion: {
+    ...replacement,
+    changes: [{ add: ['4'] }],
+    bounds: { changes: 1, timeouts: 1, losses: 1 },
+    only: { changes: [1], timeouts: [1, 2, 4] },
+    deep: { timeouts: 3, quorumTimeouts: 1 },
+    bug: 'a learner that blocks the election never campaigns',
+  },
+  'joint-leader-disk': lossDuringReplacement(1),
+  'joint-staying-disk': lossDuringReplacement(2),
+  'joint-outgoing-disk': { ...lossDuringReplacement(3), bug: 'C(old,new) forgets the store of an outgoing voter' },
+  'joint-incoming-disk': lossDuringReplacement(4),
+  'late-response': {
+    voters,
+    readmitWiped: false,
+    bounds: { lostDisks: 1, timeouts: 1, reads: 2, delays: 1 },
+    only: { lostDisks: [3], timeouts: [2], reads: [1] },
+    deep: { writes: 1, losses: 1 },
+    bug: 'a late response from a lost disk makes the new disk count',
+  },
+  readmission: {
+    voters,
+    bounds: { lostDisks: 1, timeouts: 1, reads: 1, heartbeats: 1, losses: 1 },
+    only: { lostDisks: [3], reads: [3] },
+    deep: { delays: 1 },
+    bug: 'a read from a new disk confirms the leader',
+  },
+  'follower-reads': {
+    voters,
+    bounds: { writes: 1, reads: 1, timeouts: 1, delays: 1 },
+    only: { timeouts: [2] },
+    deep: { crashes: 1, losses: 1 },
+    bug: 'a new leader confirms reads before it has committed',
+  },
+  lease: {
+    voters,
+    bounds: { clockSteps: 3, heartbeats: 1, timeouts: 1, crashes: 1 },
+    deep: { clockSteps: 4, timeouts: 2, losses: 1 },
+    bug: 'a voter forgets its promise to the leader',
+  },
+  'lease-transfer': {
+    voters,
+    bounds: { clockSteps: 2, transfers: 1, heartbeats: 1, delays: 1 },
+    deep: { clockSteps: 4, timeouts: 1 },
+    bug: 'a transfer keeps the lease',
+  },
+  'two-voters': {
+    voters: ['1', '2'],
+    learners: ['3'],
+    continuesAlone: true,
+    changes: [{ add: ['3'] }, { add: ['2'] }],
+    bounds: { changes: 1, quorumTimeouts: 1, timeouts: 1, crashes: 1 },
+    deep: { changes: 2, quorumTimeouts: 2 },
+    bug: 'the leader of three voters continues alone',
+  },
+  founding: {
+    voters,
+    startsEmpty: true,
+    options: paper,
+    bounds: { timeouts: 4, losses: 1 },
+    only: { timeouts: [1, 2] },
+    deep: { crashes: 1 },
+    bug: 'a voter votes twice in a term',
+  },
+  'founding-again': {
+    voters,
+    bounds: { lostDisks: 2, timeouts: 2, heartbeats: 1 },
+    only: { lostDisks: [2, 3], timeouts: [2] },
+    deep: { crashes: 1, losses: 1 },
+    bug: 'a majority founds a cluster without asking the others',
+  },
+  quiescence: {
+    voters,
+    options: { quiesce: true },
+    bounds: { writes: 1, timeouts: 1, crashes: 1, disconnects: 1 },
+    deep: { heartbeats: 2, losses: 1 },
+    bug: 'a campaign does not wake quiescent followers',
+  },
+};

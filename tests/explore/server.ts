@@ -1,0 +1,151 @@
+import type { Entry, InstallSnapshot, LogIndex, Message, NodeId } from '@raft/core';
+import type { Effects, Raft, RaftOptions } from '@raft/core/consensus';
+import { emptyConfiguration } from '../../packages/core/src/consensus/configuration.js';
+import type { RaftState } from '../../packages/core/src/consensus/state.js';
+import { Disk } from '../../packages/testkit/src/simulator/core/disk.js';
+import type { Scenario } from './scenarios.js';
+
+/** A node's default timing and features. The size limits are never reached, and snapshots retain no entries. */
+export const defaults: Omit<RaftOptions, 'id' | 'storeId' | 'random'> = {
+  heartbeatIntervalMs: 100,
+  electionTimeoutMs: { min: 500, max: 1000 },
+  preVote: true,
+  checkQuorum: true,
+  commitNoticeDelayMs: 5,
+  maxMessageBytes: 1e6,
+  maxInflightMessages: 256,
+  maxInflightBytes: 1e6,
+  maxUncommittedBytes: 1e6,
+  cacheBytes: 1e6,
+  retainedEntries: 0,
+  retainedBytes: Infinity,
+  maxClockDrift: 0.1,
+  priority: 1,
+  quiesce: false,
+  diskRetryMs: 500,
+};
+
+export interface Setup {
+  readonly Core: typeof Raft;
+  readonly scenario: Scenario;
+}
+
+/** Work that a server has started and that completes later. */
+export type Operation = Message | 'write' | 'install';
+
+export interface Output {
+  readonly started: Operation[];
+  readonly reads: Effects['reads'][number][];
+}
+
+/** One Raft core and its disk. It carries out effects as `RaftNode` does, but holds only data that can be copied. */
+export class Server {
+  readonly id: NodeId;
+  readonly setup: Setup;
+  raft!: Raft;
+  disk: Disk;
+  /** Snapshots that have arrived and are not installed yet. */
+  installs: InstallSnapshot[] = [];
+  readmits: boolean;
+  now = 0;
+  lostDisks = 0;
+  restarts = 0;
+
+  constructor(id: NodeId, setup: Setup) {
+    this.id = id;
+    this.setup = Object.freeze(setup);
+    this.disk = new Disk(id);
+    this.readmits = setup.scenario.readmitWiped ?? true;
+    this.restart();
+  }
+
+  get state(): RaftState {
+    return this.raft['state'];
+  }
+
+  /** Whether timers follow the clock. Otherwise the clock is stopped, and any timer may fire at any time. */
+  get isTimed(): boolean {
+    return this.setup.scenario.bounds.clockSteps !== undefined;
+  }
+
+  restart(): void {
+    const { Core, scenario } = this.setup;
+    const { voters, learners = [] } = scenario;
+    const { disk, id } = this;
+    disk.crash(0);
+    this.installs = [];
+    // Request IDs must differ between a node's processes. Without reads, counting restarts would only multiply states.
+    if (scenario.bounds.reads !== undefined) this.restarts++;
+    const seed = (100 * this.restarts + 10 * this.lostDisks + Number(id)) / 1e6;
+    const options = { ...defaults, ...scenario.options, id, storeId: disk.storeId, random: () => seed };
+    // A founder keeps its `bootstrap` option, so it also tries to found a cluster after it has lost its disk.
+    const isFounder = voters.includes(id) && disk.hardState.term === 0;
+    const founding = isFounder ? { ...emptyConfiguration, voters, learners } : undefined;
+    this.raft = new Core(options, { ...disk.restore(), founding }, this.now);
+    this.raft.allowContinuingAlone(scenario.continuesAlone === true);
+    Object.freeze(this.state.options);
+  }
+
+  loseDisk(): void {
+    this.disk = new Disk(this.id + "'".repeat(++this.lostDisks));
+    this.restart();
+  }
+
+  complete(operation: Operation): void {
+    const { disk, now, raft } = this;
+    if (operation === 'write') return raft.persisted(disk.sync(), now);
+    if (operation !== 'install') return raft.receive(operation, now);
+    const { from: to, snapshot: meta, streamId, term } = this.installs.shift()!;
+    if (meta.index > (disk.snapshot?.meta.index ?? 0)) disk.snapshot = { meta, chunks: [] };
+    raft.snapshotInstalled(meta, now);
+    raft.chunkReceived({ to, term, streamId, index: meta.index, offset: 0, outcome: 'installed' }, now);
+  }
+
+  /** Ends a step. Disk reads complete immediately, and a snapshot is a single chunk. */
+  flush(output: Output = { started: [], reads: [] }): Output {
+    const { disk, now, raft, readmits } = this;
+    const { readmission } = raft;
+    if (readmission !== undefined && readmits) raft.changeMembership(readmission, now);
+    const effects = raft.flush(now);
+    if (effects.write !== undefined) {
+      disk.write(effects.write);
+      output.started.push('write');
+    }
+    if (effects.compactTo !== undefined) disk.compact(effects.compactTo);
+    output.started.push(...effects.messages, ...effects.chunks.map(() => 'install' as const));
+    output.reads.push(...effects.reads);
+    this.installs.push(...effects.chunks);
+    for (const { peer, term } of effects.snapshotsToSend) {
+      const snapshot = disk.snapshot!.meta;
+      const chunk = { snapshot, streamId: snapshot.index, offset: 0, data: new Uint8Array(), checksum: 0, done: true };
+      const message = raft.snapshotChunk(peer, term, chunk);
+      if (message !== undefined) output.started.push(message);
+    }
+    for (const load of effects.loads) raft.entriesLoaded(load, disk.read(load.from, load.to, load.maxBytes), now);
+    return effects.loads.length > 0 ? this.flush(output) : output;
+  }
+
+  entryAt(index: LogIndex): Entry | undefined {
+    if (index < this.raft.firstIndex) return undefined;
+    return this.raft.cachedEntries(index, index, 0)?.[0] ?? this.disk.entry(index);
+  }
+
+  /**
+   * Resets values that only affect backoff, diagnostics or numbering, so that more states are equal. They are reset
+   * instead of ignored, so that equal states also have equal futures, and a run can be replayed.
+   */
+  normalize(): void {
+    const { state } = this;
+    Object.assign(state.attempts, { candidacies: 0, campaigns: 0, leaderQueries: 0 });
+    Object.assign(state.disk.writeTimes, { _sequence: undefined, _startedAt: 0, _latest: [], averageMs: 0 });
+    Object.assign(state, { startTerm: 0 });
+    state.voteResponses.clear();
+    if (state.leaderCommit <= state.log.commitIndex) state.leaderCommit = 0;
+    if (this.disk.unsynced.length === 0)
+      state.writeSequence = state.persistedSequence = state.hardStateSequence = state.disk.rejectedSequence = 0;
+    if (this.isTimed) return;
+    // Safety must not depend on clocks, so every promise to a leader has already expired.
+    Object.assign(state, { leaderContactAt: -Infinity, earlierPromiseEndsAt: -Infinity });
+    state.drawElectionTimeout();
+  }
+}
