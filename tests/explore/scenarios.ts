@@ -53,8 +53,8 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   },
   'conflicting-logs': {
     voters,
-    bounds: { writes: 1, timeouts: 2, quorumTimeouts: 1, batches: 1 },
-    deep: { duplicates: 1 },
+    bounds: { writes: 1, timeouts: 2, quorumTimeouts: 1 },
+    deep: { duplicates: 1, batches: 1 },
     bug: 'the consistency check ignores the term',
   },
   'figure-8': {

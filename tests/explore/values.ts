@@ -1,3 +1,5 @@
+import { compileFunction } from 'node:vm';
+
 // Copies and compares object graphs without knowing their fields, so that a new field of the core cannot be overlooked.
 
 type Fields = Record<string, unknown>;
@@ -11,11 +13,24 @@ export function copy<T>(value: T): T {
   if (Array.isArray(value)) return value.map(copy) as T;
   if (value instanceof Map) return new Map(value.size === 0 ? undefined : copy([...value])) as T;
   if (value instanceof Set) return new Set(value) as T;
+  const prototype = Object.getPrototypeOf(value) as object;
+  if (prototype !== Object.prototype) return new (copiers.get(prototype) ?? compileCopier(value))(value) as T;
   if (isImmutable(value)) return value;
   const result = { ...value } as Fields;
   for (const name in result) if (typeof result[name] === 'object') result[name] = copy(result[name]);
-  const prototype = Object.getPrototypeOf(value) as object;
-  return (prototype === Object.prototype ? result : Object.setPrototypeOf(result, prototype)) as T;
+  return result as T;
+}
+
+type Copier = new (original: object) => object;
+const copiers = new WeakMap<object, Copier>();
+
+/** All instances of a class have the same fields. A constructor that names them is much faster than a loop. */
+function compileCopier(instance: object): Copier {
+  const body = Object.keys(instance).map((name) => `this.${name} = copy(original.${name});`);
+  const copier = compileFunction(`return function (original) { ${body.join(' ')} };`, ['copy'])(copy) as Copier;
+  const prototype = Object.getPrototypeOf(instance) as object;
+  copiers.set(prototype, Object.assign(copier, { prototype }));
+  return copier;
 }
 
 /** Returns the value of `key`, and creates it if it is missing. */
