@@ -67,6 +67,8 @@ export class Servers {
   #roundTripMs: number | undefined;
   /** When the first attempt was sent that has timed out at the target since its last successful response. */
   #silentSince: number | undefined;
+  /** When a target last completed a request that needs a quorum. */
+  #reachedQuorumAt = -Infinity;
 
   /** Throws {@link InvalidArgumentError} if `peers` is empty. */
   constructor(peers: Peers, connector: Connector, token?: string) {
@@ -193,13 +195,14 @@ export class Servers {
 
   /**
    * Fails over after an attempt has timed out, unless the server has had too little time to respond. A call that is
-   * about to expire has short attempts, and must not take all other calls away from a healthy leader.
+   * about to expire has short attempts, and must not take all other calls away from a healthy leader. Neither must
+   * an old request, such as a long poll that a past outage delayed, while the server is committing other calls.
    */
   timedOut(address: Address, sentAt: number, now: number): void {
     if (this.#target !== address) return;
     this.#silentSince = Math.min(this.#silentSince ?? sentAt, sentAt);
     const allowedMs = Math.min(roundTripsPerResponse * this.roundTripMs, maxSilenceMs);
-    if (now - this.#silentSince >= allowedMs) this.#switch(address);
+    if (now - Math.max(this.#silentSince, this.#reachedQuorumAt) >= allowedMs) this.#switch(address);
   }
 
   /** Call this after each successful response. */
@@ -207,6 +210,11 @@ export class Servers {
     this.#roundTripMs = Math.min(this.#roundTripMs ?? afterMs, afterMs);
     if (this.#target === address) this.#silentSince = undefined;
     if (this.#hintedLeader?.leader === address) this.#hintedLeader.hasResponded = true;
+  }
+
+  /** Call this after a response that a server could not have sent while it was cut off from its cluster. */
+  reachedQuorum(address: Address, now: number): void {
+    if (this.#target === address) this.#reachedQuorumAt = now;
   }
 
   /** Whether the server is a follower that forwards requests to a leader which cannot be reached from here. */

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import { Servers } from '../../src/client/servers.js';
+import { leads } from '../fakes/servers.js';
+import { connectWorld } from '../fakes/world.js';
 
 it('a client leaves a server only after it has been silent for several round trips', () => {
   const servers = new Servers(['a', 'b'], { connect: () => expect.unreachable() });
@@ -31,4 +33,20 @@ it('a client uses a relay when a reachable leader goes silent, but not when its 
   silent.timedOut('c', 0, 100);
   reset.switchFrom('c');
   expect([silent.isRelay('a'), reset.isRelay('a')]).toEqual([true, false]);
+});
+
+it.each([
+  ['stays with a server that has just committed a write', 'propose', 'a'],
+  ['leaves a server that has only served a read, which may be local', 'read', 'b'],
+] as const)('when an old request times out, a client %s', async (_, method, expected) => {
+  const { clock, servers, client } = connectWorld();
+  servers.on('a', (asked) => void (asked.key === 'stuck' || clock.setTimer(clock.now() + 300, () => leads(asked))));
+  servers.on('b', leads);
+  client.read('stuck').catch(() => {});
+  await clock.advance(1800);
+  const recent = client[method]('recent');
+  await clock.advance(1000);
+  await recent;
+  expect(servers.order).toBe(`a a ${expected}`);
+  client.close();
 });

@@ -8,7 +8,7 @@ import type { Attempt } from '../call.js';
 import { type Discovery, reachTimeoutMs } from '../discovery.js';
 import type { Lifetime } from '../lifetime.js';
 import { Relocation } from '../relocation.js';
-import { type Answer, isError, type PreparedRequest, type Protocol, statusRequest } from '../request.js';
+import { type Answer, isBatchAnswer, isError, type PreparedRequest, type Protocol, statusRequest } from '../request.js';
 import { decodeServerResponse } from '../responses.js';
 import { isRefusedCall } from '../retry-policy.js';
 import type { Servers } from '../servers.js';
@@ -190,8 +190,11 @@ export class ConnectionStage {
     try {
       const response = decodeServerResponse(this.#parts.protocol, bytes, address, attempt.call.request);
       if (isError(response)) return response;
+      const { servers, lifetime } = this.#parts;
       const sentAt = attempt.call.deadline - attempt.leftMs;
-      this.#parts.servers.responded(address, this.#parts.lifetime.clock.now() - sentAt);
+      const now = lifetime.clock.now();
+      servers.responded(address, now - sentAt);
+      if (provesQuorum(attempt.call.request, response)) servers.reachedQuorum(address, now);
       this.#parts.discovery.onAnswer(address);
       return response;
     } catch (error) {
@@ -208,6 +211,11 @@ export class ConnectionStage {
     const response: ErrorResponse = { type: 'error', error, maybeDone: false };
     return response;
   }
+}
+
+/** A read may have been served locally, and the response to a batch may consist of errors. */
+function provesQuorum({ kind, needsLeader }: PreparedRequest, response: Answer): boolean {
+  return isBatchAnswer(response) ? !response.answers.every(isError) : kind !== 'read' || needsLeader === true;
 }
 
 function isCurrent(attempt: Attempt): boolean {
