@@ -3,10 +3,10 @@ import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { ChannelError, RaftError } from '@raft/core';
-import type { Call, ChannelErrorCode, Connector, Transport } from '@raft/core';
+import type { Call, Channel, ChannelErrorCode, Connector, Transport } from '@raft/core';
 import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { encodeError } from '../../../packages/kv/src/wire/response.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { Attempts } from '../src/connection/attempts.js';
@@ -267,4 +267,20 @@ describe('a client that cannot reach any server', () => {
       );
     }
   });
+});
+
+it.each([
+  [50, /^the disk is slow$/],
+  [2500, /^no server is reachable/],
+])('explains a timeout after a server that had responded was silent for %i ms', async (timeoutMs, explanation) => {
+  const request = vi
+    .fn<Channel['request']>()
+    .mockResolvedValueOnce(new Uint8Array())
+    .mockRejectedValue(new ChannelError('RAFT_TIMEOUT', 'no response', 'maybe'));
+  const connector: Connector = { connect: () => ({ closed: false, close() {}, request }) };
+  const attempts = new Attempts({ addresses: ['a'], transport: 'tcp', tls: undefined }, connector);
+  const channel = attempts.connect('a');
+  await channel.request(new Uint8Array());
+  await expect(channel.request(new Uint8Array(), { timeoutMs })).rejects.toThrow('no response');
+  expect(await attempts.explain('the disk is slow')).toMatch(explanation);
 });

@@ -1,5 +1,6 @@
 /** @internal Shared with the other packages of this project, and outside the compatibility promise. */
 export { guard, guardLogger, isThenable, logFailure, requireSync } from './callbacks.js';
+export { calleeTimeoutMs } from './callee-timeout.js';
 export { clockOf, internalsOf } from './node/internals.js';
 export { instrumentsOf } from './observe/instruments.js';
 export type { HistogramCounts, Instruments, MachineMetric } from './observe/instruments.js';

@@ -8,6 +8,9 @@ import type { Cluster } from './transports.js';
 /** Milliseconds to wait for checks that are in progress at the deadline. */
 const graceMs = 500;
 
+/** Milliseconds for which a server that has responded before must be silent to count as unreachable. */
+const minSilenceMs = 1000;
+
 /** The failure reason for a server that was reached but did not respond before the deadline. */
 const tooSlow = 'connected, but did not respond in time';
 
@@ -73,14 +76,13 @@ export class Attempts implements Connector {
   connect(address: Address, options?: ConnectOptions): Channel {
     const channel = this.#connector.connect(address, options);
     const responded = (): unknown => this.#responded.add(address);
-    const failed = (error: unknown): void => this.#failed(address, error);
     return {
       get closed() {
         return channel.closed;
       },
       request: (payload, options) => {
         const response = channel.request(payload, options);
-        response.then(responded, failed);
+        response.then(responded, (error: unknown) => this.#failed(address, error, options?.timeoutMs));
         return response;
       },
       close: () => channel.close(),
@@ -114,8 +116,10 @@ export class Attempts implements Connector {
     return `no server is reachable over ${transport}: ${each.join(', ')}; ${advice}`;
   }
 
-  #failed(address: Address, error: unknown): void {
+  #failed(address: Address, error: unknown, timeoutMs: number = Infinity): void {
     const isLate = error instanceof ChannelError && error.code === 'RAFT_TIMEOUT' && error.delivered === 'maybe';
+    // The last attempts of a call are short, and must not hide the reason that the server gave for an earlier one.
+    if (isLate && timeoutMs < minSilenceMs && this.#responded.has(address)) return;
     const hadResponded = this.#responded.delete(address);
     this.#failures.set(address, isLate ? tooSlow : shortReason(error, address));
     const isForeign = suggestsOtherTransport(error);

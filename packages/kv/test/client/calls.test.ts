@@ -172,7 +172,7 @@ describe('a listing', () => {
     abort.abort();
     await expect(items.next()).rejects.toMatchObject({ code: 'RAFT_ABORTED' });
     expect(await items.next()).toEqual({ done: true, value: undefined });
-    expect(servers.asked.map(({ request }) => request.timeoutMs)).toEqual([70, 70]);
+    expect(servers.asked.map(({ request }) => request.timeoutMs)).toEqual([63, 63]);
     expect(Buffer.from(servers.asked[1]!.request.list!.prefix!).toString()).toBe('p');
     expect(clock.timers).toBe(0);
   });

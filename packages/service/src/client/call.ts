@@ -66,6 +66,8 @@ export class RetryState {
   refusals = 0;
   /** Why the last attempt failed. */
   lastError: RaftError | undefined;
+  /** The latest timeout that a server has reported. The attempts after it are often too short to get a response. */
+  serverTimeout: RaftError | undefined;
   /** Whether an attempt may have applied the write. */
   isUncertain = false;
   /**
@@ -96,7 +98,7 @@ export interface Attempt {
   /** How long to wait for a response, and the time that the call has left. */
   readonly timeoutMs: number;
   readonly leftMs: number;
-  /** The timeout that the server is given. */
+  /** The time that the server is given, including the margin for its response (see `calleeTimeoutMs`). */
   readonly serverTimeoutMs: number;
   /** Receives a response that arrives after the attempt has timed out. */
   readonly onLateAnswer: ((answer: Answer) => void) | undefined;

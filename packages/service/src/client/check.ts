@@ -1,5 +1,5 @@
 import { type CallOptions, ChannelError, type CheckResult, RaftError, TimeoutError } from '@raft/core';
-import { checkTimeout } from '@raft/core/internal';
+import { calleeTimeoutMs, checkTimeout } from '@raft/core/internal';
 import { protoRequest } from '../wire/request.js';
 import type { Dispatcher } from './dispatcher.js';
 import { statusRequest } from './request.js';
@@ -28,6 +28,7 @@ export async function runCheck(
   checkTimeout(timeoutMs);
   const { clock } = dispatcher.options;
   const deadline = clock.now() + timeoutMs;
+  const serverDeadline = clock.now() + calleeTimeoutMs(timeoutMs);
   const reasons: string[] = [];
   const skip = (address: string, error: unknown): undefined => {
     if (!(error instanceof RaftError) || !serverErrors.has(error.code)) throw error;
@@ -41,10 +42,11 @@ export async function runCheck(
     const options = { timeoutMs: Math.max(1, deadline - clock.now()), signal };
     const answer = await dispatcher.callServer(address, checkRequest, options).catch((error) => skip(address, error));
     if (answer !== undefined) return answer.result;
-    if (clock.now() >= deadline) break;
+    if (clock.now() >= serverDeadline) break;
   }
   const details = reasons.join('; ') || 'no server is a member of a cluster';
-  if (members.length === 0 || clock.now() >= deadline) throw new TimeoutError(`the check was not run: ${details}`);
+  if (members.length === 0 || clock.now() >= serverDeadline)
+    throw new TimeoutError(`the check was not run: ${details}`);
   throw new ChannelError(
     'RAFT_CHANNEL_REFUSED',
     `no server ran the consistency check (the servers may need an upgrade): ${details}`,

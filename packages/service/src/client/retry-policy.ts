@@ -51,6 +51,11 @@ export function isMaybeDone(error: RaftError, maybeDone: boolean): boolean {
   return error instanceof ChannelError && error.delivered === 'maybe' && error.code !== 'RAFT_CHANNEL_REFUSED';
 }
 
+/** Whether the client stopped waiting for the response. */
+export function isChannelTimeout(error: RaftError | undefined): error is ChannelError {
+  return error instanceof ChannelError && error.code === 'RAFT_TIMEOUT';
+}
+
 /** Whether the channel or the server refused to carry a request or its response. */
 export function isRefusedRequest(error: RaftError): error is ChannelError {
   return error instanceof ChannelError && error.code === 'RAFT_CHANNEL_REFUSED';

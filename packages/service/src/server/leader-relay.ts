@@ -1,4 +1,5 @@
 import { type CallOptions, ChannelError, type Connector, NotLeaderError, UnknownOutcomeError } from '@raft/core';
+import { calleeTimeoutMs } from '@raft/core/internal';
 import { DecodeError, decodeMessage, kvV1 } from '@raft/proto';
 import { errorFrom } from '../wire/errors.js';
 import { serializedRequest } from '../wire/request.js';
@@ -56,7 +57,8 @@ async function forward(
   // Open a connection per request. These requests are too rare to justify a persistent connection.
   const channel = connector.connect(address, { token });
   try {
-    const answer = await channel.request(serializedRequest(tag, body, timeoutMs), { timeoutMs, signal });
+    const payload = serializedRequest(tag, body, calleeTimeoutMs(timeoutMs));
+    const answer = await channel.request(payload, { timeoutMs, signal });
     const response = decodeMessage(kvV1.Response, answer, 'response');
     if (response.error) throw errorFrom(response.error).error;
     return response;

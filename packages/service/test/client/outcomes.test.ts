@@ -254,13 +254,13 @@ describe.each(worlds)('a deadline (%s)', (_client, world) => {
     expect(transfer.code).toBe('RAFT_UNKNOWN_OUTCOME');
   });
 
-  it('is sent to the server as the remaining time, rounded up', async () => {
+  it('is sent to the server as 90% of the remaining time, rounded up', async () => {
     const { servers, client, clock } = world();
     servers.on('a', inSequence(respondsWith(new OverloadedError('full')), leads));
     const write = watch(client.propose('k', { timeoutMs: 300.5 }));
     await clock.advance(1000);
     expect(write.code).toBe('done');
-    expect(servers.asked.map(({ request }) => request.timeoutMs)).toEqual([301, 291]);
+    expect(servers.asked.map(({ request }) => request.timeoutMs)).toEqual([271, 262]);
   });
 
   it('fails an unanswered write with an unknown outcome', async () => {
@@ -280,7 +280,7 @@ describe.each(worlds)('a deadline (%s)', (_client, world) => {
     const read = watch(client.read('k', { timeoutMs: 1000 }));
     await clock.advance(500);
     expect(read.code).toBe('done');
-    expect(servers.asked.map(({ request }) => request.timeoutMs)).toEqual([1000, 500]);
+    expect(servers.asked.map(({ request }) => request.timeoutMs)).toEqual([450, 225]);
   });
 
   it('fails an unanswered read with the last error', async () => {
@@ -302,8 +302,8 @@ describe.each(worlds)('a deadline (%s)', (_client, world) => {
     ] as const) {
       const { servers, client } = world(options);
       servers.on('a', leads);
-      await client.read('k');
-      expect(servers.asked[0]!.request.timeoutMs).toBe(timeoutMs);
+      await client.propose('k');
+      expect(servers.asked[0]!.request.timeoutMs).toBe(Math.ceil(0.9 * timeoutMs));
     }
   });
 

@@ -1,4 +1,5 @@
 import { onAbort } from '../../abort.js';
+import { calleeTimeoutMs } from '../../callee-timeout.js';
 import type { Clock, Random } from '../../clock.js';
 import type { RaftError } from '../../errors.js';
 import type { NodeId } from '../../types.js';
@@ -111,8 +112,7 @@ export class OutgoingCalls {
 
   #transmit({ id, to, request, ticket, options }: OutgoingCall): void {
     if (ticket === undefined) return this.#host.send(to, id, { kind: 'hello' });
-    const leftMs = options.deadline - this.#host.clock.now();
-    const timeoutMs = leftMs - Math.min(leftMs / 10, 1000);
+    const timeoutMs = calleeTimeoutMs(options.deadline - this.#host.clock.now());
     this.#host.send(to, id, { kind: 'call', ticket, request, timeoutMs });
   }
 

@@ -217,7 +217,9 @@ export class Proposals {
     let error: RaftError | undefined;
     if (proposal.hasPending(0, next)) {
       const isDiskFull = proposal.isOwn && this.#options.isDiskFull();
-      error = new UnknownOutcomeError(isDiskFull ? `the leader's disk is full, and ${end}` : end);
+      error = new UnknownOutcomeError(
+        isDiskFull ? `the leader's disk is full, and ${end}` : `${end} while the command was waiting in the log`,
+      );
       proposal.fail(0, next, error);
       this.#logged.abandoned();
     }

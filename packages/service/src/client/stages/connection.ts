@@ -1,5 +1,5 @@
 import { type CallOptions, type Channel, ChannelError, RaftError } from '@raft/core';
-import { OutOfOrderError } from '@raft/core/internal';
+import { calleeTimeoutMs, OutOfOrderError } from '@raft/core/internal';
 import type { RequestHeader } from '../../wire/request.js';
 import type { ErrorResponse } from '../../wire/response.js';
 import { assert } from '../assert.js';
@@ -107,7 +107,7 @@ export class ConnectionStage {
     }
   }
 
-  /** Sends a request to the given server. Resolves with its response, which may be an error. */
+  /** Sends a request to the given server. Resolves with its response, which may be an error other than a timeout. */
   async sendOnce(
     address: string,
     request: PreparedRequest,
@@ -115,9 +115,12 @@ export class ConnectionStage {
     historyId?: number,
   ): Promise<Answer> {
     const { servers, protocol } = this.#parts;
-    const payload = request.encode({ timeoutMs, historyId });
+    const payload = request.encode({ timeoutMs: calleeTimeoutMs(timeoutMs), historyId });
     const bytes = await servers.channel(address).request(payload, { timeoutMs, signal });
-    return decodeServerResponse(protocol, bytes, address, request);
+    const response = decodeServerResponse(protocol, bytes, address, request);
+    if (!isError(response) || response.error.code !== 'RAFT_TIMEOUT') return response;
+    // The class of a timeout must not depend on which side noticed it.
+    throw new ChannelError('RAFT_TIMEOUT', response.error.message, 'maybe', { cause: response.error });
   }
 
   #start(sent: SentAttempt): Promise<Uint8Array> | undefined {
@@ -137,7 +140,8 @@ export class ConnectionStage {
     const mustForward = call.retry.failures >= servers.count || servers.isRelay(address);
     const forward =
       mustForward && (request.kind === 'command' || request.needsLeader === true || canForward.has(request.type));
-    const timeoutMs = attempt.serverTimeoutMs - (attempt.leftMs - leftMs);
+    // A probe of the server may have used up some of the call's time.
+    const timeoutMs = calleeTimeoutMs(Math.min(attempt.serverTimeoutMs, Math.max(leftMs, call.retry.reservedMs)));
     const header = { timeoutMs, session: slot?.position, forward, historyId: call.history.id };
     const channel = servers.channel(address);
     // The probe needs no commit, so it returns before the session opens, and the waiting commands can stay in batches.

@@ -9,7 +9,14 @@ import type { MissingCluster } from '../missing-cluster.js';
 import type { ResolvedClientOptions } from '../options.js';
 import { type Part, partsByOutcome, singleParts, sliceAnswer } from '../parts.js';
 import { type Answer, type BatchAnswer, isBatchAnswer, isError } from '../request.js';
-import { decideRetry, isMaybeDone, isRefusedCall, isRefusedRequest, reasonOf } from '../retry-policy.js';
+import {
+  decideRetry,
+  isChannelTimeout,
+  isMaybeDone,
+  isRefusedCall,
+  isRefusedRequest,
+  reasonOf,
+} from '../retry-policy.js';
 import type { LeaderHint, Servers } from '../servers.js';
 import { batchUnsupported, type SentAttempt } from './connection.js';
 import { failure, type Links, type Outcome } from './stage.js';
@@ -25,6 +32,12 @@ const minAttemptMs = 100;
  * not keep them from failing over. A slower response is still accepted.
  */
 const maxCommandAttemptMs = 2500;
+
+/**
+ * A server that fails an attempt after this share of its time has timed out. The error code does not tell, because a lost
+ * leader causes the same ones. The share allows for the margins of two hops.
+ */
+const timedOutShare = 0.75;
 
 /** These errors mean that the command was applied, which resolves any uncertainty from earlier attempts. */
 const appliedCodes: ReadonlySet<string> = new Set(['RAFT_COMMAND_REJECTED', 'RAFT_RESULT_FORGOTTEN']);
@@ -95,25 +108,31 @@ export class RetryStage {
     assert(!state.isUncertain || call.isRetrySafe, 'a write that may have been applied is retried only in a session');
     const { sentIn } = call.history;
     const acceptsLate = call.session.slot !== undefined || call.request.attemptMs !== undefined;
-    state.attempt = {
+    const timeoutMs = attemptMs(call, leftMs);
+    const attempt: Attempt = {
       call,
-      timeoutMs: attemptMs(call, leftMs),
+      timeoutMs,
       leftMs,
-      serverTimeoutMs: Math.max(leftMs, state.reservedMs),
-      onLateAnswer: acceptsLate ? (answer) => this.#answeredLate(call, { answer, sentIn }) : undefined,
+      serverTimeoutMs: acceptsLate ? Math.max(leftMs, state.reservedMs) : timeoutMs,
+      onLateAnswer: acceptsLate ? (answer) => this.#answeredLate(call, { answer, sentIn }, attempt) : undefined,
     };
-    this.#links.send(state.attempt);
+    state.attempt = attempt;
+    this.#links.send(attempt);
   }
 
-  /** Ignores a response in which nothing succeeded, because a later attempt may still succeed. */
-  #answeredLate(call: ClientCall, late: LateAnswer): void {
+  /** A response in which nothing succeeded does not end the call, because a later attempt may still succeed. */
+  #answeredLate(call: ClientCall, late: LateAnswer, attempt: Attempt): void {
     const { answer, sentIn } = late;
-    if (isBatchAnswer(answer) ? answer.answers.every(isError) : isError(answer)) return;
+    const answers = isBatchAnswer(answer) ? answer.answers : [answer];
     const state = stateOf(call);
     if (state.parts !== undefined) {
       for (const { from, part } of state.parts) {
-        this.#answeredLate(part, { answer: sliceAnswer(answer as BatchAnswer, from, from + part.size), sentIn });
+        const own = isError(answer) ? answer : sliceAnswer(answer as BatchAnswer, from, from + part.size);
+        this.#answeredLate(part, { answer: own, sentIn }, attempt);
       }
+    } else if (answers.every(isError)) {
+      const { error } = answers[0]!;
+      if (this.#isServerTimeout(error, attempt)) state.serverTimeout = error;
     } else if (sentIn === call.history.sentIn) {
       // A call that is waiting in an earlier stage uses the response when it returns.
       if (state.attempt === undefined && state.timer === undefined) state.late = late;
@@ -161,13 +180,21 @@ export class RetryStage {
     }
     const decision = decideRetry(error, state.isUncertain, call.isRetrySafe);
     if (decision.type === 'fail') return this.#fail(call, decision.error);
-    request.onRetry?.(error);
+    if (sent !== undefined && this.#isServerTimeout(error, sent.attempt)) state.serverTimeout = error;
+    request.onRetry?.(bestError(state) ?? error);
     if (decision.where === 'elsewhere' && sent !== undefined) this.#failOver(sent, error, decision.hint);
     this.#backOff(call, decision.where);
   }
 
+  #isServerTimeout(error: RaftError, { call, leftMs, serverTimeoutMs }: Attempt): boolean {
+    if (error instanceof ChannelError) return false;
+    if (error.code !== 'RAFT_TIMEOUT' && error.code !== 'RAFT_UNKNOWN_OUTCOME') return false;
+    const sentAt = call.deadline - leftMs;
+    return this.#lifetime.clock.now() - sentAt >= timedOutShare * serverTimeoutMs;
+  }
+
   #failOver({ address, attempt }: Readonly<SentAttempt>, error: RaftError, hint: LeaderHint | undefined): void {
-    if (!(error instanceof ChannelError && error.code === 'RAFT_TIMEOUT'))
+    if (!isChannelTimeout(error) && !this.#isServerTimeout(error, attempt))
       return this.#servers.switchFrom(address, hint);
     const now = this.#lifetime.clock.now();
     this.#servers.timedOut(address, now - attempt.timeoutMs, now);
@@ -178,7 +205,9 @@ export class RetryStage {
     const { signal } = call.limits;
     const state = stateOf(call);
     // A request with short attempts has a tight deadline, which the usual backoff could use up.
-    const pauseMs = Math.min(this.#pauseMs(state.failures++, where), (request.attemptMs ?? Infinity) / 4);
+    let pauseMs = Math.min(this.#pauseMs(state.failures++, where), (request.attemptMs ?? Infinity) / 4);
+    // An attempt in the little time that is left could turn a write that was not applied into an unknown outcome.
+    if (state.serverTimeout !== undefined && !call.isRetrySafe) pauseMs = Infinity;
     const isDue = pauseMs === 0 || state.late !== undefined || this.#lifetime.interruption(signal) !== undefined;
     if (isDue) return this.#attempt(call);
     state.timer = this.#lifetime.wakeAt(Math.min(this.#lifetime.clock.now() + pauseMs, deadline), signal, () => {
@@ -221,12 +250,15 @@ export class RetryStage {
     }
   }
 
-  #timeoutError({ limits, overtimeMs, retry: { lastError } }: ClientCall, lateMs: number): TimeoutError {
+  #timeoutError({ limits, overtimeMs, retry }: ClientCall, lateMs: number): TimeoutError {
+    const lastError = bestError(retry);
     const limitMs = limits.timeoutMs + (lateMs >= overtimeMs ? overtimeMs : 0);
     const last = lastError === undefined ? 'no server was contacted' : reasonOf(lastError);
     let reason = this.#missing.reason(limits.timeoutMs + lateMs) ?? last;
     // One server may lack a cluster while the call fails at the others for another reason.
     if (reason !== last && this.#servers.count > 1) reason += `; last attempt: ${last}`;
+    if (retry.serverTimeout !== undefined && retry.serverTimeout !== lastError)
+      reason += `; earlier attempt: ${reasonOf(retry.serverTimeout)}`;
     return new TimeoutError(`timed out after ${limitMs} ms: ${reason}`, { reason, cause: lastError });
   }
 
@@ -237,6 +269,11 @@ export class RetryStage {
 
 function stateOf(call: ClientCall): RetryState {
   return call.retry;
+}
+
+/** The last error, unless it says only that no response came, and a server has said what the call was waiting for. */
+function bestError({ lastError, serverTimeout }: Readonly<RetryState>): RaftError | undefined {
+  return isChannelTimeout(lastError) && lastError.failure !== 'stillMoving' ? (serverTimeout ?? lastError) : lastError;
 }
 
 /** An idempotent request gets only part of the remaining time, to allow for failover. */
