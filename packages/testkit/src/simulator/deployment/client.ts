@@ -82,6 +82,7 @@ export class Client {
     if (kind < 0.75) return track('write', callMs, this.write(timeoutMs));
     if (kind < 0.9) return track('read', callMs, this.kv.get('key', { timeoutMs }));
     if (kind < 0.95) {
+      // A cluster with a predecessor refuses locks until the earlier holders have stopped.
       const mayBeDelayed = agenda.now < this.progress.locksDueFrom;
       const checked = this.kv
         .tryWithLock(`${this.name}/${++this.#calls}`, () => {}, options)

@@ -22,6 +22,7 @@ export type Choices = Partial<DeploymentProfile> & { readonly scenarios?: readon
 function drawFamily(rng: Rng, nodes: number | undefined, hasScratch: boolean): DeploymentProfile['family'] {
   if (hasScratch && rng.chance(0.6)) return 'scratch';
   if (rng.chance(0.7) || (nodes ?? 3) < 3) return 'incidents';
+  // The time bounds of an outage assume that a killed member returns with its directory.
   return hasScratch || rng.chance(0.8) ? 'scripts' : 'outages';
 }
 
@@ -30,6 +31,7 @@ export function drawDeployment(rng: Rng, nodes: number | undefined, fixed: Choic
   const kind = family === 'scratch' ? 'incidents' : family;
   const pick = <const T>(options: Record<typeof kind, readonly T[]>): T => rng.pick(options[kind]);
   const all = ['exact', 'cached', 'partial', 'healthChecked', 'seeds'] as const;
+  // Scripts inject their own discovery faults, and their time limits assume that there are no others.
   const { platform = pick({ incidents: all, scripts: ['exact'], outages: ['peers', 'peers', 'exact'] }) } = fixed;
   const count = nodes ?? pick({ incidents: [1, 2, 2, 3, 3, 3, 5, 7], scripts: [3, 3, 3, 5], outages: [3, 3, 3, 3, 5] });
   const isOutage = family === 'outages';

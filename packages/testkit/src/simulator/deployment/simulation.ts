@@ -96,6 +96,7 @@ async function play(world: World, rng: Rng, { onlyFaults }: RunOptions): Promise
   world.count(profile.opening);
   await openings[profile.opening]!(world, rng.fork());
   await recover(world);
+  // A remote client has fixed addresses, and the other families may replace all of them.
   if (isOutage) new Client(undefined, rng.fork(), world).call();
   for (const [number, { name, atMs, seed }] of profile.faults.entries()) {
     if (onlyFaults?.includes(number) === false) continue;
@@ -109,7 +110,7 @@ async function play(world: World, rng: Rng, { onlyFaults }: RunOptions): Promise
   }
   // Without this, the longer bounds of locks and cron might not expire after the last fault.
   await world.demandProgress(1000 + 3 * bounds.callMs);
-  if (profile.family === 'scripts') await checkSteadyState(world);
+  await checkSteadyState(world);
   await world.settle();
   await world.until('every status to be true', 3000, () => world.running.every((one) => hasTrueStatus(world, one)));
 }
@@ -137,10 +138,13 @@ async function checkSteadyState(world: World): Promise<void> {
   const isUnused = (id: NodeId): boolean =>
     running.every((one) => one === world.leader || !one.transport?.wanted?.has(id));
   await world.until('followers to disconnect from learners', 6000, allLearners(isUnused));
-  // The leader keeps calling an address for 10 s after discovery has dropped it.
+  // The leader keeps calling an address for 10 s after discovery and its cache have dropped it.
   let perSecond = Infinity;
   for (let attempts = 0; perSecond > 2 * running.length; attempts++) {
-    must(attempts < 7, () => `${running.length} idle members send ${perSecond} requests per second`);
+    must(
+      attempts < 7 + profile.cacheMs / 3000,
+      () => `${running.length} idle members send ${perSecond} requests per second`,
+    );
     const before = network.requests;
     await world.sleep(3000);
     perSecond = (network.requests - before) / 3;

@@ -64,6 +64,7 @@ export class Clusters {
     const retired = before.voters.filter((id) => !next.voters.includes(id));
     const hasShrunk = next.voters.length < Math.min(before.voters.length, scene.profile.voters);
     const isWanted = scene.instances.some(({ id, leaves }) => leaves && retired.includes(id));
+    // The leader of two ephemeral voters may demote the other one.
     const continuesAlone = scene.ephemeral && before.voters.length === 2;
     scene.check(!hasShrunk || isWanted || continuesAlone, () => `${retired.join()} lost its vote without a successor`);
   }

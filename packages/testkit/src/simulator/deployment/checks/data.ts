@@ -21,6 +21,7 @@ export class Data {
     const scene = this.#scene;
     const floor = this.#lastRevision;
     return (revision) => {
+      // The older side of a split loses its writes when it joins the newer one.
       if (scene.clusters.maySplit && revision < scene.clusters.latest.index) return;
       scene.check(revision > floor, () => `a write got revision ${revision} after an earlier one got ${floor}`);
       scene.count('writes');

@@ -3,7 +3,6 @@ import { must } from '../../shared/violation.js';
 import type { Instance } from '../instance.js';
 import { discoveryFaults } from '../platform/discovery.js';
 import type { Scenario, World } from '../world.js';
-import { blockingVoters } from './groups.js';
 
 // Deploys and failures. Each begins with a settled cluster, and keeps a majority alive unless it says otherwise.
 
@@ -27,7 +26,7 @@ const planned =
 
 export const changes: Readonly<Record<string, Scenario>> = {
   rollingDeploys: planned(async (world, rng) => {
-    for (const old of rng.shuffled(world.running).slice(0, 4)) {
+    for (const old of rng.shuffled(world.running)) {
       await world.ready([world.start()]);
       await world.stop([old]);
     }
@@ -35,7 +34,7 @@ export const changes: Readonly<Record<string, Scenario>> = {
 
   rollingRestarts: planned(async (world, rng) => {
     await world.growTo(3);
-    for (const old of rng.shuffled(world.running).slice(0, 4)) {
+    for (const old of rng.shuffled(world.running)) {
       await world.stop([old], { leave: false });
       if (rng.chance(0.25)) await world.sleep(4000);
       must(missing(world, old).length === 0, () => `a member does not know that ${old.id} has stopped`);
@@ -45,7 +44,7 @@ export const changes: Readonly<Record<string, Scenario>> = {
 
   blueGreenDeploys: planned(async (world) => {
     const blue = world.running;
-    await world.ready(world.startMany(Math.min(5, blue.length)));
+    await world.ready(world.startMany(blue.length));
     await world.stop(blue);
   }),
 
@@ -101,13 +100,11 @@ export const changes: Readonly<Record<string, Scenario>> = {
     await stopped;
   },
 
-  /** A minority is cut off, perhaps until it has been removed. It must then join again without a restart. */
+  /** The network splits, perhaps until one side has been removed. That side must then join again without a restart. */
   async partitions(world, rng) {
     await world.growTo(3);
     disturbDiscovery(world, rng);
-    const { voters } = world;
-    const learners = world.running.filter((instance) => !voters.includes(instance));
-    const reconnect = world.network.isolate([...blockingVoters(world, rng).slice(1), ...rng.some(learners, 0.5)]);
+    const reconnect = world.network.isolate(rng.shuffled(world.running).slice(rng.whole(1, world.running.length - 1)));
     await world.sleep(rng.between(0, 2 * world.profile.removeAfterMs));
     reconnect();
   },
@@ -147,6 +144,7 @@ export const changes: Readonly<Record<string, Scenario>> = {
   async killsWhileDraining(world, rng) {
     await world.growTo(3);
     const old = world.running;
+    // With a directory, a voter without a successor keeps its vote, so the kills would leave no majority.
     const hasSuccessors = !world.ephemeral || rng.chance(0.5);
     if (hasSuccessors) await world.ready(world.startMany(world.profile.voters));
     const draining = hasSuccessors ? old : rng.shuffled(old).slice(1);
@@ -190,7 +188,7 @@ export const changes: Readonly<Record<string, Scenario>> = {
   /** An instance that has been without a leader for a while is stopped just as the network recovers. */
   async stopsAfterOutage(world, rng) {
     await world.growTo(3);
-    const stopping = rng.pick(world.voters.filter((voter) => voter !== world.leader));
+    const stopping = rng.pick(world.voters);
     const reconnect = world.network.isolate([stopping]);
     await world.sleep(rng.between(4500, 6000));
     const stopped = world.stop([stopping]);

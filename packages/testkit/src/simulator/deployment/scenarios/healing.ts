@@ -117,6 +117,7 @@ export const healings: Readonly<Record<string, Scenario>> = {
     if (sight === 'failure') restrict(world, others, 'fail');
     if (sight === 'brieflyOwnSide') restrict(world, others, others);
     if (sight === 'oneOmitsMajority') restrict(world, except(others, newcomers.slice(0, 1)), others);
+    // If all lookups omit the majority for longer, it counts as gone.
     await world.sleep(sight === 'brieflyOwnSide' ? 11_000 : TEMPTATION_MS);
     // Time in which lookups failed must not count once they omit the majority.
     if (sight === 'nothing' || sight === 'failure') restrict(world, others, others);
@@ -165,15 +166,16 @@ export const healings: Readonly<Record<string, Scenario>> = {
     await healed(
       world,
       timeoutMs,
-      keepsAddresses ? [] : world.running.filter(({ events }) => events.has('cluster_formed')),
+      world.running.filter(({ events }) => events.has('cluster_formed')),
     );
     await world.growTo(3);
   }),
 
   /** Instances keep crashing, also while they heal the cluster. */
-  crashLoops: ephemeralOnly(async (world, rng) => {
+  async crashLoops(world, rng) {
     await world.growTo(3);
-    world.clusters.allowed = Infinity;
+    if (world.ephemeral) world.clusters.allowed = Infinity;
+    else world.hasLostRoster = true;
     const endsAt = world.agenda.now + 20_000;
     const crash = async (victim: Instance): Promise<void> => {
       victim.crash();
@@ -195,7 +197,7 @@ export const healings: Readonly<Record<string, Scenario>> = {
     await world.sleep(300);
     await Promise.all(restarts);
     await world.serving(2 * OMITTED_MS);
-  }),
+  },
 
   /** The second of two instances crashes and stays in discovery. */
   secondInstancesCrash: ephemeralOnly(async (world, rng) => {

@@ -11,6 +11,7 @@ function someInstances(world: World, rng: Rng): Instance[] {
   return rng.pick([random, voters, [leader!], blockingVoters(world, rng), blockingVoters(world, rng)]);
 }
 
+/** A seed keeps its address. It stays listed forever, and a silent address blocks formation and healing. */
 const isSeed = ({ discovery }: World, { address }: Instance): boolean => discovery.seeds?.includes(address) === true;
 
 /** Starts the next process of each instance after a while, in place or on another machine. */
@@ -31,7 +32,7 @@ const incident =
   (happen: (world: World, rng: Rng, victims: Instance[]) => Promise<void>): Scenario =>
   async (world, rng) => {
     const { app, instances } = world.profile;
-    if (instances <= 3 && rng.chance(0.3)) await world.growTo(2 * instances);
+    if (rng.chance(0.3)) await world.growTo(2 * instances);
     world.canSnapshot = app !== 'unsnapshottable';
     if (world.ephemeral) world.clusters.allowed = Infinity;
     await happen(world, rng, someInstances(world, rng));
@@ -68,7 +69,7 @@ export const incidents: Readonly<Record<string, Scenario>> = {
 
   rollouts: incident(async (world, _rng, victims) => {
     world.clusters.allowed = 0;
-    for (const old of victims.slice(0, 3)) {
+    for (const old of victims) {
       await world.ready([world.start()]);
       await world.stop([old]);
       if (isSeed(world, old)) await world.ready([world.start({ address: old.address })]);
@@ -86,6 +87,7 @@ export const incidents: Readonly<Record<string, Scenario>> = {
   /** A cluster that misses no one keeps serving without DNS. */
   dnsOutages: incident(async (world, rng) => {
     world.clusters.allowed = 0;
+    // An ephemeral cluster that misses a member suspends itself, because that member may be healing it.
     const isComplete = Object.keys(world.membership!.addresses).length === world.running.length;
     if (isComplete) world.excuse(world.bounds.recoveryMs);
     restrict(world, world.running, rng.pick(['fail', 'hang', []]));
@@ -103,6 +105,7 @@ export const incidents: Readonly<Record<string, Scenario>> = {
     world.network.isolate([dead]);
     dead.crash();
     if (world.profile.platform !== 'healthChecked') world.discovery.extra.add(dead.address);
+    // A dead voter is removed only when it has a successor.
     if (world.running.length < world.profile.voters) world.start();
     const isRemoved = (): boolean => world.running.every(({ status }) => !status?.membership.addresses[dead.id]);
     await world.until('the dead member to be removed', world.profile.removeAfterMs + world.bounds.joinMs, isRemoved);
@@ -116,21 +119,18 @@ export const incidents: Readonly<Record<string, Scenario>> = {
     const isEveryone = victims.length === world.running.length;
     const canLead = 2 * except(world.voters, victims).length <= world.voters.length;
     const reconnect = world.network.isolate(victims);
-    const sight = rng.pick([
-      'fail',
-      'hang',
-      'platform',
-      profile.platform === 'healthChecked' ? 'own' : 'fail',
-    ] as const);
+    const sight = rng.pick(['fail', 'hang', 'platform', 'own'] as const);
     if (sight !== 'platform') restrict(world, victims, sight === 'own' ? victims : sight);
     const evicts = profile.platform === 'healthChecked' || (profile.platform !== 'seeds' && rng.chance(0.7));
     world.note(`-- isolate ${victims.map(({ id }) => id).join()}; their lookups: ${sight}; evicted: ${evicts}`);
     await world.sleep(rng.spread(100, 8000));
+    // Replacements that discover no old instance cannot tell this from a first deployment, even with directories.
     if (evicts && (world.ephemeral || !isEveryone)) {
       for (const { address } of victims) discovery.omitted.add(address);
       clusters.givenUp = victims;
+      // A majority whose lookups confirm that it is alone keeps serving, while the other side heals.
       clusters.maySplit = world.ephemeral && (isEveryone || (sight === 'own' && canLead));
-      world.startMany(Math.min(3, victims.length));
+      world.startMany(victims.length);
     }
     await world.sleep(rng.pick([rng.between(0, 20_000), 32_000 + profile.cacheMs]));
     // The replacements have never met the old cluster, so theirs is unrelated to it, and an operator must stop one.

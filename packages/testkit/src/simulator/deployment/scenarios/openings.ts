@@ -65,6 +65,7 @@ export const openings: Readonly<Record<string, Scenario>> = {
     await world.sleep(rng.spread(1, 300));
     restrict(world, [common], [common, ...other]);
     const reconnect = world.network.isolate(one);
+    // After a longer silence, the common instance gives up on the first group, which it no longer discovers.
     await world.sleep(rng.between(2000, world.profile.removeAfterMs - 1000));
     reconnect();
     await world.sleep(2000);
@@ -172,6 +173,7 @@ export const openings: Readonly<Record<string, Scenario>> = {
 
   /** A rolling restart from fixed peers to discovery, during which a member with fixed peers is down for long. */
   async switchesToDiscovery(world, rng) {
+    // A member with fixed peers needs a permanent directory to keep its id.
     if (world.ephemeral) return openings['staggeredStarts']!(world, rng);
     const [last, ...others] = rng.shuffled(await startFixed(world)) as [Instance, ...Instance[]];
     for (const instance of others) await switchOver(world, instance);
@@ -184,6 +186,7 @@ export const openings: Readonly<Record<string, Scenario>> = {
 
   /** The leader is the last to switch to discovery, and the other members leave right afterward. */
   async leavesAfterSwitch(world, rng) {
+    // A member with fixed peers needs a permanent directory to keep its id.
     if (world.ephemeral) return openings['staggeredStarts']!(world, rng);
     const fixed = await startFixed(world);
     const last = world.leader!;

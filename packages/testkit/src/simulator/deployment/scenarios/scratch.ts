@@ -24,7 +24,7 @@ async function crashAtSteps(world: World, rng: Rng, lastsMs: number): Promise<vo
     if (victim.state === 'stopping') victim.crash();
     else if (victim.state !== 'down') await restartInPlace(world, victim, rng.spread(50, 5000));
   };
-  world.onLogged = (_, instance) => restarts.length < 12 && rng.chance(rate) && restarts.push(crash(instance));
+  world.onLogged = (_, instance) => rng.chance(rate) && restarts.push(crash(instance));
   await world.sleep(lastsMs);
   world.onLogged = undefined;
   await Promise.all(restarts);
@@ -71,6 +71,7 @@ export const scratch: Readonly<Record<string, Scenario>> = {
     const old = rng.shuffled(world.running);
     for (const instance of old) await world.stop([instance]);
     for (const [at, instance] of old.entries()) {
+      // If it is unlisted for much longer, the others start a new cluster without its data.
       if (at === old.length - 1) await world.sleep(rng.between(5000, 12_000));
       world.restart(instance, old[(at + 1) % old.length]!.address, true);
     }
