@@ -106,3 +106,14 @@ it('a short timeout that the server reports does not move the client to another 
   expect((await settled(clock, client.read('k', { timeoutMs: 400 }))).message).toContain(reason);
   expect(servers.order).not.toContain('b');
 });
+
+it('a slow read succeeds although each attempt is shorter than the one before', async () => {
+  const { clock, servers, client } = connectWorld({ peers: ['a'] });
+  const readMs = 2400;
+  servers.on('a', (asked) => {
+    const { timeoutMs } = asked.request;
+    if (timeoutMs < readMs) clock.setTimer(clock.now() + timeoutMs, () => asked.error(new TimeoutError(reason)));
+    else clock.setTimer(clock.now() + readMs, () => leads(asked));
+  });
+  expect((await settled(clock, client.read('k'))).code).toBe('done');
+});

@@ -107,7 +107,9 @@ export class RetryStage {
     if (error !== undefined) return this.#fail(call, error);
     assert(!state.isUncertain || call.isRetrySafe, 'a write that may have been applied is retried only in a session');
     const { sentIn } = call.history;
-    const acceptsLate = call.session.slot !== undefined || call.request.attemptMs !== undefined;
+    // A read that was too slow for one attempt would also be too slow for the shorter ones that follow.
+    const acceptsLate =
+      call.session.slot !== undefined || call.request.attemptMs !== undefined || state.serverTimeout !== undefined;
     const timeoutMs = attemptMs(call, leftMs);
     const attempt: Attempt = {
       call,
