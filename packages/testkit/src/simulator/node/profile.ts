@@ -80,9 +80,9 @@ export function drawProfile(rng: Rng, nodes: number | undefined): Profile {
     node: {
       heartbeatIntervalMs,
       electionTimeoutMs,
-      // Removed nodes would otherwise disrupt the cluster with endless elections, and leases require both options.
-      preVote: features.membership || features.lease || rng.chance(0.9),
-      checkQuorum: features.membership || features.lease || rng.chance(0.9),
+      // Leases require both options.
+      preVote: features.lease || rng.chance(0.9),
+      checkQuorum: features.lease || rng.chance(0.9),
       quiesce: features.quiescence,
       ...drawLimits(rng, 200),
       snapshotThresholdEntries: features.snapshots ? rng.pick([0, 5, 20, 100]) : 0,

@@ -9,8 +9,6 @@ import type { NodeVictim } from '../faults/scene.js';
 import type { NodeMember, World } from './member.js';
 import { uncheckedNode } from './unchecked-node.js';
 
-const CLUSTER_UUID = '00000000-0000-4000-8000-000000000000';
-
 /**
  * Starts a member of another cluster under the id and address of a simulated node, as if an operator had started it
  * with the wrong data directory. Its configuration names the simulated nodes. Its log and its term may be ahead of
@@ -20,7 +18,8 @@ function startForeignNode({ id, address }: NodeMember, ids: readonly NodeId[], r
   const disk = new NodeDisk(world.profile.disk, world.agenda, rng.fork());
   const term = rng.whole(2, 40);
   const members = { ...noMembers, voters: [...ids], addresses: world.addressesOf(ids) };
-  const configuration = { ...members, stores: { [id]: disk.storeId }, clusterUuid: CLUSTER_UUID };
+  const clusterUuid = `00000000-0000-4000-8000-${id.padStart(12, '0')}`;
+  const configuration = { ...members, stores: { [id]: disk.storeId }, clusterUuid };
   const first = { index: 1, term, type: EntryType.configuration, data: encodeConfiguration(configuration) };
   const empty = { term, type: EntryType.empty, data: new Uint8Array(0) };
   const rest = Array.from({ length: rng.whole(0, 300) }, (_, offset) => ({ index: offset + 2, ...empty }));
@@ -38,24 +37,24 @@ function startForeignNode({ id, address }: NodeMember, ids: readonly NodeId[], r
 }
 
 /**
- * Replaces one node at a time, and only while all others have stored the UUID of their cluster: a node without it
+ * Replaces a node only while all others have stored the UUID of their cluster: a node without it
  * accepts any leader.
  */
 export class ForeignNodes {
   readonly #world: World;
-  /** The node that is currently replaced. */
-  #present: NodeId | undefined;
+  /** The nodes that are currently replaced. */
+  readonly #present = new Set<NodeId>();
 
   constructor(world: World) {
     this.#world = world;
   }
 
   get size(): number {
-    return this.#present === undefined ? 0 : 1;
+    return this.#present.size;
   }
 
   has(id: NodeId): boolean {
-    return this.#present === id;
+    return this.#present.has(id);
   }
 
   /**
@@ -64,16 +63,16 @@ export class ForeignNodes {
   replace(members: readonly NodeMember[], victim: NodeVictim, rng: Rng): (() => void) | undefined {
     const member = members.find((one) => one === victim);
     const others = members.filter((one) => one !== victim);
-    if (member === undefined || this.size > 0 || !others.every(({ disk }) => knowsItsCluster(disk.durable)))
+    if (member === undefined || member.isReplaced || !others.every(({ disk }) => knowsItsCluster(disk.durable)))
       return undefined;
     member.crash();
     member.isReplaced = true;
     const ids = members.map(({ id }) => id);
     const end = startForeignNode(member, ids, rng, this.#world);
-    this.#present = member.id;
+    this.#present.add(member.id);
     return () => {
       end();
-      this.#present = undefined;
+      this.#present.delete(member.id);
       member.isReplaced = false;
     };
   }

@@ -12,9 +12,8 @@ import type { NodeScene } from './scene.js';
  * isolated after a short while, until another one is elected. The regular clients soon all wait for a result, so new
  * ones keep writing through one node.
  */
-export function shortTerms(scene: NodeScene, rng: Rng): Fault | undefined {
+export function shortTerms(scene: NodeScene, rng: Rng): Fault {
   const { network, members, electionTimeoutMs } = scene;
-  if (members.length < 3) return undefined;
   const gateway = rng.pick(members);
   let isOver = false;
   let isolated: string | undefined;

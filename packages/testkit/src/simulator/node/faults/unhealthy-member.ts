@@ -17,7 +17,7 @@ export function hangMachine(member: NodeVictim): Fault {
 /** Keeps a follower down until it may need a snapshot, and fills its disk as soon as it has stored a new one. */
 export function fullAfterSnapshot(scene: NodeScene, rng: Rng): Fault | undefined {
   const followers = scene.members.filter((member) => member !== scene.leader);
-  if (followers.length < 2) return undefined;
+  if (followers.length === 0) return undefined;
   const member = rng.pick(followers);
   const { disk, id } = member;
   const { min, max } = scene.electionTimeoutMs;
