@@ -25,6 +25,7 @@ export function disagreement(
     if (host.raft.leaderId !== leader.id) return `${id} follows ${host.raft.leaderId}, not ${leader.id}`;
     if (host.appliedIndex !== raft.lastIndex || host.raft.lastIndex !== raft.lastIndex)
       return `${id} has applied ${host.appliedIndex} of ${host.raft.lastIndex}, the leader has ${raft.lastIndex}`;
+    if ((configuration.stores[id] ?? '') !== disk.storeId) return `the store id of ${id} is not recorded`;
     if (disk.unsynced.length > 0) return `${id} is still writing`;
     if (reading.size > 0) return `${id} has ${reading.size} pending reads`;
     const progress = raft.progress.get(id);

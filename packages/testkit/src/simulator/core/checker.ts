@@ -76,6 +76,11 @@ export class Checker {
     });
   }
 
+  /** The log in the memory of a node's latest process. */
+  logOf(id: NodeId): Content {
+    return (this.#seen.get(id) as Seen).log;
+  }
+
   turned(host: Host, turn: Turn): void {
     this.reads.step++;
     const seen = this.#seen.get(host.id) as Seen;
@@ -165,7 +170,9 @@ export class Checker {
     checkTermAndVote(id, seen, raft);
     const asked = raft.votedFor === undefined ? undefined : this.#disks.get(raft.votedFor);
     must(
-      asked === undefined || asked.before !== undefined || asked.hardState.term >= raft.term || raft.votedFor === id,
+      asked === undefined ||
+        [asked, ...asked.lost].some(({ hardState }) => hardState.term >= raft.term) ||
+        raft.votedFor === id,
       () => `${id} votes for ${raft.votedFor} in term ${raft.term}, but that node did not request votes in that term`,
     );
     seen.term = raft.term;
@@ -191,8 +198,10 @@ export class Checker {
     );
     for (const [peer, progress] of raft.progress) {
       const before = led ? (seen.matches.get(progress) ?? 0) : 0;
+      // The acknowledgment may have come from a disk that was lost in this term or later.
       must(
-        progress.matchIndex >= before || this.#disks.get(peer)?.before !== undefined,
+        progress.matchIndex >= before ||
+          (this.#disks.get(peer) as Disk).lost.some(({ hardState }) => hardState.term >= raft.term),
         () => `${id} forgets that ${peer} has acknowledged ${before}`,
       );
     }

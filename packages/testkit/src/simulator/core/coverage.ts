@@ -25,6 +25,7 @@ const situations = [
   'followerReads',
   'commandsForwarded',
   'wipedReadmitted',
+  'quorumsDestroyed',
   'writesRefused',
   'quiescentWithoutSome',
   'restartsWhileQuiescent',

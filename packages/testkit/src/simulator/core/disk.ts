@@ -29,6 +29,11 @@ export class Disk extends Content {
     this.before = before;
   }
 
+  /** The disks that the node has lost, the latest first. */
+  get lost(): Disk[] {
+    return this.before === undefined ? [] : [this.before, ...this.before.lost];
+  }
+
   write(write: PendingWrite): void {
     must(write.sequence > (this.unsynced.at(-1)?.sequence ?? 0), () => `write ${write.sequence} is out of order`);
     this.unsynced.push(write);

@@ -7,18 +7,17 @@ import {
   pauseFaults,
   stallFaults,
 } from '../shared/faults.js';
-import type { FaultScene, FaultTable, Victim } from '../shared/faults.js';
+import type { FaultTable } from '../shared/faults.js';
+import { wipe } from '../shared/wipe.js';
+import type { WipeScene, WipeVictim } from '../shared/wipe.js';
 import type { Disk } from './disk.js';
 
-interface CoreVictim extends Victim {
+interface CoreVictim extends WipeVictim {
   readonly disk: Disk;
   readonly isUp: boolean;
-  wipe(): void;
 }
 
-export interface CoreScene extends FaultScene<CoreVictim> {
-  /** Whether the cluster survives the loss of this member's disk. */
-  mayWipe(member: CoreVictim): boolean;
+export interface CoreScene extends WipeScene<CoreVictim> {
   /** Stops proposals until the returned function is called. */
   silence(): () => void;
 }
@@ -35,13 +34,7 @@ export const faultTable: FaultTable<CoreScene> = {
     member.disk.isFull = true;
     return { description: `fill the disk of ${member.id}`, undo: () => void (member.disk.isFull = false) };
   },
-  wipe(scene, rng) {
-    const member = rng.pick(scene.members);
-    if (!scene.mayWipe(member)) return undefined;
-    scene.coverage.counts.disksWiped++;
-    member.wipe();
-    return { description: `wipe ${member.id}`, undo: () => {} };
-  },
+  wipe,
   /**
    * Cuts one follower off from the leader before the others. It must get no votes until their leases expire, even if
    * they restart. Proposals stop meanwhile, so that its log stays up to date and it could win.

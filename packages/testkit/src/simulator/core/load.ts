@@ -1,15 +1,12 @@
 import type { NodeId } from '@raft/core';
 import type { EventQueue } from '../shared/event-queue.js';
 import type { Rng } from '../shared/rng.js';
-import { membersOf } from '../shared/ledger.js';
-import type { CoreCoverage } from './coverage.js';
 import type { Member } from './member.js';
 import type { CoreProfile } from './profile.js';
 
 /** The parts of the simulation that the load generator uses. */
 export interface CoreLoadScene {
   readonly agenda: EventQueue;
-  readonly coverage: CoreCoverage;
   readonly rng: Rng;
   readonly profile: CoreProfile;
   readonly members: readonly Member[];
@@ -17,9 +14,6 @@ export interface CoreLoadScene {
   readonly isFaultPhase: boolean;
   /** Whether a fault has suspended proposals. */
   readonly isSilent: boolean;
-  /** Whether a wiped member has a new storage id that the configuration does not record yet. */
-  readonly hasUnrecordedWipe: boolean;
-  forgetRecordedWipes(): void;
   /** Returns a new id for a command or read. */
   takeId(): number;
 }
@@ -57,21 +51,11 @@ export function planLoad(scene: CoreLoadScene): void {
 
 /** Adds, removes and demotes members at random. */
 function change(scene: CoreLoadScene): void {
-  scene.forgetRecordedWipes();
-  const { counts } = scene.coverage;
   const [add, remove, learners] = [[] as NodeId[], [] as NodeId[], [] as NodeId[]];
   const likely = scene.rng.pick([0.15, 0.15, 0.5]);
   for (const id of scene.profile.ids)
     if (scene.rng.chance(likely)) scene.rng.pick([add, add, remove, learners]).push(id);
-  someMember(scene).call((raft, now) => {
-    // Skip the change while a member is wiped, because removing others could leave no quorum that has the log. Also
-    // skip it after the fault injection phase, which a paused leader may reach before running this callback. By then
-    // some members are permanently down, and they were chosen based on the configurations at the end of that phase.
-    if (scene.hasUnrecordedWipe || !scene.isFaultPhase) return;
-    const members = membersOf(raft.configuration);
-    const change = { add, remove: remove.filter((id) => members.has(id)), learners };
-    counts[raft.changeMembership(change, now).refusal === undefined ? 'changesBegun' : 'changesRefused']++;
-  });
+  someMember(scene).changeMembership({ add, remove, learners });
 }
 
 /** Usually picks the leader, but sometimes a stale leader that has not stepped down yet. */

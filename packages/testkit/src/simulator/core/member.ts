@@ -1,8 +1,10 @@
 import { EntryType } from '@raft/core';
-import type { Entry, Message, NodeId } from '@raft/core';
+import type { Entry, MembershipChange, Message, NodeId } from '@raft/core';
 import type { Effects, Raft, RaftOptions, ReadLevel } from '@raft/core/consensus';
+import type { DiskLosses } from '../shared/disk-losses.js';
 import type { EventQueue } from '../shared/event-queue.js';
 import type { Rng } from '../shared/rng.js';
+import { membersOf } from '../shared/ledger.js';
 import type { Links } from '../shared/links.js';
 import { Process } from '../shared/process.js';
 import { drawTimeout } from '../shared/profile.js';
@@ -31,7 +33,9 @@ export interface CoreWorld {
   readonly agenda: EventQueue;
   readonly checker: Checker;
   readonly coverage: CoreCoverage;
+  readonly diskLosses: DiskLosses;
   readonly profile: CoreProfile;
+  readonly isFaultPhase: boolean;
   send(message: Message): void;
   note(text: () => string): void;
   takeId(): number;
@@ -83,6 +87,10 @@ export class Member {
 
   get isRunning(): boolean {
     return this.#process.isRunning;
+  }
+
+  get voters(): readonly NodeId[] {
+    return this.host.raft.configuration.voters;
   }
 
   get hasStalledDisk(): boolean {
@@ -138,14 +146,23 @@ export class Member {
     this.#planTurn();
   }
 
-  /** Restarts the node with an empty disk. */
+  changeMembership(change: MembershipChange): void {
+    this.call((raft, now) => {
+      // A paused leader may get here after the faults have ended. By then some members are permanently down, and the
+      // change could make them a majority.
+      if (!this.#world.isFaultPhase) return;
+      const remove = change.remove?.filter((id) => membersOf(raft.configuration).has(id));
+      const { refusal } = raft.changeMembership({ ...change, remove }, now);
+      this.#world.coverage.counts[refusal === undefined ? 'changesBegun' : 'changesRefused']++;
+    });
+  }
+
   wipe(): void {
     this.crash();
     const before = this.disk;
     this.disk = new Disk(`${before.storeId}'`, before);
     this.disk.isFull = before.isFull;
     this.#world.replaced(this);
-    this.restart();
   }
 
   crash(): void {
@@ -168,6 +185,7 @@ export class Member {
 
   restart(timeout?: 'shortest'): void {
     if (this.isUp) return;
+    if (this.#world.diskLosses.wouldFoundAgain(this.id, this.disk)) this.wipe();
     this.host = this.#start(timeout ?? 'restart');
     this.#note(() => `restarts in term ${this.host.raft.term}, commit ${this.host.raft.commitIndex}`);
   }

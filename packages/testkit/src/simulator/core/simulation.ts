@@ -1,7 +1,8 @@
 import { encodeConfiguration, EntryType } from '@raft/core';
 import type { Message, NodeId } from '@raft/core';
 import { EventQueue } from '../shared/event-queue.js';
-import { noMembers } from '../shared/content.js';
+import { DiskLosses } from '../shared/disk-losses.js';
+import type { Replica } from '../shared/disk-losses.js';
 import { Rng } from '../shared/rng.js';
 import type { Range } from '../shared/rng.js';
 import { FaultSchedule } from '../shared/fault-schedule.js';
@@ -53,8 +54,7 @@ class CoreSimulation implements CoreWorld, CoreScene, CoreLoadScene {
   readonly members: readonly Member[];
   readonly #broken = new Set<NodeId>();
   readonly #disks: Map<NodeId, Disk>;
-  /** Members whose new storage is not recorded yet. */
-  readonly #wiped = new Set<NodeId>();
+  readonly diskLosses: DiskLosses;
   readonly #faults = new FaultSchedule<CoreScene>(this, faultTable);
   isFaultPhase = true;
   #nextId = 1;
@@ -77,6 +77,9 @@ class CoreSimulation implements CoreWorld, CoreScene, CoreLoadScene {
     this.#disks = initialDisks(this.profile);
     this.checker = new Checker(this.profile.base, this.#disks, this.profile.raft);
     this.members = [...this.#disks].map(([id, disk]) => new Member(id, disk, rng.fork(), this));
+    this.diskLosses = new DiskLosses(this.checker.ledger, this.profile.configuration, () =>
+      this.members.map((member) => this.#replicaOf(member)),
+    );
     this.spectator?.started(this);
   }
 
@@ -111,7 +114,15 @@ class CoreSimulation implements CoreWorld, CoreScene, CoreLoadScene {
     if (this.profile.raft.quiesce) this.#reportConnections();
     this.agenda.runUntil(stormMs);
     this.#endFaults();
-    this.#converge('after the faults ended');
+    const reason = this.#awaitAgreement();
+    if (reason !== undefined && !this.diskLosses.hasQuorum()) {
+      this.coverage.counts.quorumsDestroyed++;
+      return this.note(() => '** no quorum has kept its data, so only safety was checked');
+    }
+    must(reason === undefined, () => `no agreement after the faults ended: ${reason}`);
+    for (const { id, disk } of this.members)
+      if (disk.before !== undefined && this.leader?.voters.includes(id) === true)
+        this.coverage.counts.wipedReadmitted++;
     this.#isolateForAWhile();
     this.#restartUnseen();
     const { committedIndex } = this.checker.ledger;
@@ -157,21 +168,16 @@ class CoreSimulation implements CoreWorld, CoreScene, CoreLoadScene {
 
   replaced({ id, disk }: Member): void {
     this.#disks.set(id, disk);
-    this.#wiped.add(id);
   }
 
-  /**
-   * Allows one wipe at a time, and only if every potential leader has recorded the old storage ID. Otherwise a leader
-   * would count votes cast with the new disk.
-   */
-  mayWipe({ id, disk }: Member): boolean {
-    this.forgetRecordedWipes();
-    if (this.#wiped.size > 0 || !this.profile.hasStores || !this.#isEnough((other) => other !== id)) return false;
-    // The record must be durable too, because a crash loses unsynced writes.
-    return this.members.every(({ disk: other, host: { raft } }) => {
-      const known = [other.configuration(), raft.configurationIndex === 0 ? noMembers : raft.configuration];
-      return known.every((one) => one === noMembers || one.stores[id] === disk.storeId);
-    });
+  mayWipe(id: NodeId, rng: Rng): boolean {
+    // Without store ids, this is the Raft of the paper, which assumes that stable storage is never lost.
+    return this.profile.hasStores && this.diskLosses.isDetectable(id) && this.diskLosses.shouldLoseData(id, rng);
+  }
+
+  #replicaOf({ id, disk, isUp }: Member): Replica {
+    const logs = (isUp ? [disk, this.checker.logOf(id)] : [disk]).filter(({ lastIndex }) => lastIndex > 0);
+    return { id, lostStores: disk.lost.map(({ storeId }) => storeId), hasCorruptSnapshot: false, logs };
   }
 
   takeId(): number {
@@ -180,25 +186,6 @@ class CoreSimulation implements CoreWorld, CoreScene, CoreLoadScene {
 
   get isSilent(): boolean {
     return this.#silences > 0;
-  }
-
-  get hasUnrecordedWipe(): boolean {
-    return this.#wiped.size > 0;
-  }
-
-  forgetRecordedWipes(): void {
-    for (const id of this.#wiped) if (this.#isBack(id)) this.#wiped.delete(id);
-  }
-
-  /** Whether a committed configuration records the member's new storage, or no longer includes the member. */
-  #isBack(id: NodeId): boolean {
-    const raft = this.leader?.host.raft;
-    if (raft === undefined || raft.configurationIndex > raft.commitIndex) return false;
-    const { configuration } = raft;
-    const store = this.#disks.get(id)?.storeId;
-    const isBack = !membersOf(configuration).has(id) || configuration.stores[id] === store;
-    if (isBack && configuration.voters.includes(id)) this.coverage.counts.wipedReadmitted++;
-    return isBack;
   }
 
   silence(): () => void {
@@ -250,8 +237,7 @@ class CoreSimulation implements CoreWorld, CoreScene, CoreLoadScene {
     this.#faults.endAll();
     this.network.heal();
     this.note(() => '** all faults have ended');
-    const { preVote, checkQuorum } = this.profile.raft;
-    if (preVote && checkQuorum && this.rng.chance(0.5)) this.#breakMinority();
+    if (this.rng.chance(0.5)) this.#breakMinority();
     for (const member of this.members) {
       if (this.#broken.has(member.id)) continue;
       member.restart();
@@ -262,12 +248,15 @@ class CoreSimulation implements CoreWorld, CoreScene, CoreLoadScene {
   }
 
   #breakMinority(): void {
+    const { preVote, checkQuorum } = this.profile.raft;
+    // Without both options, a node with a one-way link can depose every leader, or lead forever without a quorum.
+    const harms = ['crash', 'pause', 'isolated', ...(preVote && checkQuorum ? ['deaf', 'mute'] : [])];
     for (const member of this.rng.shuffled(this.members)) {
       const isEnough = this.#isEnough((id) => id !== member.id && !this.#broken.has(id));
       if (!isEnough || this.rng.chance(0.3)) continue;
       this.#broken.add(member.id);
       this.coverage.counts.minoritiesLeftBroken++;
-      const harm = this.rng.pick(['crash', 'pause', 'deaf', 'mute', 'isolated']);
+      const harm = this.rng.pick(harms);
       this.note(() => `** permanently: ${harm} ${member.id}`);
       if (harm === 'crash') member.crash();
       if (harm === 'pause') member.pause();
@@ -276,12 +265,19 @@ class CoreSimulation implements CoreWorld, CoreScene, CoreLoadScene {
     }
   }
 
-  /** Whether these nodes are a quorum of the configuration in every log: any of them may become the final one. */
+  /** Whether these nodes are a quorum now, and remain one while the leader readmits wiped members. */
   #isEnough(has: (id: NodeId) => boolean): boolean {
-    const configurations = this.members.map(({ host }) => host.raft.configuration);
-    // Wiped members are about to become voters again.
-    const known = configurations.flatMap((one) => [one, { ...one, voters: [...one.voters, ...one.returning] }]);
-    return known.every((configuration) => isQuorum(configuration, (id) => has(id) && !this.#wiped.has(id)));
+    const wiped = this.members.filter(({ disk }) => disk.before !== undefined).map(({ id }) => id);
+    // The leader may promote a returning voter because of a response that it sent before it broke.
+    const isQuorumLater = ({
+      host: {
+        raft: {
+          configuration: { voters, returning },
+        },
+      },
+    }: Member): boolean =>
+      isQuorum({ voters: [...voters, ...returning], outgoing: [] }, (id) => has(id) && !wiped.includes(id));
+    return this.diskLosses.hasQuorum(has) && (wiped.every(has) || this.members.every(isQuorumLater));
   }
 
   /** A member that loses contact for a while and comes back must not depose the leader. */
@@ -298,6 +294,8 @@ class CoreSimulation implements CoreWorld, CoreScene, CoreLoadScene {
     const lost = others.length === 0 ? undefined : this.rng.pick(others).id;
     const isQuorumLeft = isQuorum(leader.host.raft.configuration, (id) => id !== lost && !this.#broken.has(id));
     const prefers = Object.keys(this.profile.priorities).length > 0;
+    // The leader may change for a valid reason: only Check Quorum makes voters ignore a candidate, and priorities cause
+    // transfers.
     if (lost === undefined || !checkQuorum || !isQuorumLeft || prefers) return;
     this.coverage.counts.returnsOfTheLost++;
     const { term } = leader.host.raft;
@@ -338,8 +336,16 @@ class CoreSimulation implements CoreWorld, CoreScene, CoreLoadScene {
 
   // Convergence
 
-  /** Waits, for a bounded time, until a leader exists and all healthy nodes have applied the same log. */
   #converge(when: string): void {
+    const reason = this.#awaitAgreement();
+    must(reason === undefined, () => `no agreement ${when}: ${reason}`);
+  }
+
+  /**
+   * Waits, for a bounded time, until a leader exists and all healthy nodes have applied the same log. Returns the reason
+   * if that does not happen.
+   */
+  #awaitAgreement(): string | undefined {
     const { electionTimeoutMs } = this.profile.raft;
     const entries = Math.max(...this.members.map(({ host }) => host.raft.lastIndex)) - this.profile.base.index + 100;
     const messageMs = 2 * (this.profile.network.delayMs.max + this.profile.syncMs.max + this.profile.turnDelayMs.max);
@@ -350,8 +356,8 @@ class CoreSimulation implements CoreWorld, CoreScene, CoreLoadScene {
       this.agenda.runUntil(this.agenda.now + stepMs);
       reason = disagreement(this.members, this.leader, this.#broken);
     }
-    must(reason === undefined, () => `no agreement ${when}: ${reason}`);
     for (const member of this.members) if (member.isUp) this.checker.checkWholeLog(member.host);
+    return reason;
   }
 }
 

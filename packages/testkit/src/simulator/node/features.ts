@@ -39,16 +39,5 @@ export function drawFeatures(rng: Rng): Features {
 
 export const featuresIn = (features: Features): Feature[] => featureNames.filter((name) => features[name]);
 
-/**
- * Maps each fault to the feature that excludes it. A clock jump violates the assumption behind leases. Membership
- * changes can leave a single voter, which could not replace a corrupt snapshot. A member that moves before it learns of
- * a new leader cannot report its address to that leader, so an operator would have to.
- */
-const exclusions: Readonly<Record<string, Feature>> = {
-  clockJump: 'lease',
-  rotSnapshot: 'membership',
-  move: 'membership',
-  moveAll: 'membership',
-};
-
-export const areCompatible = (fault: string, feature: string): boolean => exclusions[fault] !== feature;
+/** Lease reads are safe only while clocks stay within their drift bound, which a clock jump exceeds. */
+export const areCompatible = (fault: string, feature: string): boolean => fault !== 'clockJump' || feature !== 'lease';

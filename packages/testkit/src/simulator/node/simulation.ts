@@ -12,7 +12,8 @@ import { Coordination } from './coordination/coordination.js';
 import { Coverage } from './coverage.js';
 import { Rng } from '../shared/rng.js';
 import { NodeDisk } from './cluster/disk.js';
-import { DiskLosses } from './faults/disk-losses.js';
+import { DiskLosses } from '../shared/disk-losses.js';
+import { noMembers } from '../shared/content.js';
 import { FaultSchedule } from '../shared/fault-schedule.js';
 import { faultNames, faultTable } from './faults/faults.js';
 import type { NodeScene, NodeVictim } from './faults/scene.js';
@@ -59,6 +60,7 @@ class Simulation implements World, NodeScene, LoadScene {
   readonly trace: Trace;
   readonly profile: Profile;
   readonly invariants: Invariants;
+  readonly diskLosses: DiskLosses;
   readonly leaderJobs: LeaderJobChecks;
   readonly network: Network;
   readonly members: readonly NodeMember[];
@@ -71,7 +73,6 @@ class Simulation implements World, NodeScene, LoadScene {
   readonly #rng: Rng;
   readonly #views: Views | undefined;
   readonly #ran = new Set<NodeMember>();
-  votersAsked: number | undefined;
   #violation: unknown;
   #isFaultPhase = true;
   #backup: Backup | undefined;
@@ -85,7 +86,6 @@ class Simulation implements World, NodeScene, LoadScene {
   #lastJoint: LogIndex = 0;
   readonly #foreignNodes: ForeignNodes = new ForeignNodes(this);
   readonly #traffic: Traffic = new Traffic(this, (id) => this.#foreignNodes.has(id));
-  readonly #diskLosses: DiskLosses = new DiskLosses(this, () => this.#foreignNodes.size > 0);
   readonly #faults = new FaultSchedule<NodeScene>(this, faultTable, (name) =>
     this.coverage.struck(name, this.profile.features),
   );
@@ -113,6 +113,8 @@ class Simulation implements World, NodeScene, LoadScene {
     this.invariants = new Invariants(disks, (result) => this.application.describe(result));
     this.leaderJobs = new LeaderJobChecks(this, options.seed);
     this.members = [...disks].map(([id, disk]) => new NodeMember(id, disk, rng.fork(), this));
+    const initial = { ...noMembers, voters: profile.voters };
+    this.diskLosses = new DiskLosses(this.invariants.ledger, initial, () => this.members.map(({ replica }) => replica));
     this.#views = options.onView && new Views(this.members, this.network, options.onView);
   }
 
@@ -163,28 +165,47 @@ class Simulation implements World, NodeScene, LoadScene {
     this.#faults.plan(this.profile.faults, this.#options.onlyFaults);
     await this.#runUntil(this.profile.stormMs);
     this.#endFaults();
-    await this.#converge('after the faults ended');
+    const { counts } = this.coverage;
+    if (await this.#convergeUnlessQuorumIsLost()) await this.#checkRecovery();
+    else await this.#checkWithoutQuorum();
+    await this.#restoreBackup();
+    await turn();
+    this.#throwViolation();
+    counts.splitVotes += this.invariants.ledger.termsWithoutLeader;
+    counts.repetitionsApplied += this.invariants.duplicates;
+    counts.oldTermsCommitted += this.invariants.ledger.oldTermsCommitted;
+  }
+
+  async #awaitCalls(): Promise<void> {
     await this.#runUntil(this.agenda.now + 12 * this.electionTimeoutMs.max + this.profile.load.gapMs * 2);
     // Each call ends by its deadline, but a client with a session retries, possibly on nodes that were removed.
     const latest = this.agenda.now + (MAX_TRIES + 3) * this.profile.load.timeoutMs.max + this.profile.load.restMs;
     while (this.#pending > 0 && this.agenda.now < latest)
       await this.#runUntil(this.agenda.now + this.electionTimeoutMs.max);
     must(this.#pending === 0, () => 'a call hangs: it neither resolved nor rejected by its deadline');
+  }
+
+  /** The cluster cannot make progress, but calls must still end, and the results that clients received must be valid. */
+  async #checkWithoutQuorum(): Promise<void> {
+    this.note(() => '** no quorum has kept its data, so only safety is checked');
+    await this.#awaitCalls();
+    this.coordination?.checkResults();
+    await this.application.check(this, this.invariants.commands);
+  }
+
+  async #checkRecovery(): Promise<void> {
+    await this.#awaitCalls();
     await this.coordination?.finish((time) => this.#runUntil(time));
     await this.#serve();
     await this.#awaitLeaderJob();
-    await this.#converge('after one more write and read');
+    const difference = await this.#awaitAgreement();
+    must(difference === undefined, () => `the cluster has not converged after one more write and read: ${difference}`);
     await this.application.check(this, this.invariants.commands);
     await checkContents(this.application, this.invariants.commands, this.members, this.leader);
-    await this.#restoreBackup();
-    await turn();
-    this.#throwViolation();
     const { counts } = this.coverage;
     counts.convergences++;
-    this.#diskLosses.countReadmitted(this.leader?.status?.membership.voters ?? []);
-    counts.splitVotes += this.invariants.ledger.termsWithoutLeader;
-    counts.repetitionsApplied += this.invariants.duplicates;
-    counts.oldTermsCommitted += this.invariants.ledger.oldTermsCommitted;
+    for (const { id, disk } of this.members)
+      if (disk.lost.size > 0 && this.leader?.voters.includes(id) === true) counts.nodesReadmitted++;
   }
 
   async #awaitLeaderJob(): Promise<void> {
@@ -306,7 +327,7 @@ class Simulation implements World, NodeScene, LoadScene {
   #check(member: NodeMember): void {
     const { status } = member;
     if (status === undefined) return;
-    member.checkHealth(status);
+    member.stepped(status);
     if (status.state !== 'running') return this.invariants.stopped(member.id, status);
     const { term, role, lastIndex, commitIndex, appliedIndex, membership } = status;
     this.trace.fact(
@@ -354,8 +375,9 @@ class Simulation implements World, NodeScene, LoadScene {
     return best;
   }
 
-  canLoseDisk(victim: NodeVictim): boolean {
-    return this.#diskLosses.canLoseDisk(victim);
+  mayWipe(id: NodeId, rng: Rng): boolean {
+    // An empty node has no cluster UUID, so it would join the cluster of a foreign node.
+    return this.#foreignNodes.size === 0 && this.diskLosses.isDetectable(id) && this.diskLosses.shouldLoseData(id, rng);
   }
 
   backUp({ disk }: NodeVictim, rng: Rng): void {
@@ -366,14 +388,6 @@ class Simulation implements World, NodeScene, LoadScene {
     const client = this.application.createClient(`writer ${++this.#writers}`, rng.fork(), this);
     client.usesMaxTimeout = true;
     this.#track(client.lastWrite(this.members.find((member) => member.id === id) as NodeMember));
-  }
-
-  canLoseSnapshot(victim: NodeVictim): boolean {
-    return this.#diskLosses.canLoseSnapshot(victim);
-  }
-
-  awaitsReadmission(id: NodeId): boolean {
-    return this.#diskLosses.awaitsReadmission(id);
   }
 
   replaceWithForeignNode(victim: NodeVictim, rng: Rng): (() => void) | undefined {
@@ -398,8 +412,18 @@ class Simulation implements World, NodeScene, LoadScene {
 
   // Convergence
 
-  /** Waits, for a bounded time, until a leader exists and all nodes hold and have applied the same log. */
-  async #converge(when: string): Promise<void> {
+  async #convergeUnlessQuorumIsLost(): Promise<boolean> {
+    const difference = await this.#awaitAgreement();
+    if (difference === undefined) return true;
+    must(!this.diskLosses.hasQuorum(), () => `the cluster has not converged after the faults ended: ${difference}`);
+    return false;
+  }
+
+  /**
+   * Waits, for a bounded time, until a leader exists and all nodes hold and have applied the same log. Returns the
+   * difference if that does not happen.
+   */
+  async #awaitAgreement(): Promise<string | undefined> {
     const { network, disk, turnDelayMs } = this.profile;
     const { electionTimeoutMs } = this;
     const entries = Math.max(...this.members.map((member) => member.status?.lastIndex ?? 0)) + 100;
@@ -408,9 +432,10 @@ class Simulation implements World, NodeScene, LoadScene {
     let difference: string | undefined = 'nothing has happened';
     while (difference !== undefined && this.agenda.now < until) {
       await this.#runUntil(this.agenda.now + electionTimeoutMs.min / 2);
+      for (const member of this.members) member.learnUnannouncedAddresses();
       difference = disagreement(this.members, this.leader);
     }
-    must(difference === undefined, () => `the cluster has not converged ${when}: ${difference}`);
+    return difference;
   }
 
   /**

@@ -78,7 +78,7 @@ export class FaultSchedule<Scene extends FaultScene> {
     this.#scene.note(() => `** fault ${number}: ${fault.description}`);
     if (name !== SHORTEN_TIMEOUTS) this.#onInjected?.(name);
     this.#active.set(number, fault);
-    this.#scene.after(lastsMs, () => this.#end(number));
+    this.#scene.after(lastsMs + (fault.extraMs ?? 0), () => this.#end(number));
   }
 
   #end(number: number): void {

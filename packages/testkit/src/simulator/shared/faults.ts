@@ -30,6 +30,8 @@ export interface FaultScene<Member extends Victim = Victim> {
 
 export interface Fault {
   readonly description: string;
+  /** Extends the planned duration, for a fault with several stages. */
+  readonly extraMs?: number;
   undo(): void;
 }
 
@@ -105,6 +107,7 @@ export const networkFaults: FaultTable = {
   /** Arranges the nodes in a ring: each one reaches only its two neighbors. */
   ring(scene, rng) {
     const ids = rng.shuffled(idsOf(scene));
+    // In a smaller ring, all nodes are neighbors.
     if (ids.length < 4) return undefined;
     scene.coverage.counts.rings++;
     const isNext = (a: NodeId, b: NodeId): boolean => ids[(ids.indexOf(a) + 1) % ids.length] === b;
@@ -190,7 +193,7 @@ export function isolate(scene: FaultScene, id: NodeId): Fault | undefined {
   return cutLinks(scene, [...linksInto(scene, id), ...linksOutOf(scene, id)]);
 }
 
-function split(scene: FaultScene, side: readonly NodeId[]): Fault | undefined {
+export function split(scene: FaultScene, side: readonly NodeId[]): Fault | undefined {
   scene.coverage.counts.partitions++;
   return cutLinks(
     scene,

@@ -25,7 +25,7 @@ export type Membership = Pick<Configuration, 'voters' | 'outgoing'>;
 type Electorate = Membership & Pick<Configuration, 'stores'>;
 
 /** All nodes that receive the log. */
-export function membersOf({ voters, outgoing, learners }: Configuration): Set<NodeId> {
+export function membersOf({ voters, outgoing, learners }: Membership & Pick<Configuration, 'learners'>): Set<NodeId> {
   return new Set([...voters, ...outgoing, ...learners]);
 }
 
@@ -81,6 +81,11 @@ export class Ledger {
     return this.#committed.slice(0, Math.max(0, index - this.base.index)).map(({ entry }) => entry);
   }
 
+  /** The committed configuration entries. */
+  get configurations(): readonly Entry[] {
+    return this.#configurations;
+  }
+
   /** The last committed configuration entry up to an index. */
   configurationAt(index: LogIndex): Entry | undefined {
     return this.#configurations.findLast((entry) => entry.index <= index);
@@ -129,6 +134,14 @@ export class Ledger {
 
   /** Checks Election Safety and Leader Completeness for a new leader. */
   elect(term: Term, id: NodeId, membership: Electorate, log: Content, isLogUnknown: boolean = false): void {
+    // Check this first, so that the report of a second leader shows whether it would lose committed entries.
+    for (const { entry, byTerm } of this.#committed) {
+      must(
+        isLogUnknown || byTerm > term || log.holds(entry.index, entry.term),
+        () =>
+          `Leader Completeness: ${id} leads in term ${term} without the committed entry ${entry.index}:${entry.term}`,
+      );
+    }
     const { stores } = membership;
     const other = this.#leaderships.get(term)?.id;
     must(other === undefined, () => `Election Safety: ${other} and ${id} lead in term ${term}`);
@@ -139,13 +152,6 @@ export class Ledger {
         stores[voter] === undefined ? key.startsWith(`${voter}@`) : key === `${voter}@${stores[voter]}`,
       );
     must(isQuorum(membership, hasVote), () => `${id} leads in term ${term} without the votes of a quorum`);
-    for (const { entry, byTerm } of this.#committed) {
-      must(
-        isLogUnknown || byTerm >= term || log.holds(entry.index, entry.term),
-        () =>
-          `Leader Completeness: ${id} leads in term ${term} without the committed entry ${entry.index}:${entry.term}`,
-      );
-    }
     this.lastTerm = Math.max(this.lastTerm, term);
     const electedTerms = log.terms().filter((run) => run.term < term);
     const ownFrom = log.terms().find((run) => run.term >= term)?.index;

@@ -32,6 +32,7 @@ export function disagreement(members: readonly NodeMember[], leader: NodeMember 
       return `${id} has applied ${appliedIndex} of ${lastIndex}, the leader has ${leading.lastIndex}`;
     if (describe(status.membership) !== describe(leading.membership))
       return `${id} has a different membership than the leader`;
+    if (disk.written.configuration().stores[id] !== disk.storeId) return `the store id of ${id} is not recorded`;
     if (disk.unsynced > 0) return `${id} is still writing`;
   }
   for (const { id, inflightMessages, inflightBytes, matchIndex, state } of leading.peers) {

@@ -259,11 +259,11 @@ export class Invariants {
   }
 
   /**
-   * A wiped disk still counts: the voter had acknowledged the entry, and the simulator keeps enough other copies.
+   * A wiped disk still counts: the leader cannot know that it was lost after the voter acknowledged the entry.
    */
   #isDurable(id: NodeId, index: LogIndex, term: Term): boolean {
     const disk = this.#disks.get(id);
-    return disk?.durable.holds(index, term) === true || disk?.lost?.holds(index, term) === true;
+    return disk !== undefined && [disk.durable, ...disk.lost.values()].some((log) => log.holds(index, term));
   }
 
   /** Falls back to other nodes' disks if the leader's disk was full, because the leader can still commit the entry. */

@@ -51,24 +51,20 @@ export class Admin {
   }
 
   async #change(): Promise<void> {
-    const member = this.#scene.leader;
+    // Any other node forwards the request, rejects it, or is a deposed leader.
+    const member = (this.#rng.chance(0.8) ? this.#scene.leader : undefined) ?? this.#rng.pick(this.#scene.members);
     const membership = member?.status?.membership;
-    if (member === undefined || membership === undefined) return;
+    if (membership === undefined) return;
     const { counts } = this.#scene.coverage;
     const change = this.#someChange([...membership.voters], [...membership.learners]);
-    const next = votersAfter(membership.voters, change);
-    // Skip this change: with fewer than three voters, one that lost its data would block the cluster forever.
-    if (next.length < 3 && next.some((id) => this.#scene.awaitsReadmission(id))) return;
     const expected = this.#rng.chance(0.3) ? { expected: membership.index } : {};
     const failIfBehind = this.#rng.chance(0.2);
     counts.changesBegun++;
-    this.#scene.votersAsked = next.length;
     const isDone = await this.#ask(member, `${member.id} is asked to change ${JSON.stringify(change)}`, (node) =>
       this.#watchEntry(node, () =>
         node.changeMembership(change, { ...this.#timeoutOptions(), ...expected, failIfBehind }),
       ),
     );
-    this.#scene.votersAsked = undefined;
     if (!isDone) return;
     counts.changesDone++;
     if (change.remove?.includes(member.id) === true) counts.leadersRemoved++;
@@ -135,8 +131,4 @@ export class Admin {
       return false;
     }
   }
-}
-
-function votersAfter(voters: readonly NodeId[], { add = [], remove = [], learners = [] }: MembershipChange): NodeId[] {
-  return [...new Set([...voters, ...add])].filter((id) => !remove.includes(id) && !learners.includes(id));
 }

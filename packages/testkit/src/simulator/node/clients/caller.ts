@@ -20,10 +20,6 @@ export interface LoadScene {
   /** The current addresses of members. */
   addressesOf(ids: readonly NodeId[]): Record<NodeId, Address>;
   readonly profile: Pick<Profile, 'load' | 'features' | 'node' | 'clockDrift' | 'voters'>;
-  /** Number of voters after the pending membership change, or undefined if there is none. */
-  votersAsked: number | undefined;
-  /** Whether the node's disk was replaced and some voter has not recorded the new storage yet. */
-  awaitsReadmission(id: NodeId): boolean;
   /** Calls that must be linearizable. */
   readonly history: Operation[];
   /** Reads from single replicas, which must be sequentially consistent. */

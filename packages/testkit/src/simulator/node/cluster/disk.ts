@@ -56,8 +56,8 @@ export class NodeDisk {
   durable: Content = new Content();
   /** The data with all writes so far, synced or not. */
   written: Content = new Content();
-  /** The data on the disk that this one replaced. A leader may have counted it towards a commit before it was lost. */
-  lost: Content | undefined;
+  /** The data on the disks that this one replaced, by store id. A leader may have counted it toward a commit. */
+  readonly lost: Map<string, Content> = new Map();
   #unsynced: DiskWrite[] = [];
   #isSyncing = false;
   #stalls = 0;
@@ -142,7 +142,7 @@ export class NodeDisk {
   wipe(): void {
     this.crash();
     this.failing = undefined;
-    this.lost = this.durable;
+    this.lost.set(this.storeId, this.durable);
     this.durable = new Content();
     this.written = new Content();
     this.repairs = [];

@@ -1,5 +1,7 @@
-import { createNode } from '@raft/core';
-import type { Address, Applied, NodeId, NodeStatus, RaftNode, RaftNodeOptions } from '@raft/core';
+import { createNode, RaftError } from '@raft/core';
+import type { Address, Applied, MembershipChange, NodeId, NodeStatus, RaftNode, RaftNodeOptions } from '@raft/core';
+import type { DiskLosses, Replica } from '../../shared/disk-losses.js';
+import { membersOf } from '../../shared/ledger.js';
 import type { EventQueue } from '../../shared/event-queue.js';
 import type { Coverage } from '../coverage.js';
 import type { Rng } from '../../shared/rng.js';
@@ -39,8 +41,10 @@ export interface World {
   readonly agenda: EventQueue;
   readonly coordination: CoordinationChecks | undefined;
   readonly coverage: Coverage;
+  readonly diskLosses: DiskLosses;
   readonly invariants: Invariants;
   readonly leaderJobs: LeaderJobChecks;
+  readonly members: readonly NodeMember[];
   readonly network: Network;
   readonly profile: Profile;
   readonly trace: Trace;
@@ -76,8 +80,14 @@ export class NodeMember implements NodeVictim {
   readonly #clockRate: number;
   /** The port that the node listens on. Each move changes it. */
   #port = 1;
-  /** The addresses of the initial members in the node's flags. They date from its last move and may be outdated. */
+  /** Whether the operator has listed all nodes in this node's flags, because one of them moved. */
+  #hasNewFlags = false;
+  /** The addresses in those flags, which may be outdated again. */
   #peers: Readonly<Record<NodeId, Address>> | undefined;
+  /** Whether the node tries to bootstrap the cluster if its disk is empty. Otherwise, it waits for a leader. */
+  #bootstraps: boolean;
+  /** The node's configuration after its last step. */
+  #membership: NodeStatus['membership'] | undefined;
   /** Number of processes started so far; identifies the current one. */
   generation = 0;
   /** The virtual time at which the current process started. */
@@ -104,6 +114,7 @@ export class NodeMember implements NodeVictim {
     this.disk = disk;
     this.#world = world;
     this.#rng = rng;
+    this.#bootstraps = world.profile.voters.includes(id);
     this.#clockRate = rng.between(1 - clockDrift, 1 + clockDrift);
     this.#process = this.#newProcess();
     this.#machine = world.application.createMachine();
@@ -132,6 +143,16 @@ export class NodeMember implements NodeVictim {
     return this.#machine;
   }
 
+  get voters(): readonly NodeId[] {
+    return this.#membership?.voters ?? [];
+  }
+
+  get replica(): Replica {
+    const { durable, written, lost, hasCorruptSnapshot } = this.disk;
+    const logs = [durable, written].filter(({ lastIndex }) => lastIndex > 0 || this.#bootstraps);
+    return { id: this.id, lostStores: [...lost.keys()], hasCorruptSnapshot, logs };
+  }
+
   get pendingCalls(): number {
     return this.#calls.size;
   }
@@ -150,13 +171,9 @@ export class NodeMember implements NodeVictim {
     this.startedAt = agenda.now;
     if (this.disk.durable.snapshot !== undefined) this.#world.coverage.counts.startsFromSnapshot++;
     invariants.started(this.id);
-    this.#peers ??= this.#world.addressesOf(profile.voters);
-    // All nodes must bootstrap a cluster with the same flags.
-    const peers =
-      this.disk.durable.hardState.term > 0
-        ? this.#peers
-        : Object.fromEntries(profile.voters.map((id) => [id, addressOf(id, 1)]));
-    const transport = network.transport(this.id, this.address, process);
+    this.#membership = undefined;
+    const bootstrap = this.#bootstrapOption();
+    const transport = network.transport(this.id, this.address, process, (id) => this.#hasMember(id));
     const watched = watchMachine(this.#machine, {
       applied: (entries, results) => {
         invariants.applied(this.id, entries, results);
@@ -171,7 +188,7 @@ export class NodeMember implements NodeVictim {
       storage: new SimulatedStorage(this.disk, process, agenda, this.#watchStorage()),
       transport,
       stateMachine: this.#hangs.attach(watched, process),
-      ...(profile.voters.includes(this.id) ? { bootstrap: peers } : {}),
+      ...(bootstrap === undefined ? {} : { bootstrap }),
       ...options,
       priority: profile.priorities[this.id] ?? 1,
       clock: process,
@@ -195,6 +212,17 @@ export class NodeMember implements NodeVictim {
         agenda.after(0, () => this.#exitedUnexpectedly(process, error));
       });
     });
+  }
+
+  #bootstrapOption(): Readonly<Record<NodeId, Address>> | undefined {
+    const { ids, voters } = this.#world.profile;
+    if (this.#hasNewFlags && this.disk.durable.lastIndex > 0) return (this.#peers ??= this.#world.addressesOf(ids));
+    // All nodes must bootstrap a cluster with the same flags.
+    return this.#bootstraps ? Object.fromEntries(voters.map((id) => [id, addressOf(id, 1)])) : undefined;
+  }
+
+  #hasMember(id: NodeId): boolean {
+    return this.#membership !== undefined && membersOf(this.#membership).has(id);
   }
 
   /** Handles an unrequested process exit, which is only allowed after a disk error. */
@@ -242,19 +270,60 @@ export class NodeMember implements NodeVictim {
     this.#kill();
   }
 
+  wipe(): void {
+    const { members, profile } = this.#world;
+    this.crash();
+    this.disk.wipe();
+    this.#peers = undefined;
+    // The manual says to restart without `bootstrap`. With it, a majority of empty founders would form a second cluster.
+    const established = members.filter(({ id, disk }) => profile.voters.includes(id) && disk.durable.lastIndex > 1);
+    this.#bootstraps &&= 2 * established.length >= profile.voters.length && this.#rng.chance(0.5);
+  }
+
+  changeMembership(change: MembershipChange): void {
+    const addresses = this.#world.addressesOf(change.add ?? []);
+    const timeoutMs = this.#world.profile.node.electionTimeoutMs.max;
+    this.call((node) => node.changeMembership({ ...change, addresses }, { timeoutMs })).catch((error: unknown) => {
+      if (!(error instanceof RaftError || error instanceof LostCallError)) this.#world.violated(error);
+    });
+  }
+
   /**
-   * Crashes the node and gives it another address for its next start. Returns false for a node that did not bootstrap
-   * the cluster, as its flags name no other member, and for one whose cluster has not started.
+   * Crashes the node and gives it another address for its next start. Returns false for a node that has yet to bootstrap
+   * the cluster, because all founders must write the same addresses into their first entry.
    */
   move(): boolean {
-    const { coverage, profile } = this.#world;
-    if (!profile.voters.includes(this.id) || this.disk.durable.hardState.term === 0) return false;
-    coverage.counts.moves++;
-    this.crash();
+    if (this.#bootstraps && this.disk.durable.lastIndex === 0) return false;
+    this.#world.coverage.counts.moves++;
+    this.#crashToUpdateFlags();
     this.#port++;
-    this.#peers = undefined;
     this.#note(() => `moves to ${this.address}`);
     return true;
+  }
+
+  /**
+   * A node announces a new address only to the members that it knows. If its log is too old to name this node, the
+   * operator has to supply the address, here by restarting this node with new flags.
+   */
+  learnUnannouncedAddresses(): void {
+    const isUnannounced = (other: NodeMember): boolean =>
+      other.#port > 1 &&
+      this.#hasMember(other.id) &&
+      ![this.#membership?.addresses[other.id], this.#peers?.[other.id]].includes(other.address) &&
+      other.status?.state === 'running' &&
+      (other.#peers === undefined || !other.#hasMember(this.id));
+    const { durable } = this.disk;
+    // A node that would restart empty cannot use the new flags.
+    if (durable.lastIndex === 0 || this.#world.diskLosses.wouldFoundAgain(this.id, durable)) return;
+    if (!this.#world.members.some(isUnannounced)) return;
+    this.#crashToUpdateFlags();
+    this.restart();
+  }
+
+  #crashToUpdateFlags(): void {
+    this.crash();
+    this.#hasNewFlags = true;
+    this.#peers = undefined;
   }
 
   stop(): void {
@@ -285,6 +354,7 @@ export class NodeMember implements NodeVictim {
       return;
     }
     if (this.#state === 'stopping') this.crash();
+    if (this.#world.diskLosses.wouldFoundAgain(this.id, this.disk.durable)) this.wipe();
     this.start(timeout ?? 'restart');
     this.#note(() => `restarts in term ${this.disk.durable.hardState.term}`);
   }
@@ -320,7 +390,8 @@ export class NodeMember implements NodeVictim {
   }
 
   /** Called after each step in which the process ran, also when the node has stopped. */
-  checkHealth(status: NodeStatus): void {
+  stepped(status: NodeStatus): void {
+    this.#membership = status.membership;
     this.#health?.stepped(status, this.#hangs.since);
   }
 
@@ -377,7 +448,11 @@ export class NodeMember implements NodeVictim {
         this.#note(() => `its disk fails at ${operation}`);
       },
       compacting: () => void coverage.counts.compactions++,
-      corruptionRead: () => void coverage.counts.rotRead++,
+      corruptionRead: () => {
+        coverage.counts.rotRead++;
+        // The only member of a cluster has no peer to fetch an intact snapshot from.
+        if ([...membersOf(this.disk.written.configuration())].every((id) => id === this.id)) this.#mayFail = true;
+      },
     };
   }
 

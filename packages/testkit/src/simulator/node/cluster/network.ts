@@ -30,7 +30,8 @@ interface Endpoint {
   readonly address: Address;
   readonly process: Process;
   readonly receivers: Map<GroupId, Receiver>;
-  /** Reply addresses of the nodes that have connected to this one. */
+  readonly hasMember: (id: NodeId) => boolean;
+  /** Reply addresses of the nodes that are connected to this one. */
   readonly callers: Map<NodeId, Address>;
   /** The addresses at which each group expects its members, the preferred one first. */
   readonly peers: Map<GroupId, ReadonlyMap<NodeId, readonly Address[]>>;
@@ -55,13 +56,14 @@ export class Network extends Links<NetworkProfile> {
 
   /**
    * Creates the transport of one process. It receives messages at `address` from its start until it is closed or the
-   * process ends.
+   * process ends. `hasMember` tells whether the node's configuration includes a peer.
    */
-  transport(id: NodeId, address: Address, process: Process): Transport {
+  transport(id: NodeId, address: Address, process: Process, hasMember: Endpoint['hasMember'] = () => false): Transport {
     const endpoint: Endpoint = {
       id,
       address,
       process,
+      hasMember,
       receivers: new Map(),
       callers: new Map(),
       peers: new Map(),
@@ -104,7 +106,8 @@ export class Network extends Links<NetworkProfile> {
         if (endpoint?.id === to && endpoint.process.isAlive) return address;
       }
     }
-    if (!isConfigured) return from.callers.get(to);
+    // A peer that listens on a wildcard address advertises none, so a node must not rely on that to reach its members.
+    if (!isConfigured) return from.hasMember(to) ? undefined : from.callers.get(to);
     for (const { id, address, process, peers } of this.#endpoints.values()) {
       if (id !== to || !process.isAlive) continue;
       for (const known of peers.values()) if (known.get(from.id)?.includes(from.address)) return address;
@@ -191,7 +194,11 @@ export class Network extends Links<NetworkProfile> {
   }
 
   #notifyLoss(node: NodeId, peer: NodeId): void {
-    for (const endpoint of this.#endpoints.values()) if (endpoint.id === node) endpoint.foundElsewhere.delete(peer);
+    for (const endpoint of this.#endpoints.values()) {
+      if (endpoint.id !== node) continue;
+      endpoint.callers.delete(peer);
+      endpoint.foundElsewhere.delete(peer);
+    }
     this.#notify(node, (receivers) => {
       if (receivers.length > 0) this.#watcher.losing(node, peer);
       for (const receiver of receivers) receiver.peerDown?.(peer);

@@ -127,8 +127,14 @@ export class Coordination implements Observations, WatchScene {
     const caughtUpBy = agenda.now + CATCH_UP_TIMEOUTS * profile.node.electionTimeoutMs.max;
     while (this.#isWatching && agenda.now < caughtUpBy) await runUntil(agenda.now + min);
     must(!this.#isWatching, () => 'a watch or mirror never catches up after the faults have ended');
+    this.checkResults();
+  }
+
+  /** Checks that the results that clients received match the log. */
+  checkResults(): void {
     for (const watch of this.watches) checkWatch(watch, this.timeline.commands);
-    if (profile.features.sessions) checkCallOrder(this.timeline.commands);
+    // Only sessions guarantee call order.
+    if (this.#scene.profile.features.sessions) checkCallOrder(this.timeline.commands);
     checkTransactions(this.transactions, this.timeline.commands);
     checkGrants(this.timeline.commands);
     checkReads(this.reads, this.timeline.commands);

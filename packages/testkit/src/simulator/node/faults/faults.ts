@@ -10,6 +10,7 @@ import {
   stallFaults,
 } from '../../shared/faults.js';
 import type { Fault, FaultTable } from '../../shared/faults.js';
+import { wipe } from '../../shared/wipe.js';
 import type { NodeScene, NodeVictim } from './scene.js';
 import { shortTerms } from './short-terms.js';
 import { fullAfterSnapshot, hangMachine } from './unhealthy-member.js';
@@ -73,15 +74,7 @@ export const faultTable: FaultTable<NodeScene> = {
     scene.backUp(member, rng);
     return { description: `back up ${member.id}`, undo: () => {} };
   },
-  /** Replaces the disk by an empty one. The node restarts under its old id. */
-  wipe(scene, rng) {
-    const member = rng.pick(scene.members);
-    if (!scene.canLoseDisk(member)) return undefined;
-    scene.coverage.counts.disksWiped++;
-    member.crash();
-    member.disk.wipe();
-    return { description: `wipe ${member.id}`, undo: () => member.restart() };
-  },
+  wipe,
   /** Starts a node with the data directory of another cluster, as an operator may do by mistake. */
   stranger(scene, rng) {
     const member = rng.pick(scene.members);
@@ -102,7 +95,7 @@ export const faultTable: FaultTable<NodeScene> = {
    */
   rotSnapshot(scene, rng) {
     const member = oftenLeader(scene, rng, 0.5);
-    if (!scene.canLoseSnapshot(member)) return undefined;
+    if (!scene.diskLosses.shouldLoseData(member.id, rng)) return undefined;
     scene.coverage.counts.snapshotsRotted++;
     const { id, disk } = member;
     const { snapshot } = disk.durable;

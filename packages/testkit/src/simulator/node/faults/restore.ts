@@ -5,7 +5,7 @@ import type { Content } from '../../shared/content.js';
 import { NodeDisk } from '../cluster/disk.js';
 import { replay } from '../cluster/machine.js';
 import type { Machine } from '../cluster/machine.js';
-import type { NodeMember, SimulatedNode, World } from '../cluster/member.js';
+import type { SimulatedNode, World } from '../cluster/member.js';
 import { uncheckedNode } from '../cluster/unchecked-node.js';
 import type { Rng } from '../../shared/rng.js';
 import { must } from '../../shared/violation.js';
@@ -16,7 +16,6 @@ const WALL_START = Date.UTC(2030, 0);
 
 interface Scene extends World {
   readonly application: Application;
-  readonly members: readonly NodeMember[];
   sleep(ms: number): Promise<void>;
 }
 

@@ -2,10 +2,11 @@ import type { Coverage } from '../coverage.js';
 import type { NodeDisk } from '../cluster/disk.js';
 import type { Network } from '../cluster/network.js';
 import type { Rng } from '../../shared/rng.js';
-import type { FaultScene, Victim } from '../../shared/faults.js';
+import type { DiskLosses } from '../../shared/disk-losses.js';
+import type { WipeScene, WipeVictim } from '../../shared/wipe.js';
 
 /** The operations that faults can perform on a node. */
-export interface NodeVictim extends Victim {
+export interface NodeVictim extends WipeVictim {
   readonly disk: NodeDisk;
   readonly isUp: boolean;
   /** Shuts the node down gracefully. */
@@ -20,11 +21,10 @@ export interface NodeVictim extends Victim {
 }
 
 /** The operations that faults can perform on the cluster. */
-export interface NodeScene extends FaultScene<NodeVictim> {
+export interface NodeScene extends WipeScene<NodeVictim> {
   readonly network: Network;
   readonly coverage: Coverage;
-  /** Whether the cluster survives the loss of this node's disk, and can detect it. */
-  canLoseDisk(victim: NodeVictim): boolean;
+  readonly diskLosses: DiskLosses;
   /**
    * Stops this node and runs one of another cluster at its address, until the returned function is called. Returns
    * undefined if that is not possible at the moment.
@@ -32,8 +32,6 @@ export interface NodeScene extends FaultScene<NodeVictim> {
   replaceWithForeignNode(victim: NodeVictim, rng: Rng): (() => void) | undefined;
   /** Copies this node's disk, to be restored as a new cluster at the end of the run. */
   backUp(victim: NodeVictim, rng: Rng): void;
-  /** Whether the cluster can tolerate corruption of this node's snapshot. */
-  canLoseSnapshot(victim: NodeVictim): boolean;
   /** Starts a write on this node from a new client. */
   writeThrough(victim: NodeVictim, rng: Rng): void;
 }
