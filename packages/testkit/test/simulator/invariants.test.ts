@@ -348,6 +348,13 @@ describe('the invariants', () => {
     expect(nodes.invariants.ledger.committedIndex).toBe(3);
   });
 
+  it('see the commit of a leader that stops in the same step', () => {
+    const nodes = settled();
+    nodes.replicate([entry(3, 1)]);
+    nodes.step('1', { state: 'stopped', role: 'follower', commitIndex: 3 });
+    expect(nodes.invariants.ledger.committedIndex).toBe(3);
+  });
+
   it('account for entries that a leader with a full disk sent in the step in which it was deposed', () => {
     const nodes = settled();
     nodes.send('1', { type: 'appendEntries', to: '2', prevLogIndex: 2, prevLogTerm: 1, entries: [entry(3, 1)] });

@@ -66,7 +66,8 @@ export class ScriptedNodes {
     const { lastIndex } = this.disk(id).written;
     const status = { ...(this.#statuses.get(id) as NodeStatus), lastIndex, ...change };
     this.#statuses.set(id, status);
-    this.invariants.stepped(id, status);
+    if (status.state === 'running') this.invariants.stepped(id, status);
+    else this.invariants.stopped(id, status);
   }
 
   vote(voter: NodeId, term: number, candidate: NodeId): void {

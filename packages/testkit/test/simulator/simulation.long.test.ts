@@ -52,7 +52,3 @@ describe('a simulated cluster of real nodes', () => {
     expect(logged.log.length).toBeGreaterThan(1000);
   }, 300_000);
 });
-
-it('sees the commit of a leader that stops in the same step (seed 649)', async () => {
-  expect((await simulate({ seed: 649 })).failure).toBeUndefined();
-});
