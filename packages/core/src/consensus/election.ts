@@ -127,7 +127,8 @@ const isBoundByEarlierPromise = ({ earlierPromiseEndsAt, now }: RaftState): bool
 /** Whether this server is eligible to become leader, regardless of its priority. */
 export function canCampaign(state: RaftState): boolean {
   if (state.founding !== undefined || state.needsSnapshot || hasLostStorage(state)) return false;
-  if (state.removedBy !== undefined || mayHaveLostStorage(state)) return false;
+  if (mayHaveLostStorage(state)) return false;
+  if (state.removedBy !== undefined) return false;
   if (state.isSwitchingCluster || !state.mayLead) return false;
   // Vote requests are not sent until the term and vote are durable. Campaigning again before then would only restart
   // the wait.

@@ -385,6 +385,22 @@ test('a sole founder that lost its disk does not elect itself while it has only 
   cluster.exchange('2', '1');
   cluster.inject(cluster.take('2', '1')[0]!);
   expect(cluster.raft('1').configuration.voters).toEqual(['1']);
+  expect(cluster.raft('1').wouldCampaign).toBe(false);
+  cluster.crash('1');
+  cluster.restart('1');
+  expect(cluster.raft('1').wouldCampaign).toBe(false);
+});
+
+test('a node that lacks committed entries does not campaign until it has seen its store ID recorded', () => {
+  const configuration = { ...emptyConfiguration, voters: ['1', '2', '3'] };
+  const cluster = recorded({
+    configurations: { 1: configuration },
+    logs: { 1: [1], 2: [1], 3: [1] },
+    maxMessageBytes: 1,
+  });
+  cluster.wipe('3', 'new');
   cluster.timeout('1');
-  expect(cluster.view('1').role).toBe('follower');
+  cluster.exchange('1', '3');
+  cluster.inject(cluster.take('1', '3')[0]!);
+  expect(cluster.raft('3')).toMatchObject({ lastIndex: 1, wouldCampaign: false });
 });

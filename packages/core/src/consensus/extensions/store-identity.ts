@@ -3,6 +3,7 @@ import type { Configuration, NodeId } from '../../types.js';
 import { isVoter } from '../configuration.js';
 import type { Progress } from '../progress.js';
 import type { Leader, RaftState } from '../state.js';
+import { isSoleVoter } from './sole-voter.js';
 import { newUuid } from './uuid.js';
 
 // Each store gets a random ID when it is created, and the configuration records the store ID of every member. A member
@@ -23,8 +24,13 @@ export function hasLostStorage({ configuration, id, options }: RaftState): boole
  * Whether this node lacks committed entries that may record another store for it. A node with a new disk receives the
  * log from its start, where the configuration has no store IDs yet, and may even name this node as the only voter.
  */
-export function mayHaveLostStorage({ configuration, id, leaderCommit, log, options }: RaftState): boolean {
-  return log.lastIndex < leaderCommit && options.storeId !== '' && configuration.stores[id] === undefined;
+export function mayHaveLostStorage(state: RaftState): boolean {
+  const { configuration, id, log, options } = state;
+  if (options.storeId === '' || configuration.stores[id] !== undefined) return false;
+  if (log.lastIndex < state.leaderCommit) return true;
+  // A restart forgets `leaderCommit`. A sole founder can still tell, because another node has started its current term.
+  const isOthersTerm = state.currentTerm > (log.termAt(1) ?? 1) && state.votedFor !== id;
+  return isOthersTerm && state.configurationIndex === 1 && isSoleVoter(state);
 }
 
 /**

@@ -60,6 +60,8 @@ export class DiskLosses {
       this.#replicas().some((one) => one.id === voter && one.lostStores.length > 0);
     if (log.lastIndex === 0 || !isWiped(id)) return false;
     const configuration = log.configuration();
+    // A sole founder notices that another node has started its term.
+    if (log.base.index === 0 && log.hardState.term > 1 && membersOf(configuration).size === 1) return false;
     const hasNoStores = Object.keys(configuration.stores).length === 0;
     return hasNoStores && isUnidentifiedVoter(id, [configuration]) && isQuorum(configuration, isWiped);
   }
