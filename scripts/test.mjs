@@ -26,13 +26,19 @@ if (options.maxWorkers !== undefined) process.env['VITEST_MAX_WORKERS'] = String
 const seed = process.env['RAFT_SEED'];
 if (seed !== undefined) console.log(`RAFT_SEED=${seed}`);
 
-/** Starts the sweeps of disk faults first. At full size, one that started last would run alone for a long time. */
-class SweepsFirst extends BaseSequencer {
+/**
+ * Starts the simulated deployments first, and at full size also the sweeps of disk faults. One that started last would
+ * run alone for a long time.
+ */
+class LongestFirst extends BaseSequencer {
   /** @override @param {import('vitest/node').TestSpecification[]} files */
   async sort(files) {
     /** @type {(file: { moduleId: string }) => number} */
     const rank = ({ moduleId }) =>
-      Number(/\/storage-\w+\/test\//.test(moduleId) && readFileSync(moduleId, 'utf8').includes('isLong'));
+      Number(
+        moduleId.endsWith('/deployment.slow.test.ts') ||
+          (isLong && /\/storage-\w+\/test\//.test(moduleId) && readFileSync(moduleId, 'utf8').includes('isLong')),
+      );
     return (await super.sort(files)).toSorted((a, b) => rank(b) - rank(a));
   }
 }
@@ -42,7 +48,7 @@ const skippedTiers = isLong ? [] : args.includes('--all') ? ['long'] : isSelecte
 const { exclude = [], ...others } = options;
 Object.assign(process.env, { NODE_ENV: 'test', VITEST: 'true' });
 const vitest = await createVitest('test', {
-  ...(isLong && { sequence: { sequencer: SweepsFirst } }),
+  sequence: { sequencer: LongestFirst },
   includeTaskLocation: filter.some((path) => /:\d+$/.test(path)),
   ...others,
   globalSetup: ['./scripts/build-for-tests.mjs'],

@@ -15,7 +15,7 @@ describe('a deployment keeps its guarantees', () => {
     ['rollingRestarts', { instances: 3, voters: 3, storage: 'directory' }],
     ['refusingAddresses', { instances: 3, storage: 'directory' }],
   ] as const)('in %s with %j', async (name, fixed) => {
-    expect(await failureOf(name, 2, fixed)).toBeUndefined();
+    expect(await failureOf(name, 3, fixed)).toBeUndefined();
   });
 
   test.each(scenarioNames)('in %s', async (name) => {
