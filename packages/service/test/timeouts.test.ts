@@ -1,4 +1,12 @@
-import { ChannelError, type Connector, type RaftError, startNode, TimeoutError, UnknownOutcomeError } from '@raft/core';
+import {
+  ChannelError,
+  type Connector,
+  NotLeaderError,
+  type RaftError,
+  startNode,
+  TimeoutError,
+  UnknownOutcomeError,
+} from '@raft/core';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -107,13 +115,27 @@ it('a short timeout that the server reports does not move the client to another 
   expect(servers.order).not.toContain('b');
 });
 
-it('a slow read succeeds although each attempt is shorter than the one before', async () => {
-  const { clock, servers, client } = connectWorld({ peers: ['a'] });
-  const readMs = 2400;
-  servers.on('a', (asked) => {
-    const { timeoutMs } = asked.request;
-    if (timeoutMs < readMs) clock.setTimer(clock.now() + timeoutMs, () => asked.error(new TimeoutError(reason)));
-    else clock.setTimer(clock.now() + readMs, () => leads(asked));
+it("a server's response is kept when the last attempts reach no server", async () => {
+  const { clock, servers, client } = connectWorld();
+  for (const address of ['b', 'c']) servers.on(address, () => {});
+  servers.on('a', ({ error }) => {
+    servers.on('a', () => {});
+    error(new NotLeaderError(undefined, undefined));
   });
-  expect((await settled(clock, client.read('k'))).code).toBe('done');
+  expect((await settled(clock, client.read('k'))).message).toMatch(/earlier attempt: .*leader/);
 });
+
+it.each([2350, 2485, 4000])(
+  'a read that takes %i ms of its 5 s gets the response to its first attempt',
+  async (readMs) => {
+    const { clock, servers, client } = connectWorld({ peers: ['a'] });
+    const startedAt = clock.now();
+    servers.on('a', (asked) => {
+      const { timeoutMs } = asked.request;
+      if (timeoutMs < readMs) clock.setTimer(clock.now() + timeoutMs, () => asked.error(new TimeoutError(reason)));
+      else clock.setTimer(clock.now() + readMs, () => leads(asked));
+    });
+    expect((await settled(clock, client.read('k'))).code).toBe('done');
+    expect(clock.now() - startedAt).toBeLessThan(readMs + 100);
+  },
+);

@@ -68,6 +68,8 @@ export class RetryState {
   lastError: RaftError | undefined;
   /** The latest timeout that a server has reported. The attempts after it are often too short to get a response. */
   serverTimeout: RaftError | undefined;
+  /** The latest error from a server, which explains more than a later failure to reach another server. */
+  serverError: RaftError | undefined;
   /** Whether an attempt may have applied the write. */
   isUncertain = false;
   /**

@@ -108,14 +108,12 @@ export class RetryStage {
     assert(!state.isUncertain || call.isRetrySafe, 'a write that may have been applied is retried only in a session');
     const { sentIn } = call.history;
     // A read that was too slow for one attempt would also be too slow for the shorter ones that follow.
-    const acceptsLate =
-      call.session.slot !== undefined || call.request.attemptMs !== undefined || state.serverTimeout !== undefined;
-    const timeoutMs = attemptMs(call, leftMs);
+    const acceptsLate = call.isRetrySafe;
     const attempt: Attempt = {
       call,
-      timeoutMs,
+      timeoutMs: attemptMs(call, leftMs),
       leftMs,
-      serverTimeoutMs: acceptsLate ? Math.max(leftMs, state.reservedMs) : timeoutMs,
+      serverTimeoutMs: Math.max(leftMs, state.reservedMs),
       onLateAnswer: acceptsLate ? (answer) => this.#answeredLate(call, { answer, sentIn }, attempt) : undefined,
     };
     state.attempt = attempt;
@@ -183,6 +181,7 @@ export class RetryStage {
     const decision = decideRetry(error, state.isUncertain, call.isRetrySafe);
     if (decision.type === 'fail') return this.#fail(call, decision.error);
     if (sent !== undefined && this.#isServerTimeout(error, sent.attempt)) state.serverTimeout = error;
+    if (!(error instanceof ChannelError)) state.serverError = error;
     request.onRetry?.(bestError(state) ?? error);
     if (decision.where === 'elsewhere' && sent !== undefined) this.#failOver(sent, error, decision.hint);
     this.#backOff(call, decision.where);
@@ -259,8 +258,8 @@ export class RetryStage {
     let reason = this.#missing.reason(limits.timeoutMs + lateMs) ?? last;
     // One server may lack a cluster while the call fails at the others for another reason.
     if (reason !== last && this.#servers.count > 1) reason += `; last attempt: ${last}`;
-    if (retry.serverTimeout !== undefined && retry.serverTimeout !== lastError)
-      reason += `; earlier attempt: ${reasonOf(retry.serverTimeout)}`;
+    const earlier = retry.serverTimeout ?? retry.serverError;
+    if (earlier !== undefined && earlier !== lastError) reason += `; earlier attempt: ${reasonOf(earlier)}`;
     return new TimeoutError(`timed out after ${limitMs} ms: ${reason}`, { reason, cause: lastError });
   }
 
