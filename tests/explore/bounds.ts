@@ -32,7 +32,7 @@ export const boundNames = [
 export type BoundName = (typeof boundNames)[number];
 export type Bounds = Readonly<Partial<Record<BoundName, number>>>;
 
-/** What remains of the bounds. Equal budgets are the same object, so that `id` can stand for one. */
+/** The unspent part of the bounds. Equal budgets are the same object, so that `id` can stand for one. */
 export class Budget {
   static readonly all: Budget[] = [];
   static readonly #byCounts = new Map<string, Budget>();

@@ -21,6 +21,18 @@ export const bugs = {
     replace: '!state.isHardStateDurable || ',
     with: '',
   },
+  'a vote from an earlier term counts': {
+    violates: 'election safety',
+    file: 'election.ts',
+    replace: ' && message.term === expectedTerm',
+    with: '',
+  },
+  'a truncated configuration stays in effect': {
+    violates: 'assertions',
+    file: 'replication.ts',
+    replace: 'state.configurations.truncate(from);',
+    with: '',
+  },
   'a voter ignores the election restriction': {
     violates: 'leader completeness',
     file: 'election.ts',

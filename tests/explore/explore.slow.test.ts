@@ -38,7 +38,7 @@ test(
 
 test('every property is violated by the planted bug of some scenario', () => {
   const violated = Object.values(scenarios).map(({ bug }) => bugs[bug].violates);
-  expect(new Set([...violated, 'assertions'])).toEqual(new Set(propertyNames));
+  expect(new Set(violated)).toEqual(new Set(propertyNames));
 });
 
 test.for([

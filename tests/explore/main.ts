@@ -50,6 +50,7 @@ function scenarioOf(name: string, { bound = [], deep }: Flags): Scenario {
   if (!Object.hasOwn(scenarios, name)) throw new RangeError(`unknown scenario "${name}"; see --help`);
   const scenario = scenarios[name]!;
   const bounds = Object.assign({ ...scenario.bounds }, deep && scenario.deep, ...bound.map(parseBound)) as Bounds;
+  if (bounds.changes && !scenario.changes) throw new RangeError(`scenario "${name}" defines no membership changes`);
   return { ...scenario, bounds: Object.fromEntries(Object.entries(bounds).filter(([, count]) => count > 0)) };
 }
 
@@ -61,7 +62,7 @@ async function modelOf(scenario: Scenario, bug: Bug | undefined): Promise<Model>
 
 function summarize(result: Result): string {
   const states = `${result.states.toLocaleString('en-US')} states`;
-  if (result.outcome === 'complete') return `no violation in all ${states} and ${result.recoveries} recoveries`;
+  if (result.outcome === 'complete') return `no violation in all ${states}, ${result.recoveries} sampled for recovery`;
   if (result.outcome === 'cut short') return `CUT SHORT after ${states}: ${result.reason}`;
   return `violates ${result.violation.property} after ${states}`;
 }
@@ -70,7 +71,7 @@ function summarize(result: Result): string {
 async function checkCore(name: string, scenario: Scenario, flags: Flags): Promise<boolean> {
   const model = await modelOf(scenario, flags.bug ? bugs[scenario.bug] : undefined);
   const result = search(model, Number(flags['max-states']));
-  console.log(`  core: ${summarize(result)}`);
+  console.log(`  ${flags.bug ? `planted bug "${scenario.bug}"` : 'core'}: ${summarize(result)}`);
   if (result.outcome !== 'violation') return result.outcome === 'complete';
   const trace = traceOf(model, result.steps).join('\n');
   const file = `reports/explore/${name}.txt`;

@@ -2,7 +2,7 @@ import type { NodeId, Term } from '@raft/core';
 import type { Output, Server } from './server.js';
 import { cached, copy, fingerprint, idOf } from './values.js';
 
-/** The first five are those of figure 3 in the paper. */
+/** The first five are from figure 3 in the paper. */
 export const propertyNames = [
   'election safety',
   'leader append-only',
@@ -138,7 +138,7 @@ export class Properties {
     }
   }
 
-  /** Stricter than one holder: a successor can commit writes before it has a lease of its own. */
+  /** Stricter than one holder: a successor can commit writes before it has its own lease. */
   #checkLease(holder: View, other: View): void {
     if (holder.holdsLease && other.leads && other.term >= holder.term)
       this.violated('one lease holder', `${holder.id} holds the lease, but ${other.id} leads in term ${other.term}`);

@@ -43,6 +43,14 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     deep: { delays: 1 },
     bug: 'a vote is sent before it is durable',
   },
+  'late-votes': {
+    voters,
+    options: paper,
+    bounds: { timeouts: 3, delays: 1 },
+    only: { timeouts: [1, 2] },
+    deep: { writes: 1 },
+    bug: 'a vote from an earlier term counts',
+  },
   'every-order': {
     voters,
     options: paper,
@@ -85,6 +93,13 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     deep: { crashes: 1, snapshots: 1 },
     bug: 'a joint commit ignores the old voters',
   },
+  'joint-overwritten': {
+    voters,
+    changes: [{ remove: ['1'] }, { learners: ['2', '3'] }],
+    bounds: { changes: 1, timeouts: 1 },
+    deep: { crashes: 1, heartbeats: 1, losses: 1 },
+    bug: 'a truncated configuration stays in effect',
+  },
   promotion: {
     ...replacement,
     changes: [{ add: ['4'] }],
@@ -101,8 +116,8 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     voters,
     readmitWiped: false,
     bounds: { lostDisks: 1, timeouts: 1, reads: 2, delays: 1 },
-    only: { lostDisks: [3], timeouts: [2], reads: [1] },
-    deep: { writes: 1, losses: 1 },
+    only: { lostDisks: [3], timeouts: [2], reads: [1], writes: [1] },
+    deep: { writes: 2 },
     bug: 'a late response from a lost disk makes the new disk count',
   },
   readmission: {

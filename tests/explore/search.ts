@@ -41,13 +41,13 @@ export function search(model: Model, maxStates: number): Result {
   }
 
   /**
-   * A recovery costs as much as hundreds of states. It is checked once for each combination of standings, and from a
-   * sample of the other states that gets sparser as the search grows.
+   * A recovery costs as much as hundreds of states. It is checked from the first states, from one in a thousand after
+   * that, and once for each combination of standings.
    */
   function sampleRecovery({ servers }: State): void {
     if (!model.properties.checks('recovery')) return;
     const standing = servers.reduce((key, { view }) => Math.imul(key, 1_000_003) + view.standing, 0);
-    if (!Number.isInteger(Math.sqrt(++idleStates)) && standings.has(standing)) return;
+    if (++idleStates > 20 && idleStates % 1000 !== 0 && standings.has(standing)) return;
     standings.add(standing);
     recoveries++;
     checkRecovery(servers.map(({ server }) => server));

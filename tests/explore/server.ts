@@ -2,6 +2,7 @@ import type { Entry, InstallSnapshot, LogIndex, Message, NodeId } from '@raft/co
 import type { Effects, Raft, RaftOptions } from '@raft/core/consensus';
 import { emptyConfiguration } from '../../packages/core/src/consensus/configuration.js';
 import type { RaftState } from '../../packages/core/src/consensus/state.js';
+import { EntryType } from '../../packages/core/src/types.js';
 import { Disk } from '../../packages/testkit/src/simulator/core/disk.js';
 import type { Scenario } from './scenarios.js';
 
@@ -128,6 +129,16 @@ export class Server {
   entryAt(index: LogIndex): Entry | undefined {
     if (index < this.raft.firstIndex) return undefined;
     return this.raft.cachedEntries(index, index, 0)?.[0] ?? this.disk.entry(index);
+  }
+
+  /** The latest configuration in the log must be in effect, also after a truncation or a snapshot (section 6). */
+  checkConfiguration(): void {
+    const { configurationIndex, firstIndex, lastIndex } = this.raft;
+    let index = lastIndex;
+    while (index >= firstIndex && this.entryAt(index)?.type !== EntryType.configuration) index--;
+    if (index < firstIndex) index = this.state.snapshot?.configurationIndex ?? 0;
+    if (index !== configurationIndex)
+      throw new Error(`the configuration is from entry ${configurationIndex}, not ${index}`);
   }
 
   /**

@@ -62,5 +62,6 @@ export function replay(model: Model, trace: string, print: (line: string) => voi
     if (next.servers !== state.servers) print(`      # ${describeServer(next.servers[step.target]!.server)}`);
     state = next;
   }
+  if (state === model.initial) throw new RangeError('cannot replay: the file has no steps');
   checkRecovery(state.servers.map(({ server }) => server));
 }

@@ -60,6 +60,7 @@ export class Transitions {
     try {
       event.run(server);
       if (event.bound !== 'batches') output = server.flush();
+      server.checkConfiguration();
     } catch (error) {
       this.#properties.violated('assertions', `${server.id} throws ${String(error)}`);
       return null;
