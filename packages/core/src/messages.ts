@@ -94,7 +94,7 @@ export interface AppendEntries extends Header {
 
 export interface AppendEntriesResponse extends Header {
   readonly type: 'appendEntriesResponse';
-  /** The highest round that the follower has received from this leader in this term, or that of a rejected message. */
+  /** The highest round received from this leader in this term. With `rejection`, the rejected message's round. */
   readonly round: number;
   /** Up to this index, the follower's log is on its disk and matches the leader's. It never decreases within a term. */
   readonly matchIndex: LogIndex;

@@ -41,7 +41,7 @@ export class ConfigurationLog {
     if (inEffect > 0) this.#entries.splice(0, inEffect);
   }
 
-  /** Replaces all configurations with that of a snapshot that has replaced the log. */
+  /** Replaces all configurations after a snapshot has replaced the log. */
   reset({ index, configuration }: ConfigurationAt): void {
     // A member may have been readmitted with another store in the entries that this node has skipped.
     const before = { ...this.latest.configuration, stores: {} };

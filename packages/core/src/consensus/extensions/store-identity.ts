@@ -51,8 +51,8 @@ export function recordContact(state: Leader, id: NodeId, progress: Progress, sto
   progress.contactAt = state.now;
   progress.hasAnswered = true;
   if (storeId === progress.storeId) return;
-  // Acknowledgments belong to the store that sent them. Otherwise, a late response from a lost store would make those of
-  // its replacement count, although the replacement may have forgotten a later term.
+  // Acknowledgments belong to the store that sent them. Otherwise, a late response from a lost store would make the new
+  // store's acknowledgments count, although the member may have forgotten a later term.
   progress.matchIndex = 0;
   progress.ackedRound = 0;
   progress.lease = undefined;

@@ -61,7 +61,7 @@ export class MembershipControl {
   suspension: string | undefined;
   readonly #host: ControlHost;
   #peers: ReadonlyMap<NodeId, Address> = new Map();
-  /** The peers without a manager, and those of them that are no longer members. */
+  /** The peers without a manager, and the IDs of peers that are no longer members. */
   #fixedPeers: ReadonlyMap<NodeId, Address> = new Map();
   #departing: readonly NodeId[] = [];
   /** The last arguments of `setPeers` under a manager, as JSON for change detection. */
