@@ -108,12 +108,14 @@ export class RetryStage {
     assert(!state.isUncertain || call.isRetrySafe, 'a write that may have been applied is retried only in a session');
     const { sentIn } = call.history;
     // A read that was too slow for one attempt would also be too slow for the shorter ones that follow.
-    const acceptsLate = call.isRetrySafe;
+    const acceptsLate =
+      call.session.slot !== undefined || call.request.attemptMs !== undefined || state.serverTimeout !== undefined;
+    const timeoutMs = attemptMs(call, leftMs);
     const attempt: Attempt = {
       call,
-      timeoutMs: attemptMs(call, leftMs),
+      timeoutMs,
       leftMs,
-      serverTimeoutMs: Math.max(leftMs, state.reservedMs),
+      serverTimeoutMs: acceptsLate ? Math.max(leftMs, state.reservedMs) : timeoutMs,
       onLateAnswer: acceptsLate ? (answer) => this.#answeredLate(call, { answer, sentIn }, attempt) : undefined,
     };
     state.attempt = attempt;
