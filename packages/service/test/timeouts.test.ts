@@ -125,13 +125,17 @@ it("a server's response is kept when the last attempts reach no server", async (
   expect((await settled(clock, client.read('k'))).message).toMatch(/earlier attempt: .*leader/);
 });
 
-it('a slow read succeeds although each attempt is shorter than the one before', async () => {
-  const { clock, servers, client } = connectWorld({ peers: ['a'] });
-  const readMs = 2400;
-  servers.on('a', (asked) => {
-    const { timeoutMs } = asked.request;
-    if (timeoutMs < readMs) clock.setTimer(clock.now() + timeoutMs, () => asked.error(new TimeoutError(reason)));
-    else clock.setTimer(clock.now() + readMs, () => leads(asked));
-  });
-  expect((await settled(clock, client.read('k'))).code).toBe('done');
-});
+it.each([2350, 2485, 4000])(
+  'a read that takes %i ms of its 5 s gets the response to its first attempt',
+  async (readMs) => {
+    const { clock, servers, client } = connectWorld({ peers: ['a'] });
+    const startedAt = clock.now();
+    servers.on('a', (asked) => {
+      const { timeoutMs } = asked.request;
+      if (timeoutMs < readMs) clock.setTimer(clock.now() + timeoutMs, () => asked.error(new TimeoutError(reason)));
+      else clock.setTimer(clock.now() + readMs, () => leads(asked));
+    });
+    expect((await settled(clock, client.read('k'))).code).toBe('done');
+    expect(clock.now() - startedAt).toBeLessThan(readMs + 100);
+  },
+);

@@ -17,6 +17,8 @@ import type { KeyValueResponse } from '../wire/response.js';
  */
 const waitMs = 10_000;
 
+const watchRequest = { type: 'watch', kind: 'read', cancelsOnTimeout: true } as const;
+
 /** A position in the changes to a selection. It fetches the following ones from any server that has them. */
 export class WatchCursor {
   /** The first revision to fetch, or 0 to ask for the current position. */
@@ -91,7 +93,7 @@ export class WatchCursor {
     const encode = protoRequest({ watch: { ...this.#select, fromRevision: 0 } });
     const { history } = this.#dispatcher;
     const { current } = history;
-    const { next } = await this.#dispatcher.call({ type: 'watch', encode, kind: 'read' }, options, 'own');
+    const { next } = await this.#dispatcher.call({ ...watchRequest, encode }, options, 'own');
     history.noteStart(current, next);
     return new HistoryGoneError(this.next, next);
   }
@@ -116,7 +118,7 @@ export class WatchCursor {
 
   #request(waitMs: number): PreparedRequest<'watch'> {
     const watch = { ...this.#select, fromRevision: this.next, waitMs };
-    return { type: 'watch', encode: protoRequest({ watch }), kind: 'read', history: this.#history };
+    return { ...watchRequest, encode: protoRequest({ watch }), history: this.#history };
   }
 }
 

@@ -132,3 +132,17 @@ describe.each<[string, () => unknown]>([
     expect(warnings.filter((message) => message === 'onError threw an error')).toHaveLength(2);
   });
 });
+
+it('a watch leaves no poll behind when a server responds after the failover', async () => {
+  const { clock, servers, client } = world({ peers: ['a'] });
+  const held: Asked[] = [];
+  servers.on('a', (asked) => void held.push(asked));
+  const iterator = client.watch({ key: 'k' }, { from: 1, timeoutMs: 4000 })[Symbol.asyncIterator]();
+  follow(iterator.next());
+  await clock.advance(2500);
+  expect(held).toHaveLength(2);
+  held[0]!.answer({ watch: { nextRevision: 9 } });
+  await clock.advance(1);
+  expect(servers.channels[0]!.inFlight).toBe(1);
+  client.close();
+});

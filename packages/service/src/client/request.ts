@@ -23,6 +23,11 @@ export interface PreparedRequest<Type extends string = string> {
    * to an abandoned attempt is still accepted, so a short value does not starve the call on a slow cluster.
    */
   readonly attemptMs?: number | undefined;
+  /**
+   * Set for a `read` that occupies a limited slot at the server, such as a watch. An attempt that times out is then
+   * canceled. Waiting for its late response would keep the slot occupied after the call has ended.
+   */
+  readonly cancelsOnTimeout?: boolean | undefined;
   /** Set for a `read` that only the leader serves, so that a follower may forward it. */
   readonly needsLeader?: boolean | undefined;
   /** Set if older servers do not know the request. The call then fails as soon as the servers keep refusing it. */

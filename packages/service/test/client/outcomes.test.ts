@@ -280,7 +280,7 @@ describe.each(worlds)('a deadline (%s)', (_client, world) => {
     const read = watch(client.read('k', { timeoutMs: 1000 }));
     await clock.advance(500);
     expect(read.code).toBe('done');
-    expect(servers.asked.map(({ request }) => request.timeoutMs)).toEqual([450, 225]);
+    expect(servers.asked.map(({ request }) => request.timeoutMs)).toEqual([900, 450]);
   });
 
   it('fails an unanswered read with the last error', async () => {

@@ -108,8 +108,7 @@ export class RetryStage {
     assert(!state.isUncertain || call.isRetrySafe, 'a write that may have been applied is retried only in a session');
     const { sentIn } = call.history;
     // A read that was too slow for one attempt would also be too slow for the shorter ones that follow.
-    const acceptsLate =
-      call.session.slot !== undefined || call.request.attemptMs !== undefined || state.serverTimeout !== undefined;
+    const acceptsLate = call.isRetrySafe && call.request.cancelsOnTimeout !== true;
     const timeoutMs = attemptMs(call, leftMs);
     const attempt: Attempt = {
       call,
