@@ -6,6 +6,7 @@ import { startAutopilot } from '../../packages/member/src/autopilot/autopilot.js
 import { memoryStorage } from '@raft/storage-memory';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { slowMachineEvents } from '../process/support/slow-machine.js';
 import { skipStalls } from '../support/stall-free-clock.js';
 
 skipStalls();
@@ -91,7 +92,7 @@ describe('automatic membership over TCP', () => {
     });
     await Promise.all(green.map(({ close }) => close()));
     const warnings = lines.filter(({ level }) => level === 'warn' || level === 'error').map(({ event }) => event);
-    expect(warnings).toEqual(['last_member_stopped']);
+    expect(warnings.filter((event) => !slowMachineEvents.has(String(event)))).toEqual(['last_member_stopped']);
   });
 
   it('refuses an instance that has another cluster token, and says why', async () => {

@@ -269,6 +269,8 @@ export class Driver<Command, Result, Query, Answer> {
     // Check the cheap condition first: a step can only be this late if the previous one was at least as long ago.
     if (now - this.#steppedAt > minMs && this.raft.role === 'leader' && now - this.raft.deadline > minMs)
       this.#block = { from: this.raft.deadline, to: now };
+    // A leader that hands over does not lose leadership to the block.
+    if (this.#block !== undefined && this.raft.isHandingOver) this.#block = undefined;
     this.#steppedAt = now;
   }
 
@@ -310,6 +312,7 @@ export class Driver<Command, Result, Query, Answer> {
     if (effects.transfer !== undefined) this.transfers.settle(effects.transfer);
     incidents.report(effects, raft);
     incidents.reportApply(raft.isApplyStalled, this.appliedIndex);
+    if (effects.roleChange?.cause === 'removed') this.#block = undefined;
     if (effects.roleChange !== undefined) this.#roleChanged(effects.roleChange.reason);
     else if (!this.#isRoleAnnounced) this.#roleChanged('the membership has changed');
     if (effects.forwarded.length === 0 && effects.reads.length === 0) return;
