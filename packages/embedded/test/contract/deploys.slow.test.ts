@@ -4,7 +4,7 @@ import { aborted, manualJob } from '../../../../tests/support/jobs.js';
 import { modes } from './modes.js';
 import { everySecond, forever, lost, read, take, untilLogged, untilWaiting } from './support.js';
 
-describe.each(modes)('$name', ({ start, isMixed = false }) => {
+describe.each(modes)('$name', ({ start }) => {
   it.concurrent('close lets jobs finish, ends elections, waits and leases, and then rejects new work', async () => {
     await using cluster = await start({ closeGraceMs: forever });
     const { a, b } = cluster;
@@ -60,8 +60,7 @@ describe.each(modes)('$name', ({ start, isMixed = false }) => {
     await expect(a.kv.get('flags/beta', { timeoutMs: 100 })).rejects.toMatchObject({ code: 'RAFT_TIMEOUT' });
   });
 
-  it.concurrent('a watch resumes on a member that joined after many writes', async ({ skip }) => {
-    skip(isMixed, 'a leader of the previous release sends new members a snapshot without the watch history');
+  it.concurrent('a watch resumes on a member that joined after many writes', async () => {
     await using cluster = await start();
     const { kv } = cluster.b;
     for (let round = 0; round < 24; round++)

@@ -4,7 +4,7 @@ import { everySecond, forever } from './support.js';
 
 const full = { code: 'RAFT_MEMORY_FULL' };
 
-// The previous release has no reserve, and it leads the mixed clusters.
+// The leader enforces the limit, so a mixed cluster would test only the previous release.
 describe.each(modes.filter(({ isMixed }) => !isMixed))('$name', ({ start }) => {
   it('keeps leases, locks, once and cron working when application data fills the store', async () => {
     await using cluster = await start({ maxMemoryBytes: 8 * 2 ** 20 });

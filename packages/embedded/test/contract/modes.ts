@@ -106,9 +106,7 @@ async function startCluster(setup: Setup, options: JoinOptions): Promise<TestClu
       ...(id !== 'c' && { shared, thread }),
       ...options,
     };
-    // A thread of 678f7ac2 can close this process's file descriptors when it stops. The upgrade tests give it its own process.
-    const hostOptions = { ...all, thread: thread && !isMixed, logger() {} };
-    const host = shared && id === 'a' ? await other.joinCluster(hostOptions) : undefined;
+    const host = shared && id === 'a' ? await other.joinCluster({ ...all, logger() {} }) : undefined;
     const member = await (id === 'c' ? other : current).joinCluster(all);
     const application = isClient && id !== 'c' ? await current.connectCluster({ ...common, peers, token }) : member;
     const stopMachine = async (): Promise<void> => {

@@ -9,7 +9,7 @@ import { text } from './support.js';
 
 const quiet = { logger() {} };
 
-// A client has no directory, and the previous release has no scratch directory.
+// A client has no directory, and these cases start no instance of the previous release.
 describe.each(modes.filter(({ isClient, isMixed }) => !isClient && !isMixed))('$name', ({ shared, thread }) => {
   it('a scratch directory keeps the data of a cluster of one, and requires ephemeral', async () => {
     const options = { ...quiet, shared, thread, directory: temporaryDirectory() };
@@ -54,16 +54,11 @@ it('a worker fails when its member starts over with a new id', async () => {
   await expect(guest.ready()).rejects.toThrow('has started over');
 });
 
-it('the previous release ignores scratch data, and makes the directory permanent', async ({ skip }) => {
+it('scratch data survives a rollback to the previous release, and the next upgrade', async ({ skip }) => {
   skip(previous === undefined, 'this clone does not have the previous release');
-  const options = { ...quiet, directory: temporaryDirectory() };
-  await using scratch = await joinCluster({ ...options, ephemeral: true });
-  await scratch.kv.set('key', 'scratch');
-  await scratch.close();
-  await using old = await previous!.joinCluster(options);
-  expect(await old.kv.get('key')).toBeUndefined();
-  await old.kv.set('key', 'permanent');
-  await old.close();
-  await using upgraded = await joinCluster(options);
-  expect(text((await upgraded.kv.get('key'))?.value)).toBe('permanent');
+  const options = { ...quiet, directory: temporaryDirectory(), ephemeral: true };
+  for (const [run, release] of [{ joinCluster }, previous!, { joinCluster }].entries()) {
+    await using cluster = await release.joinCluster(options);
+    expect((await cluster.kv.increment('runs')).value).toBe(run + 1);
+  }
 });
