@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 
 /**
  * @typedef {object} Mutant
@@ -12,17 +12,10 @@ import { join, resolve } from 'node:path';
  * @property {string} [title] A pattern that limits `tests` to those with a matching title.
  */
 
-const root = resolve(import.meta.dirname, '..');
-/** @type {(path: string) => Mutant[]} */
-const readJson = (path) => JSON.parse(readFileSync(join(root, path), 'utf8'));
+const folder = join(import.meta.dirname, '../tests/mutants');
 
-/** Returns the mutants in tests/mutants (node, sessions and storage backends), followed by the Raft core's. */
-export function mutants() {
-  const files = readdirSync(join(root, 'tests/mutants')).filter((name) => name.endsWith('.json'));
-  const coreMutants = readJson('packages/core/test/mutants/mutants.json').map((mutant) => ({
-    tests: ['packages/core/test/consensus'],
-    ...mutant,
-    file: `packages/core/src/consensus/${mutant.file}`,
-  }));
-  return [...files.sort().flatMap((name) => readJson(`tests/mutants/${name}`)), ...coreMutants];
-}
+/** @type {() => Mutant[]} */
+export const mutants = () =>
+  readdirSync(folder)
+    .filter((name) => name.endsWith('.json'))
+    .flatMap((name) => JSON.parse(readFileSync(join(folder, name), 'utf8')));

@@ -1,7 +1,7 @@
 // pnpm test:mutants [--only TEXT] … [--by quick|simulator|slow] [--seeds N] [--all] [--part K/N]
 // pnpm test:mutants --sample N --in PATH … [--tests PATH] … [--seed S]
 //
-// Mutation testing: applies one mutant at a time (from tests/mutants/*.json and packages/core/test/mutants/mutants.json)
+// Mutation testing: applies one mutant at a time (from tests/mutants/*.json)
 // to a copy of the sources, and reports what kills it. The killers are tried in order: the package's quick tests, the
 // cluster simulator (on real files for the file backend), the Raft core simulator, the recovery simulator, and the slow
 // and long tests. A slow or long test that the mutant names runs before the simulators.

@@ -8,6 +8,7 @@ import { simulate } from '@raft/testkit';
 import { simulateCore } from '@raft/testkit/internal';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { mutants } from '../../../scripts/mutants-list.mjs';
 import { makePage } from '../scripts/page.mjs';
 import { chromiumPath, openBrowser, accessibilityViolations } from './browser.js';
 import type { Browser } from './browser.js';
@@ -155,21 +156,13 @@ describe.skipIf(chromiumPath === undefined)('the page, opened from a file', () =
   });
 });
 
-interface Mutant {
-  readonly name: string;
-  readonly file: string;
-  readonly find: string;
-  readonly replace: string;
-}
-
-/** Returns a rolldown plugin that applies a mutant from `packages/core/test/mutants/mutants.json` to the Raft core. */
+/** Returns a rolldown plugin that applies a mutant from `tests/mutants`. */
 function mutation(name: string): { readonly name: string; transform(code: string, id: string): string | undefined } {
-  const list = readFileSync(join(here, '../../packages/core/test/mutants/mutants.json'), 'utf8');
-  const mutant = (JSON.parse(list) as Mutant[]).find((one) => one.name === name);
+  const mutant = mutants().find((one) => one.name === name);
   if (mutant === undefined) throw new Error(`unknown mutant "${name}"`);
   const { file: source, find, replace } = mutant;
   return {
     name: 'mutation',
-    transform: (code, id) => (id.endsWith(`/consensus/${source}`) ? code.replace(find, () => replace) : undefined),
+    transform: (code, id) => (id.endsWith(source) ? code.replace(find, () => replace) : undefined),
   };
 }
