@@ -32,18 +32,6 @@ importers:
       '@changesets/cli':
         specifier: 2.31.1
         version: 2.31.1(@types/node@20.19.43)
-      '@fastify/cookie':
-        specifier: 11.1.6
-        version: 11.1.6
-      '@fastify/session':
-        specifier: 11.2.2
-        version: 11.2.2
-      '@hono/node-server':
-        specifier: 1.19.20
-        version: 1.19.20(hono@4.13.28)
-      '@keyv/test-suite':
-        specifier: 2.1.2
-        version: 2.1.2(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(keyv@5.6.0)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
       '@opentelemetry/api':
         specifier: 1.10.0
         version: 1.10.0
@@ -62,15 +50,9 @@ importers:
       '@types/ws':
         specifier: 8.18.1
         version: 8.18.1
-      '@types/yargs':
-        specifier: 17.0.35
-        version: 17.0.35
       '@vitest/coverage-v8':
         specifier: 4.1.12
         version: 4.1.12(vitest@4.1.12)
-      croner:
-        specifier: 11.2.0
-        version: 11.2.0
       etcd3:
         specifier: 1.1.2
         version: 1.1.2
@@ -86,21 +68,12 @@ importers:
       fast-check:
         specifier: 4.10.2
         version: 4.10.2
-      fastify:
-        specifier: 5.12.10
-        version: 5.12.10
-      hono:
-        specifier: 4.13.28
-        version: 4.13.28
       keyv:
         specifier: 5.6.0
         version: 5.6.0
       knip:
         specifier: 6.44.2
         version: 6.44.2
-      kubernetes-types:
-        specifier: 1.30.0
-        version: 1.30.0
       mitata:
         specifier: 1.0.34
         version: 1.0.34
@@ -119,18 +92,12 @@ importers:
       pino:
         specifier: 10.4.0
         version: 10.4.0
-      preact:
-        specifier: 11.3.0
-        version: 11.3.0
       publint:
         specifier: 0.3.25
         version: 0.3.25
       rolldown:
         specifier: 1.2.19
         version: 1.2.19
-      sorted-btree:
-        specifier: 2.1.0
-        version: 2.1.0
       turbo:
         specifier: 2.11.11
         version: 2.11.11
@@ -255,6 +222,9 @@ importers:
       '@types/yargs':
         specifier: 17.0.35
         version: 17.0.35
+      kubernetes-types:
+        specifier: 1.30.0
+        version: 1.30.0
       pino:
         specifier: 10.4.0
         version: 10.4.0
@@ -274,15 +244,33 @@ importers:
         specifier: workspace:^
         version: link:../kv
     devDependencies:
+      '@fastify/cookie':
+        specifier: 11.1.6
+        version: 11.1.6
       '@fastify/session':
         specifier: 11.2.2
         version: 11.2.2
+      '@keyv/test-suite':
+        specifier: 2.1.2
+        version: 2.1.2(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(keyv@5.6.0)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+      '@types/express':
+        specifier: 5.0.6
+        version: 5.0.6
+      '@types/express-session':
+        specifier: 1.19.0
+        version: 1.19.0
+      express:
+        specifier: 5.3.0
+        version: 5.3.0
       express-rate-limit:
         specifier: 8.7.6
         version: 8.7.6(express@5.3.0)
       express-session:
         specifier: 1.19.0
         version: 1.19.0
+      fastify:
+        specifier: 5.12.10
+        version: 5.12.10
       keyv:
         specifier: 5.6.0
         version: 5.6.0
@@ -306,7 +294,11 @@ importers:
         specifier: 18.2.0
         version: 18.2.0
 
-  packages/core: {}
+  packages/core:
+    devDependencies:
+      fast-check:
+        specifier: 4.10.2
+        version: 4.10.2
 
   packages/embedded:
     dependencies:
@@ -365,6 +357,13 @@ importers:
       '@raft/service':
         specifier: workspace:^
         version: link:../service
+    devDependencies:
+      etcd3:
+        specifier: 1.1.2
+        version: 1.1.2
+      protobufjs:
+        specifier: 8.8.1
+        version: 8.8.1
 
   packages/kv:
     dependencies:
@@ -378,6 +377,9 @@ importers:
         specifier: workspace:^
         version: link:../service
     devDependencies:
+      fast-check:
+        specifier: 4.10.2
+        version: 4.10.2
       sorted-btree:
         specifier: 2.1.0
         version: 2.1.0
@@ -414,6 +416,16 @@ importers:
       prom-client:
         specifier: 15.1.3
         version: 15.1.3
+    devDependencies:
+      '@hono/node-server':
+        specifier: 1.19.20
+        version: 1.19.20(hono@4.13.28)
+      fastify:
+        specifier: 5.12.10
+        version: 5.12.10
+      hono:
+        specifier: 4.13.28
+        version: 4.13.28
 
   packages/net:
     dependencies:
@@ -432,6 +444,10 @@ importers:
       '@raft/proto':
         specifier: workspace:^
         version: link:../../proto
+    devDependencies:
+      fast-check:
+        specifier: 4.10.2
+        version: 4.10.2
 
   packages/storage-common:
     dependencies:
@@ -535,6 +551,10 @@ importers:
       '@raft/proto':
         specifier: workspace:^
         version: link:../../proto
+    devDependencies:
+      fast-check:
+        specifier: 4.10.2
+        version: 4.10.2
 
   proto:
     dependencies:
@@ -545,6 +565,9 @@ importers:
         specifier: 8.8.1
         version: 8.8.1
     devDependencies:
+      fast-check:
+        specifier: 4.10.2
+        version: 4.10.2
       protobufjs-cli:
         specifier: 2.7.1
         version: 2.7.1(protobufjs@8.8.1)

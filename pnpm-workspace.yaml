@@ -14,6 +14,11 @@ linkWorkspacePackages: true
 saveWorkspaceProtocol: rolling
 savePrefix: ''
 
+# tests/, examples/ and bench/ import the packages. The root cannot depend on them, because npm reads its package.json
+# during an install from Git, and rejects `workspace:` versions.
+publicHoistPattern:
+  - '@raft/*'
+
 # Skip these install scripts, because the packages ship prebuilt files.
 allowBuilds:
   classic-level: false

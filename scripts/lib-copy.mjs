@@ -4,7 +4,7 @@ import { basename, dirname, join, relative } from 'node:path';
 import { packages } from './packages.mjs';
 
 /** Packages without a tsconfig.json are only aliases for one of these. */
-export const compiled = packages.filter(({ folder }) => existsSync(join(folder, 'tsconfig.json')));
+const compiled = packages.filter(({ folder }) => existsSync(join(folder, 'tsconfig.json')));
 
 /**
  * Replaces `lib` with the files that the root package exports. The packages must be built.

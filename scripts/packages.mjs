@@ -17,6 +17,9 @@ import { join, resolve } from 'node:path';
 
 export const root = resolve(import.meta.dirname, '..');
 
+/** The environment without the `npm_*` variables that pnpm sets for scripts, because npm warns about each of them. */
+export const environment = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('npm_')));
+
 /**
  * All packages that are published: the folder and the manifest of each.
  * @type {{ folder: string, manifest: Manifest }[]}

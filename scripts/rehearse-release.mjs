@@ -1,21 +1,22 @@
 // pnpm exec node scripts/rehearse-release.mjs
-// Rehearses a release: publishes all packages to a local registry, bumps the version with a changeset, and publishes
-// again. Then installs the packages into empty directories and runs three nodes in each, using the library or the
-// binaries. Finally repeats the test with an installation from a Git URL.
+// Rehearses `pnpm release` on a loopback registry, with two versions and then a prerelease. Then installs the packages
+// into empty directories and runs three nodes in each, using the library or the binaries. Finally repeats the test with
+// an installation from a Git URL.
+import assert from 'node:assert/strict';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { counterProgram } from './counter.mjs';
-import { environment, publish, registryFlags } from './publish.mjs';
+import { environment, packages as published, root } from './packages.mjs';
 
-const root = resolve(import.meta.dirname, '..');
 const folder = mkdtempSync(join(tmpdir(), 'raft-release-'));
 const clone = join(folder, 'clone');
 const port = await freeBasePort();
 const registry = `http://127.0.0.1:${port}/`;
+const registryFlags = [`--registry=${registry}`, `--@raft:registry=${registry}`];
 
 const start = performance.now();
 /** @param {string} text */
@@ -26,12 +27,15 @@ let server;
 try {
   server = startRegistry();
   await registryIsUp();
-  execFileSync('git', ['clone', '--quiet', root, clone]);
+  execFileSync('git', ['clone', '--quiet', '-c', 'user.name=Rehearsal', '-c', 'user.email=<>', root, clone]);
   run(clone, 'pnpm', 'install', '--frozen-lockfile', '--prefer-offline');
-  const first = publishAll();
-  writeFileSync(join(clone, '.changeset/rehearsal.md'), "---\n'@raft/core': patch\n---\n\nA rehearsal.\n");
-  run(clone, 'pnpm', 'changeset', 'version');
-  publishAll();
+  assert.match(run(clone, 'pnpm', 'build'), /\b(\d+) cached, \1 total/, 'the build repeated work of the install');
+  const first = release();
+  bumpVersion();
+  const latest = release();
+  run(clone, 'pnpm', 'changeset', 'pre', 'enter', 'next');
+  bumpVersion();
+  await expectTags({ latest, next: release() });
   for (const [name, storage, transport] of [
     ['memory', 'storage-memory', 'transport-memory'],
     ['files', 'storage-file', 'transport-tcp'],
@@ -95,15 +99,31 @@ async function registryIsUp() {
   throw new Error('the registry did not respond within two minutes');
 }
 
+function bumpVersion() {
+  writeFileSync(join(clone, '.changeset/rehearsal.md'), "---\n'@raft/core': patch\n---\n\nA rehearsal.\n");
+  run(clone, 'pnpm', 'changeset', 'version');
+}
+
 /** Publishes all packages and returns their version. */
-function publishAll() {
-  const packed = join(folder, `packed-${readdirSync(folder).length}`);
-  run(clone, 'pnpm', 'pack:all', packed);
-  const tarballs = readdirSync(packed);
-  for (const name of tarballs) publish(join(packed, name), registry);
-  const [, version] = /-(\d+\.\d+\.\d+)\.tgz$/.exec(tarballs[0]) ?? [];
-  log(`published ${tarballs.length} packages of version ${version}`);
+function release() {
+  // This replaces the user's tokens. Publishing fails if it uses the default registry instead of the named one.
+  const config = join(folder, 'npmrc');
+  writeFileSync(config, `registry=${registry}not/named/\n//127.0.0.1:${port}/:_authToken=rehearsal\n`);
+  const env = { ...environment, npm_config_userconfig: config };
+  execFileSync('pnpm', ['release', registry], { cwd: clone, env, encoding: 'utf8', stdio: 'pipe' });
+  const { version } = JSON.parse(readFileSync(join(clone, 'packages/core/package.json'), 'utf8'));
+  assert.equal(run(clone, 'git', 'tag', '--list', `*@${version}`).split('\n').length, published.length);
+  log(`published and tagged ${published.length} packages of version ${version}`);
   return version;
+}
+
+/** @param {Record<string, string>} tags */
+async function expectTags(tags) {
+  for (const { manifest } of published) {
+    const response = await fetch(`${registry}-/package/${encodeURIComponent(manifest.name)}/dist-tags`);
+    assert.deepEqual({ [manifest.name]: await response.json() }, { [manifest.name]: tags });
+  }
+  log(`each package has the dist-tags ${JSON.stringify(tags)}`);
 }
 
 /**
@@ -114,7 +134,7 @@ function emptyFolder(name, packages) {
   const directory = join(folder, name);
   mkdirSync(directory);
   writeFileSync(join(directory, 'package.json'), JSON.stringify({ name, private: true, type: 'module' }));
-  run(directory, 'npm', 'install', ...registryFlags(registry), ...packages);
+  run(directory, 'npm', 'install', ...registryFlags, ...packages);
   const copies = run(directory, 'npm', 'ls', '@raft/core', '--all', '--parseable').split('\n');
   if (copies.length !== 1) throw new Error(`${name} has ${copies.length} copies of @raft/core`);
   return directory;
@@ -156,7 +176,7 @@ async function usePrevious(before) {
   );
   writeFileSync(join(directory, 'counter.js'), counterProgram(...parts, await freeBasePort()));
   expectOutput(`the packages of ${before}`, run(directory, 'node', 'counter.js'), '3 3 3');
-  const mixed = ['install', ...registryFlags(registry), '@raft/core@latest', `@raft/storage-file@${before}`];
+  const mixed = ['install', ...registryFlags, '@raft/core@latest', `@raft/storage-file@${before}`];
   const { stderr } = spawnSync('npm', mixed, { cwd: directory, env: environment, encoding: 'utf8' });
   expectOutput(`a new @raft/core with the others of ${before}`, /ERESOLVE/.exec(stderr)?.[0] ?? stderr, 'ERESOLVE');
 }
@@ -205,7 +225,7 @@ async function runByName() {
   mkdirSync(directory);
   /** @param {string[]} args */
   const npx = (...args) =>
-    run(directory, 'npx', '--yes', `--cache=${join(folder, 'cache')}`, ...registryFlags(registry), ...args);
+    run(directory, 'npx', '--yes', `--cache=${join(folder, 'cache')}`, ...registryFlags, ...args);
   npx('raft-cluster', '--detach', '--base-port', String(await freeBasePort()));
   try {
     npx('raft-client', 'set', 'key', 'a value', '--timeout', '120000');

@@ -1,41 +1,21 @@
-// `pnpm release REGISTRY` publishes and tags each package whose version is not in that registry yet. See CONTRIBUTING.md
-// for the preceding steps.
-import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { packages, packAll, root, tarballName } from './packages.mjs';
-import { destination, environment, send } from './publish.mjs';
+// `pnpm release REGISTRY [FLAG …]` runs `changeset publish`, which has no flag for the registry and would default to the
+// public one. See CONTRIBUTING.md for the preceding steps.
+import { spawnSync } from 'node:child_process';
+import { createRequire } from 'node:module';
 
-const registry = process.argv[2];
-if (!URL.canParse(registry)) {
+const [registry = '', ...flags] = process.argv.slice(2);
+if (!/^https?:\/\//.test(registry)) {
   console.error('Name the registry to publish to: pnpm release https://…');
   process.exit(2);
 }
 
-const flags = destination(registry);
-const folder = mkdtempSync(join(tmpdir(), 'raft-release-'));
-try {
-  packAll(folder);
-  for (const manifest of new Set(packages.flatMap(afterDependencies))) {
-    const version = `${manifest.name}@${manifest.version}`;
-    // This command fails if the package has never been published to the registry.
-    const { stdout } = spawnSync('npm', ['view', version, 'version', ...flags], { encoding: 'utf8', env: environment });
-    if (stdout?.trim() === manifest.version) continue;
-    send(join(folder, tarballName(manifest)), flags);
-    console.log(`published ${version}`);
-  }
-  execFileSync('pnpm', ['changeset', 'tag'], { cwd: root, stdio: 'inherit' });
-} finally {
-  rmSync(folder, { recursive: true });
+const env = { ...process.env, npm_config_registry: registry, 'npm_config_@raft:registry': registry };
+// If pnpm is a shell script, the shell may drop the second variable, and an .npmrc could then redirect the scope.
+const scoped = spawnSync('pnpm', ['config', 'get', '@raft:registry'], { env, encoding: 'utf8' }).stdout?.trim();
+if (URL.canParse(scoped) && new URL(scoped).href !== new URL(registry).href) {
+  console.error(`cannot publish to ${registry}: your npm configuration sets @raft:registry to ${scoped}`);
+  process.exit(2);
 }
 
-/**
- * Orders a package after its dependencies, so that everything published is installable even if a release is interrupted.
- * @param {(typeof packages)[number]} entry
- * @returns {import('./packages.mjs').Manifest[]}
- */
-function afterDependencies({ manifest }) {
-  const needed = packages.filter((other) => other.manifest.name in (manifest.dependencies ?? {}));
-  return [...needed.flatMap(afterDependencies), manifest];
-}
+const changeset = createRequire(import.meta.url).resolve('@changesets/cli/bin.js');
+process.exitCode = spawnSync(process.execPath, [changeset, 'publish', ...flags], { env, stdio: 'inherit' }).status ?? 1;

@@ -2,11 +2,14 @@
 // pnpm test --all                       also runs *.slow.test.ts, as .ci/run does; same as pnpm test:all
 // pnpm test FILE|FOLDER … [-t NAME]     runs the given tests of any tier
 // pnpm test:long [FILE|FOLDER …]        runs every test, or the given ones, at full size and with a new seed
+// As the `test` script of a package, it selects only from that package's tests.
 import { randomInt } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { relative } from 'node:path';
+import { relative, resolve } from 'node:path';
 import { BaseSequencer, createVitest, parseCLI } from 'vitest/node';
+import { root } from './packages.mjs';
 
+const folder = relative(root, process.cwd()).replaceAll('\\', '/');
 const args = process.argv.slice(2).filter((arg) => arg !== '--');
 const isLong = args.includes('--long');
 const { filter, options } = parseCLI(['vitest', 'run', ...args.filter((arg) => arg !== '--long' && arg !== '--all')]);
@@ -43,13 +46,23 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
+/**
+ * Returns patterns that match the files outside a folder.
+ * @param {string} path
+ */
+const outside = (path) => path.split('/').map((name, at, all) => [...all.slice(0, at), `!(${name})`, '**'].join('/'));
+
 const isSelected = filter.length > 0 || options.testNamePattern !== undefined;
 const skippedTiers = isLong ? [] : args.includes('--all') ? ['long'] : isSelected ? [] : ['slow', 'long'];
 const { exclude = [], ...others } = options;
+const paths = filter.map((path) => (path.startsWith('.') ? resolve(path) : path));
+process.chdir(root);
 Object.assign(process.env, { NODE_ENV: 'test', VITEST: 'true' });
 const vitest = await createVitest('test', {
   sequence: { sequencer: LongestFirst },
   includeTaskLocation: filter.some((path) => /:\d+$/.test(path)),
+  // The tests of several packages can run at the same time.
+  outputFile: { json: resolve('reports', folder, 'tests.json') },
   ...others,
   globalSetup: ['./scripts/build-for-tests.mjs'],
   watch: false,
@@ -57,9 +70,10 @@ const vitest = await createVitest('test', {
 // Vitest does not apply its `exclude` option to projects either.
 for (const { config } of vitest.projects) {
   config.exclude = [...config.exclude, ...exclude, ...skippedTiers.map((tier) => `**/*.${tier}.test.ts`)];
+  if (folder !== '') config.exclude.push(...outside(folder));
   config.includeTaskLocation = vitest.config.includeTaskLocation;
 }
-await vitest.start(filter).catch((/** @type {unknown} */ error) => {
+await vitest.start(paths).catch((/** @type {unknown} */ error) => {
   process.exitCode = 1;
   // The reporter has already said that no file matches.
   if (/** @type {{ code?: string }} */ (error).code !== 'VITEST_FILES_NOT_FOUND') console.error(error);

@@ -4,7 +4,7 @@ import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { packages } from '../../scripts/packages.mjs';
-import { environment } from '../../scripts/publish.mjs';
+import { environment } from '../../scripts/packages.mjs';
 import { read, root } from '../repo/files.js';
 import { makeFolder } from './folder.js';
 

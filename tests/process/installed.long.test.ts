@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { counterProgram } from '../../scripts/counter.mjs';
-import { environment } from '../../scripts/publish.mjs';
+import { environment } from '../../scripts/packages.mjs';
 import { read, root } from '../repo/files.js';
 import { freeBasePort } from '../support/ports.js';
 
@@ -23,7 +23,7 @@ const twoCopies = (other: string): string => `
 `;
 
 test('the repository works as a single package, with its libraries and commands, outside the workspace', () => {
-  node('scripts/lib.mjs');
+  node('scripts/prepare.mjs');
   const manifest = JSON.parse(read('package.json')) as {
     bin: Record<string, string>;
     exports: Record<string, unknown>;

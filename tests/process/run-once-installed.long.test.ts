@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import { environment } from '../../scripts/publish.mjs';
+import { environment } from '../../scripts/packages.mjs';
 import { blocksOf, withPackageImports } from '../docs/documents.js';
 import { read, root } from '../repo/files.js';
 import { freeBasePort } from '../support/ports.js';

@@ -3,7 +3,7 @@ import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { environment } from '../../scripts/publish.mjs';
+import { environment } from '../../scripts/packages.mjs';
 import { blocksOf } from '../docs/documents.js';
 import { installFromBuild } from '../docs/install.js';
 import { read } from '../repo/files.js';

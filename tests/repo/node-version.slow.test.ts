@@ -9,7 +9,7 @@ function runOn(version: string, script: string) {
 
 it.each([
   ['18.20.8', 'build.mjs'],
-  ['20.18.3', 'lib.mjs'],
+  ['20.18.3', 'prepare.mjs'],
   ['21.7.3', 'run.mjs'],
   ['22.11.0', 'run.mjs'],
 ])('Node.js %s is rejected by %s with the supported range', (version, script) => {

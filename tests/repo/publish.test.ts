@@ -1,69 +1,72 @@
 import { spawnSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { publish, registryFlags } from '../../scripts/publish.mjs';
 import { temporaryDirectory } from '../support/cleanup.js';
 import { read, repositoryFiles, root } from './files.js';
 
-test('a release rehearsal refuses to publish to a non-local registry', () => {
-  for (const registry of [
-    'https://packages.example/',
-    'http://127.0.0.1.example/',
-    'https://127.0.0.1/',
-    'http://192.0.2.1:4873/',
-  ])
-    expect(() => publish('nothing.tgz', registry)).toThrow(/is not on this machine/);
+const registry = 'http://127.0.0.1:9/';
+
+/** Runs the release script in a project with one prerelease. Stubs are the only commands, so nothing is published. */
+function release(args: readonly string[], scopedRegistry = 'undefined') {
+  const cwd = temporaryDirectory();
+  const calls = join(cwd, 'calls');
+  const record = `#!/bin/sh\necho "$npm_config_registry $*" >> '${calls}'\n`;
+  const files = {
+    calls: '',
+    'package.json': '{ "name": "@raft/core", "version": "1.0.0-next.0", "packageManager": "pnpm@10.0.0" }',
+    '.changeset/config.json': '{}',
+    '.changeset/pre.json': '{ "mode": "pre", "tag": "next", "initialVersions": {}, "changesets": [] }',
+    npm: `${record}echo '{ "versions": ["0.1.0"] }'`,
+    pnpm: `${record}[ "$1" != config ] || echo ${scopedRegistry}`,
+  };
+  mkdirSync(join(cwd, '.changeset'));
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text, { mode: 0o755 });
+  const script = join(root, 'scripts/release.mjs');
+  const ended = spawnSync(process.execPath, [script, ...args], { cwd, encoding: 'utf8', env: { PATH: cwd } });
+  return { status: ended.status, stderr: ended.stderr, published: readFileSync(calls, 'utf8').match(/.* publish .*/g) };
+}
+
+test('a prerelease is published to the named registry, with its own dist-tag', () => {
+  expect(release([registry, '--no-git-tag'])).toMatchObject({
+    status: 0,
+    published: [expect.stringMatching(`^${registry} publish .*--tag next`)],
+  });
 });
 
-test('scoped and unscoped packages are both published to the given registry', () => {
-  expect(registryFlags('http://127.0.0.1:4873/')).toEqual([
-    '--registry=http://127.0.0.1:4873/',
-    '--@raft:registry=http://127.0.0.1:4873/',
-    '--//127.0.0.1:4873/:_authToken=rehearsal',
-  ]);
-});
-
-test('a release publishes only unpublished packages and passes the registry to every npm call', () => {
-  const folder = temporaryDirectory();
-  // These stubs are the only commands on the PATH, so nothing is actually published.
-  const calls = join(folder, 'calls');
-  const npm = `#!/bin/sh\necho "$*" >> '${calls}'\ncase "$2" in @raft/core@*) echo "\${2##*@}";; esac\n`;
-  writeFileSync(join(folder, 'npm'), npm, { mode: 0o755 });
-  writeFileSync(join(folder, 'pnpm'), '#!/bin/sh\n', { mode: 0o755 });
-  const release = (...args: string[]) =>
-    spawnSync(process.execPath, [join(root, 'scripts/release.mjs'), ...args], {
-      encoding: 'utf8',
-      env: { PATH: folder },
-    });
-  expect(release()).toMatchObject({ status: 2, stderr: expect.stringContaining('Name the registry') });
-  const { status, stdout, stderr } = release('http://127.0.0.1:9/');
-  expect([status, stderr]).toEqual([0, '']);
-  expect(stdout).toContain('published @raft/kv@');
-  expect(stdout).not.toContain('published @raft/core@');
-  expect(stdout).toMatch(/@raft\/proto@.*@raft\/kv@.*@raft\/testkit@/s);
-  expect(stdout).toMatch(/raft-server@.*raft-cluster@/s);
-  const lines = readFileSync(calls, 'utf8').trim().split('\n');
-  expect(lines.filter((line) => line.startsWith('publish ')).length).toBe(stdout.trim().split('\n').length);
-  const named = '--registry=http://127.0.0.1:9/ --@raft:registry=http://127.0.0.1:9/';
-  expect(lines.filter((line) => !line.includes(named))).toEqual([]);
+test.each([
+  ['is not named', [], undefined, 'Name the registry'],
+  ['would be overridden for the scope', [registry], `${registry}other/`, 'sets @raft:registry'],
+])('nothing is published if the registry %s', (_, args, scoped, message) => {
+  expect(release(args, scoped)).toEqual({ status: 2, stderr: expect.stringContaining(message), published: null });
 });
 
 interface Manifest {
+  readonly scripts?: Record<string, string>;
   readonly dependencies?: Record<string, string>;
   readonly devDependencies?: Record<string, string>;
 }
 
 const manifest = (path: string): Manifest => JSON.parse(read(path));
 
-test('the root package.json includes the dependencies needed to bundle the apps and libraries', () => {
-  const { dependencies, devDependencies } = manifest('package.json');
-  const needed = repositoryFiles()
-    .filter((path) => /^(packages\/[^/]+|apps\/(client|server))\/package\.json$/.test(path))
-    .flatMap((path) => Object.entries(manifest(path).devDependencies ?? {}));
-  expect({ ...dependencies, ...devDependencies }).toMatchObject(
-    Object.fromEntries(needed.filter(([, version]) => !version.startsWith('workspace:'))),
-  );
+// npm installs the root's development dependencies, and ignores `overrides` and `allowBuilds` in pnpm-workspace.yaml.
+test('an install from Git runs no install script that compiles or downloads', () => {
+  const suspects = new Set<string>();
+  const manifests = new Map([[join(root, 'package.json'), 'root']]);
+  for (const [path, name] of manifests) {
+    const { dependencies, devDependencies, scripts = {} } = JSON.parse(readFileSync(path, 'utf8')) as Manifest;
+    const hasScript = Object.keys(scripts).some((script) => /^(pre|post)?install$/.test(script));
+    if (hasScript || existsSync(join(dirname(path), 'binding.gyp'))) suspects.add(name);
+    for (const needed of Object.keys({ ...dependencies, ...(name === 'root' && devDependencies) })) {
+      const folders = createRequire(path).resolve.paths(`${needed}/`) ?? [];
+      const found = folders.map((folder) => join(folder, needed, 'package.json')).find((file) => existsSync(file));
+      if (found === undefined) suspects.add(needed);
+      else manifests.set(realpathSync(found), needed);
+    }
+  }
+  // classic-level selects one of its prebuilt binaries, and protobufjs only checks a version range.
+  expect([...suspects].toSorted()).toEqual(['classic-level', 'protobufjs']);
 });
 
 test('the root package.json lists the runtime dependencies of every package', () => {

@@ -74,7 +74,7 @@ test('the manifests match the Kubernetes schemas', () => {
   const lines = Object.entries(kinds).map(([file, kind]) => {
     const [path = '', type = ''] = kind.split('.');
     const name = basename(file, '.yaml').replace('-', '');
-    const declared = JSON.stringify(join(root, 'node_modules/kubernetes-types', path));
+    const declared = JSON.stringify(join(root, 'apps/server/node_modules/kubernetes-types', path));
     return `export const ${name}: import(${declared}).${type} = ${JSON.stringify(read(file), undefined, 1)};`;
   });
   const source = join(directory, 'manifests.ts');
