@@ -35,7 +35,7 @@ test.each([
     ${recipe}
     ${listen}
     process.stdin.resume().on('end', () => server.close(() => cluster.close()));`;
-  const cwd = new URL('../../..', import.meta.url);
+  const cwd = new URL('..', import.meta.url);
   const child = spawn(process.execPath, ['--input-type=module', '--eval', source], { cwd });
   onTestFinished(() => void child.kill('SIGKILL'));
   const errors = text(child.stderr);
