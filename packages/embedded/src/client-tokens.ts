@@ -3,23 +3,30 @@ import { isToken } from '@raft/proto';
 import type { ClientRole, Grant, Tokens } from '@raft/service';
 import { findToken, hashToken } from '@raft/service/internal';
 
-/** The tokens of remote clients, by role. List several for a role to rotate them. */
-export type ClientTokens = { readonly [Role in ClientRole]?: string | readonly string[] };
+/** The tokens of remote clients, by role. List several for a role to rotate them. An undefined token admits no one. */
+export type ClientTokens = { readonly [Role in ClientRole]?: string | readonly (string | undefined)[] | undefined };
 
 const roles: readonly ClientRole[] = ['read', 'write', 'admin'];
 
 /** A shorter token could be brute-forced. */
 const minTokenLength = 16;
 
-/** Validates an option that holds one token or several. The error never includes a token. */
-export function parseTokens(option: string, given: unknown): readonly string[] {
-  const tokens: readonly unknown[] = Array.isArray(given) ? given : [given];
+/** Validates an option that holds one token or several, and skips undefined ones. The error never includes a token. */
+function parseTokens(option: string, given: unknown): readonly string[] {
+  const tokens: readonly unknown[] = [given].flat().filter((token) => token !== undefined);
   const isValid = (token: unknown): token is string =>
     typeof token === 'string' && token.length >= minTokenLength && isToken(token);
-  if (tokens.length > 0 && tokens.every(isValid)) return tokens;
+  if (tokens.every(isValid)) return tokens;
   throw new InvalidArgumentError(
     `invalid ${option}: a token must be ${minTokenLength}-1024 printable ASCII characters without spaces`,
   );
+}
+
+/** A list without a token is an error, because ignoring it would let anyone connect. */
+export function parseClusterTokens(given: unknown): readonly string[] {
+  const tokens = parseTokens('clusterToken', given);
+  if (tokens.length === 0) throw new InvalidArgumentError('invalid clusterToken: no token in the list is set');
+  return tokens;
 }
 
 /** Returns a lookup that accepts `given`, and `localToken` as an administrator. Throws {@link InvalidArgumentError}. */

@@ -22,7 +22,7 @@ import type { DirectoryUse } from '@raft/storage-common/internal';
 import type { TcpTransportOptions } from '@raft/transport-tcp';
 import { checkCommandVersions } from './app/check-versions.js';
 import type { AppStateMachine } from './app/types.js';
-import { parseTokens } from './client-tokens.js';
+import { parseClusterTokens } from './client-tokens.js';
 import type { ClientTokens } from './client-tokens.js';
 import { expandDirectory } from './directory.js';
 
@@ -88,7 +88,7 @@ export interface JoinOptions {
    * A secret that the members use to authenticate each other. During a rotation, list several: the first is used to
    * connect, and all are accepted. Setting it also rejects remote clients, except those in `clientTokens`.
    */
-  readonly clusterToken?: string | readonly string[] | undefined;
+  readonly clusterToken?: string | readonly (string | undefined)[] | undefined;
   /** The tokens that remote clients such as `raft-client` must present. `cluster.kv` needs none. */
   readonly clientTokens?: ClientTokens | undefined;
   /** Milliseconds without a leader before an election. `min` must exceed event-loop stalls. Default 500 to 1000. */
@@ -187,7 +187,7 @@ export function resolveOptions(options: JoinOptions, workingDirectory = ''): Res
   const logger = guardLogger(options.logger ?? logToStderr);
   const id = typeof options.id === 'number' ? String(options.id) : options.id;
   const tls = options.tls === false ? undefined : options.tls;
-  const clusterTokens = clusterToken === undefined ? undefined : parseTokens('clusterToken', clusterToken);
+  const clusterTokens = clusterToken === undefined ? undefined : parseClusterTokens(clusterToken);
   const directory =
     options.directory === undefined ? undefined : resolve(workingDirectory, expandDirectory(options.directory, logger));
   const common = { id, clusterId, directory, tls, clusterTokens, logger };

@@ -48,9 +48,18 @@ it('close stops the job, releases locks and leases, and hands over before an ele
 });
 
 it('a cluster token alone rejects remote clients', async () => {
-  const { peers } = await startThree({ clusterToken });
+  const { peers } = await startThree({ clusterToken: [clusterToken, undefined] });
   for (const token of [undefined, clusterToken]) {
     await expect(remote(peers, token).get('ready')).rejects.toMatchObject({ code: 'RAFT_UNAUTHENTICATED' });
+  }
+});
+
+it('an unset client token admits no one, even with a certificate', async () => {
+  const tls = makeAuthority('test CA').issue('node', ['127.0.0.1']);
+  const peers = await freePeers(1);
+  await start({ id: '1', peers, tls, clientTokens: { read: undefined, admin: [undefined] } });
+  for (const token of [undefined, 'undefined']) {
+    await expect(remote(peers, token, { tls }).get('key')).rejects.toMatchObject({ code: 'RAFT_UNAUTHENTICATED' });
   }
 });
 

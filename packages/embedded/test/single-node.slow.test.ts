@@ -83,11 +83,12 @@ it.each<[object, string]>([
   [{ join: true }, 'without peers'],
   [{ join: 'false' }, 'invalid join'],
   [{ clusterToken: 'short' }, 'invalid clusterToken'],
+  [{ clusterToken: [undefined] }, 'invalid clusterToken'],
   [{ clusterToken: [] }, 'invalid clusterToken'],
-  [{ clusterToken, clientTokens: { admin: undefined } }, 'invalid clientTokens.admin'],
+  [{ clusterToken, clientTokens: { admin: '' } }, 'invalid clientTokens.admin'],
   [{ clusterToken, clientTokens: { root: clusterToken } }, 'the keys must be roles'],
   [{ clusterToken, clientTokens: { read: clusterToken, admin: clusterToken } }, 'listed twice'],
-  [{ id: '1', peers, clientTokens: {} }, 'clientTokens requires clusterToken or tls'],
+  [{ id: '1', peers, clientTokens: { read: undefined } }, 'clientTokens requires clusterToken or tls'],
 ])('rejects %j before writing anything', async (options, message) => {
   const directory = await temporaryDirectory();
   await expect(joinCluster({ directory, ...options })).rejects.toMatchObject({
