@@ -1,8 +1,10 @@
 import { execFile } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
+import { WebSocket } from 'ws';
 import { temporaryDirectory } from './support.js';
 
 const built = (name: string): string => JSON.stringify(new URL(`../../${name}/dist/index.js`, import.meta.url));
@@ -30,6 +32,20 @@ const files = {
     `for (const message of [null, { 'watch:import': [] }, { type: 'call' }]) parentPort.postMessage(message);`,
     `import { parentPort } from 'node:worker_threads';`,
   ),
+  // Prints the flags of the member's thread, where no code of the application runs.
+  'spy.cjs': `
+    const threads = require('node:worker_threads');
+    if (!threads.isMainThread) throw new Error('preloaded twice');
+    threads.Worker = class extends threads.Worker {
+      constructor(source, options) {
+        super('require("node:fs").writeSync(1, process.execArgv.join(" ") + require("node:os").EOL);' + source, options);
+      }
+    };
+    require('node:module').syncBuiltinESMExports();`,
+  'node.config.json': JSON.stringify({
+    nodeOptions: { require: ['./spy.cjs'], 'max-http-header-size': 9000, title: 'app', addons: false },
+  }),
+  'loader.json': JSON.stringify({ nodeOptions: { import: './loader.mjs' } }),
   'polyfill.cjs': 'globalThis.upper = (text) => text.toUpperCase();',
   'agent.cjs': `require('node:fs').writeSync(1, 'preloaded\\n');`,
   // Without the loader, Node.js takes this file for CommonJS, and prints a warning before the import fails.
@@ -45,6 +61,19 @@ const files = {
     if (threads.isMainThread || threads.isInternalThread === false) await import('../../loader.mjs');`,
 };
 
+/** Returns a listener for the lines of stderr that acts as a debugger without support for workers. */
+function debugMainThread(): (line: string) => void {
+  let socket: WebSocket | undefined;
+  return (line) => {
+    if (line.startsWith('Waiting for the debugger to disconnect')) socket?.terminate();
+    const url = /^Debugger listening on (.*)/.exec(line)?.[1];
+    if (url === undefined || socket !== undefined) return;
+    const resume = (): void => socket!.send(JSON.stringify({ id: 1, method: 'Runtime.runIfWaitingForDebugger' }));
+    // Node.js ignores a request that arrives before it has begun to wait, so keep asking.
+    socket = new WebSocket(url).on('open', resume).on('message', () => setTimeout(resume, 50));
+  };
+}
+
 /** Returns the lines that the application prints. */
 async function run(args: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<string[]> {
   const cwd = await temporaryDirectory();
@@ -53,12 +82,14 @@ async function run(args: readonly string[], env: Readonly<Record<string, string>
     await writeFile(join(cwd, name), text);
   }
   // Node.js 26 deprecates module.register, and Node.js 20 has no alternative.
-  const { stdout, stderr } = await promisify(execFile)(process.execPath, ['--no-deprecation', ...args], {
+  const running = promisify(execFile)(process.execPath, ['--no-deprecation', ...args], {
     cwd,
     env,
     timeout: 60_000,
   });
-  expect(stderr).toBe('');
+  createInterface(running.child.stderr!).on('line', debugMainThread());
+  const { stdout, stderr } = await running;
+  expect(stderr.replaceAll(/^(?:Debugger|For help|Waiting for the debugger).*\s*/gm, '')).toBe('');
   return stdout.trim().split('\n');
 }
 
@@ -67,9 +98,31 @@ describe('thread: true with development tools', () => {
     expect(await run(['app.mjs'], { MACHINE: 'posting.mjs' })).toEqual(['closed']);
   });
 
-  it('runs a preloaded module once, next to flags that a worker refuses', async () => {
-    const flags = ['--max-old-space-size=500', '--title', 'app', '-r', './agent.cjs'];
-    expect(await run([...flags, 'app.mjs'])).toEqual(['preloaded', 'closed']);
+  it('passes on every flag, except preloaded modules and flags that a worker refuses', async () => {
+    const flags = ['--max_old_space_size=500', '--title', 'app', '-r', './spy.cjs', '--max-http-header-size', '9000'];
+    expect(await run([...flags, 'app.mjs'], { NODE_OPTIONS: '--use-openssl-ca --insecure-http-parser' })).toEqual([
+      '--insecure-http-parser --no-deprecation --max-http-header-size=9000',
+      'closed',
+    ]);
+  });
+
+  it('treats the flags of a configuration file like the others', async ({ skip }) => {
+    skip(Number.parseInt(process.versions.node) < 24, 'needs Node.js 24 for node.config.json');
+    expect(await run(['--no-warnings', '--experimental-default-config-file', 'app.mjs'])).toEqual([
+      '--max-http-header-size=9000 --no-addons --no-deprecation --no-warnings',
+      'closed',
+    ]);
+    const args = ['--no-warnings', '--experimental-config-file=loader.json', 'app.mjs'];
+    expect(await run(args, { MACHINE: 'compiled.cjs' })).toEqual(['compiled']);
+  });
+
+  it('starts under --inspect-brk', async () => {
+    expect(await run(['--inspect-brk=127.0.0.1:0', 'app.mjs'])).toEqual(['closed']);
+  });
+
+  it('starts a state machine with preloaded modules under --inspect-wait', async () => {
+    const env = { MACHINE: 'stage.mjs', NODE_OPTIONS: '--inspect-wait=127.0.0.1:0 --import ./polyfill.cjs' };
+    expect(await run(['-C', 'my stage', 'app.mjs'], env)).toEqual(['STAGING']);
   });
 
   it('runs a preloaded module of NODE_OPTIONS once', async () => {

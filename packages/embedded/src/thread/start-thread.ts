@@ -4,7 +4,7 @@ import type { RenewalDelegate } from '@raft/kv/internal';
 import type { Backend } from '../backend.js';
 import type { JoinOptions, ResolvedOptions } from '../options.js';
 import type { Envelope } from './link.js';
-import { withoutPreloads } from './preloads.js';
+import { mayHavePreloads } from './preloads.js';
 import { startWorker, startWorkerWithPreloads } from './start-worker.js';
 import type { LoadingWorker } from './thread-backend.js';
 
@@ -23,11 +23,11 @@ export interface StartingThread {
 /** Starts the worker. A failure is reported by `join`, so that an invalid option is reported first. */
 export function startThread(options: JoinOptions): StartingThread {
   const stateMachineUrl = options.stateMachine instanceof URL ? options.stateMachine.href : undefined;
-  const skipping = withoutPreloads();
+  const hasPreloads = mayHavePreloads();
   // A state machine may depend on any preloaded module, such as a loader or a polyfill, and would diverge from the other
   // replicas without it. Otherwise they are skipped, because they open ports and start agents.
-  const needsPreloads = skipping !== undefined && stateMachineUrl !== undefined;
-  const launch = (): LoadingWorker => observe(needsPreloads ? startWorkerWithPreloads() : startWorker(skipping));
+  const needsPreloads = hasPreloads && stateMachineUrl !== undefined;
+  const launch = (): LoadingWorker => observe(needsPreloads ? startWorkerWithPreloads() : startWorker());
   let loading: LoadingWorker | undefined;
   try {
     loading = launch();
@@ -43,7 +43,7 @@ export function startThread(options: JoinOptions): StartingThread {
       try {
         await backend.load(stateMachineUrl);
       } catch (error) {
-        if (skipping === undefined || needsPreloads) throw error;
+        if (!hasPreloads || needsPreloads) throw error;
         // This library may need a loader too, as it does with Yarn's Plug'n'Play.
         resolved.logger('debug', "restarting the member's thread with the preloaded modules", { error });
         await loading.worker.terminate();
