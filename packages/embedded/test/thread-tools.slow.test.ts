@@ -46,6 +46,13 @@ const files = {
     nodeOptions: { require: ['./spy.cjs'], 'max-http-header-size': 9000, title: 'app', addons: false },
   }),
   'loader.json': JSON.stringify({ nodeOptions: { import: './loader.mjs' } }),
+  'fake-timers.mjs': `
+    process.hrtime.bigint = () => 2n ** 60n;
+    globalThis.performance = { now: () => 0 };
+    const { joinCluster } = await import(${built('embedded')});
+    const cluster = await joinCluster({ ephemeral: true, thread: true });
+    console.log(await new Promise((resolve) => cluster.whileLeader(({ isHeld }) => resolve(isHeld()))));
+    await cluster.close();`,
   'polyfill.cjs': 'globalThis.upper = (text) => text.toUpperCase();',
   'agent.cjs': `require('node:fs').writeSync(1, 'preloaded\\n');`,
   // Without the loader, Node.js takes this file for CommonJS, and prints a warning before the import fails.
@@ -123,6 +130,10 @@ describe('thread: true with development tools', () => {
   it('starts a state machine with preloaded modules under --inspect-wait', async () => {
     const env = { MACHINE: 'stage.mjs', NODE_OPTIONS: '--inspect-wait=127.0.0.1:0 --import ./polyfill.cjs' };
     expect(await run(['-C', 'my stage', 'app.mjs'], env)).toEqual(['STAGING']);
+  });
+
+  it('shares a clock with an application that installed fake timers before the import', async () => {
+    expect(await run(['fake-timers.mjs'])).toEqual(['true']);
   });
 
   it('runs a preloaded module of NODE_OPTIONS once', async () => {

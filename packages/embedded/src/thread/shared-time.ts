@@ -1,7 +1,7 @@
 import { realTime } from '@raft/core/internal';
 
-/** Each thread's `realTime.now()` counts from its own origin. Adding this offset gives a clock for the whole process. */
-let offsetMs = Number(process.hrtime.bigint()) / 1e6 - realTime.now();
+/** Converts `realTime.now()` to the application's clock. In Node.js, all threads count from the start of the process. */
+let offsetMs = 0;
 
 const nowMicros = (): number => (realTime.now() + offsetMs) * 1000;
 
@@ -16,7 +16,7 @@ export function readClock(): ClockReading {
 }
 
 /**
- * Sets this thread's clock from a reading that another thread has just sent. In Bun and Deno, `process.hrtime` counts
+ * Sets this thread's clock from a reading that another thread has just sent. In Bun and Deno, `realTime.now()` counts
  * from the start of each thread, so only the wall clock can tell how old the reading is.
  */
 export function alignClock({ micros, wallMs }: ClockReading): void {
