@@ -1,6 +1,7 @@
 // Checks cron patterns and time zones for mistakes, including those that croner accepts with another meaning.
 import { InvalidArgumentError } from '@raft/core';
 import { CronPattern } from 'croner';
+import { lenientField } from './compat/cron-pattern.js';
 
 const fields = [
   { name: 'second', min: 0, max: 59 },
@@ -50,22 +51,33 @@ export function explainRejection(pattern: string): string {
   if (parts[0]!.startsWith('@')) return 'the nicknames are @hourly, @daily, @weekly, @monthly and @yearly';
   if (parts.length < 5 || parts.length > 7) return expectedFields;
   if (parts.length === 5) parts.unshift('0');
-  const index = parts.findIndex((part, at) => !isValid(fields.map((_, other) => (other === at ? part : '*'))));
+  const index = parts.findIndex((part, at) => !isValidField(part, at));
   if (index === -1) return expectedFields;
   const part = parts[index]!;
   const { name, min, max, names } = fields[index]!;
   const [, from, step] = /^(\d*)\/(\d+)$/.exec(part) ?? [];
   const range = `${from || min}-${max}/${step}`;
-  if (step !== undefined && isValid(fields.map((_, at) => (at === index ? range : '*')))) {
+  if (step !== undefined && isValidField(range, index)) {
     return `invalid ${name} "${part}": a step needs a range, such as "${range}"`;
   }
   const values = names === undefined ? `${min}-${max}` : `${min}-${max} or ${names}`;
   return `invalid ${name} "${part}": expected ${values}, or a list, ascending range or step of these`;
 }
 
-function isValid(parts: readonly string[]): boolean {
+/** Rewrites the malformed fields that are accepted with a warning. Returns `pattern` itself if it has none. */
+export function repairPattern(pattern: string): string {
+  const parts = split(pattern);
+  const repaired = parts.map((part, at) => {
+    const index = parts.length === 5 ? at + 1 : at;
+    const lenient = lenientField(part, index);
+    return lenient !== part && !isValidField(part, index) && isValidField(lenient, index) ? lenient : part;
+  });
+  return repaired.every((part, at) => part === parts[at]) ? pattern : repaired.join(' ');
+}
+
+function isValidField(part: string, index: number): boolean {
   try {
-    return Boolean(new CronPattern(parts.join(' ')));
+    return Boolean(new CronPattern(fields.map((_, at) => (at === index ? part : '*')).join(' ')));
   } catch {
     return false;
   }
