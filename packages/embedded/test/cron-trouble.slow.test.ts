@@ -114,6 +114,25 @@ describe('runNow', () => {
     expect(starts).toHaveLength(1);
   });
 
+  it('runs each of 50 concurrent calls from two instances, under its own time', async () => {
+    const { cluster, instance, advance, times } = await scene();
+    const jobs = ['a', 'b'].map((owner) => instance(owner, '0 0 * * *'));
+    await cluster.run(Promise.all(Array.from({ length: 50 }, (_, at) => jobs[at % 2]!.runNow())));
+    await advance(1000);
+    expect([times().length, new Set(times()).size]).toEqual([50, 50]);
+  });
+
+  it('does not reuse the time of a run that has left the record', async () => {
+    const { cluster, instance, advance, jump, times } = await scene();
+    const { runNow } = instance('a', '0 0 * * *');
+    for (let count = 0; count < 22; count++) await cluster.run(runNow());
+    await advance(1000);
+    jump(-1000);
+    await cluster.run(runNow());
+    await advance(1000);
+    expect(new Set(times()).size).toBe(23);
+  });
+
   it('rejects beyond 100 unfinished runs', async () => {
     const { cluster, instance } = await scene();
     const { runNow } = instance('a', everySecond, { job: hang });

@@ -131,7 +131,7 @@ export class KvClient extends ClusterClient {
     this.#shutdown = new Shutdown(dispatcher);
     this.#leases = new Leases(dispatcher, this.#shutdown, resolveOwner(options.owner));
     this.#locks = new Locks(dispatcher, this.#leases, this.#shutdown, this.#arguments);
-    clientParts.set(this, { dispatcher, leases: this.#leases, locks: this.#locks });
+    clientParts.set(this, { dispatcher, leases: this.#leases, locks: this.#locks, updates: this.#updates });
     checkOptions('KvClient', options, constructorOptionNames, this.#logger);
   }
 

@@ -1,8 +1,9 @@
 // Changes to a job's record that need no lock. The holder sees them through its watch, or when its next save conflicts.
 import { OverloadedError } from '@raft/core';
-import type { Bytes } from '../bytes.js';
+import { type Bytes, toBinary, toBytes } from '../bytes.js';
 import { clientParts } from '../client/parts.js';
 import type { KvClient } from '../kv-client.js';
+import { maxSkewMs } from './plan.js';
 import {
   type CronRecord,
   type CronRun,
@@ -12,9 +13,6 @@ import {
   removedTtlMs,
   wallNow,
 } from './records.js';
-
-/** A job writes its record twice per run, so only a job that runs without pause can cause this many conflicts. */
-const maxAttempts = 20;
 
 /**
  * Marks the record under `key` as removed, and resolves with whether the job existed. The record stays for a while,
@@ -38,12 +36,12 @@ export async function requestCronRun(
   owner: string,
   initial?: CronRecord,
 ): Promise<number | undefined> {
-  const now = wallNow(clientParts.get(kv)!.dispatcher.options);
-  let scheduledAt = now;
+  let scheduledAt: number | undefined;
   const isAdded = await update(kv, key, (record = initial) => {
     if (record === undefined || (record.removed === true && initial === undefined)) return undefined;
     if (record.running.length >= maxRuns)
       throw new OverloadedError(`cannot run the cron job: it already has ${maxRuns} unfinished runs`);
+    const now = wallNow(clientParts.get(kv)!.dispatcher.options);
     scheduledAt = unusedTime(record, now);
     const run: CronRun = { scheduledAt, attempt: 0, owner, startedAt: now, state: 'waiting', failures: 0, crashes: 0 };
     return { ...record, running: [...record.running, run] };
@@ -57,7 +55,9 @@ export async function requestCronRun(
  */
 function unusedTime({ claimed, running, recent }: CronRecord, now: number): number {
   const used = new Set([...running, ...recent].map(({ scheduledAt }) => scheduledAt));
-  for (let time = now; ; time++) {
+  // Continue after the latest manual run, because the earlier runs of a burst may have left `recent`.
+  const manual = [...used].filter((time) => time % 1000 !== 0 && time <= now + maxSkewMs);
+  for (let time = Math.max(now, ...manual); ; time++) {
     const span = claimed.find(([from, to]) => from <= time && time <= to);
     if (span !== undefined) time = span[1];
     else if (time % 1000 !== 0 && !used.has(time)) return time;
@@ -65,13 +65,15 @@ function unusedTime({ claimed, running, recent }: CronRecord, now: number): numb
 }
 
 /** Resolves with whether the key changed. `change` gets undefined if the key is absent or is not a cron record. */
-async function update(
+function update(
   kv: KvClient,
   key: Bytes,
   change: (record: CronRecord | undefined) => CronRecord | 'delete' | undefined,
 ): Promise<boolean> {
-  for (let attempt = 0; attempt < maxAttempts; attempt++) {
-    const found = await kv.get(key);
+  const { dispatcher, updates } = clientParts.get(kv)!;
+  return updates.run(toBinary(toBytes(key)), {}, async (attempt) => {
+    // The update's longer timeout is for contention. An unavailable cluster fails the call as soon as it would a write.
+    const found = await kv.get(key, { timeoutMs: Math.min(attempt.limits().timeoutMs!, dispatcher.options.timeoutMs) });
     const next = change(found && decodeCronRecord(found.value));
     if (next === undefined || (next === 'delete' && found === undefined)) return false;
     const compare = [found === undefined ? { key, absent: true } : { key, revision: found.revision }];
@@ -79,7 +81,6 @@ async function update(
       next === 'delete'
         ? { delete: key }
         : { set: key, value: encodeRecord(next), ttlMs: next.removed && removedTtlMs };
-    if ((await kv.transaction({ compare, success: [write] })).succeeded) return true;
-  }
-  throw new OverloadedError('cannot update the cron job: its record keeps changing; try again');
+    return (await kv.transaction({ compare, success: [write] })).succeeded ? true : undefined;
+  });
 }

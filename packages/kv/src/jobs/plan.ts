@@ -29,7 +29,7 @@ export interface Plan {
  * Clocks that differ by less than this share one sequence of runs. A claim that is further in the future came from a
  * wrong clock. Waiting for it could stop the job for years, so the unclaimed times before it still run.
  */
-const maxSkewMs = 60_000;
+export const maxSkewMs = 60_000;
 
 /** A run that cannot start within this time is missed. */
 export const lateMs = 5000;
