@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { manualJob } from '../../../tests/support/jobs.js';
 import { everySecond, hang, scene } from './cron-scene.js';
 
 const once = '1 0 12 * * *';
@@ -78,6 +79,23 @@ it('reports once that a full store refuses the record of a finished run, and kee
     [expect.stringContaining('full')],
     [{ outcome: 'completed' }],
   ]);
+});
+
+describe.each(['its own', 'another'])('a run whose job is removed on %s instance', (where) => {
+  it.each(['failed', 'interrupted'])('is not retried by a new registration (outcome: %s)', async (outcome) => {
+    const { cluster, instance, advance, starts, record } = await scene();
+    const manual = manualJob();
+    const a = instance('a', once, { job: manual.job, onError: undefined });
+    await advance(700);
+    await cluster.run((where === 'another' ? instance('b', once) : a).remove());
+    if (outcome === 'failed') manual.fail(new Error('broken'));
+    else a.crash();
+    await advance(100);
+    instance('c', once);
+    await advance(3500);
+    expect([starts, await record()]).toMatchObject([['a@1'], { running: [], recent: [{ outcome }] }]);
+    expect(a.connection.warnings).not.toContainEqual(expect.stringContaining('retrying in'));
+  });
 });
 
 describe('runNow', () => {

@@ -32,9 +32,18 @@ export class CronDraft {
       // The job was registered again after its removal.
       const { pattern, timezone, since, nextAt } = newRecord(job.view());
       this.record = { ...record, pattern, timezone, since, nextAt, removed: undefined };
+      this.#cancelAttempted();
     }
     this.finished = job.unrecorded;
     for (const one of this.finished) this.#finish(one);
+  }
+
+  /** Drops the runs from before a removal. A run without an attempt was requested by the new registration. */
+  #cancelAttempted(): void {
+    for (const run of this.record.running) {
+      if (run.state !== 'waiting') this.#log(run, { outcome: 'interrupted' });
+      if (run.attempt > 0) this.#replace(run, undefined);
+    }
   }
 
   /** Does nothing if the attempt is already recorded, or was taken over. */
@@ -42,7 +51,8 @@ export class CronDraft {
     const run = this.record.running.find((one) => one.state !== 'waiting' && isSameAttempt(one, attempted));
     if (run === undefined) return;
     this.#log(run, end);
-    this.#replace(run, isRetried ? { ...run, state: 'waiting', failures: run.failures + 1 } : undefined);
+    const isWaiting = isRetried && this.record.removed !== true;
+    this.#replace(run, isWaiting ? { ...run, state: 'waiting', failures: run.failures + 1 } : undefined);
   }
 
   /** Handles the attempts that an earlier holder started, and whose end it did not record. */

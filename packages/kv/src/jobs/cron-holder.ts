@@ -204,7 +204,7 @@ export class CronHolder {
     this.#wake?.abort(undefined);
     // The next holder records an interruption, just as it does after a crash.
     if (outcome === 'interrupted') return failure && report(outcome, failure.error);
-    const isRetried = outcome === 'failed' && run.failures < retries;
+    const isRetried = outcome === 'failed' && run.failures < retries && !job.isRemoved && !job.isRemovedHere;
     const delayMs = retryDelayMs('cron', run.failures);
     if (isRetried) this.#retryAt.set(run.scheduledAt, clock.now() + delayMs);
     const end = {

@@ -55,6 +55,8 @@ export class Registration implements Due {
   isLocked = false;
   /** Whether this instance has seen the job active. Until then, a removal predates the registration and is undone. */
   isConfirmed = false;
+  /** Whether this registration's `remove` has succeeded. It no longer watches the record, so `isRemoved` can lag. */
+  isRemovedHere = false;
   /** Consecutive failures to schedule the job. */
   failures = 0;
   dueAt = 0;

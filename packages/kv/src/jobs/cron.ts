@@ -106,6 +106,7 @@ export function startCron(kv: KvClient, { name, job, options, graceMs, ...defini
       // A registration that is still being written would undo the removal. No run can have started before that write.
       if (!registration.isConfirmed) await stopped;
       await removeCronJob(kv, request.lock);
+      registration.isRemovedHere = true;
     },
     async runNow() {
       const initial =
