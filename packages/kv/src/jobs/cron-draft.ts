@@ -67,7 +67,7 @@ export class CronDraft {
       this.#job.settings.ifInterrupted === 'retry' && crashes < maxCrashes && interruptions < maxInterruptions;
     this.#log(run, { outcome: 'interrupted' });
     this.#replace(run, isRetried ? { ...run, state: 'waiting', crashes } : undefined);
-    const [time, cause] = [timeText(run.scheduledAt), `attempt ${run.attempt} was interrupted on ${run.owner}`];
+    const [time, cause] = [timeText(run.scheduledAt), explainInterruption(run, this.#job)];
     this.notices.push(() => {
       if (isRetried) this.#job.warn('job_repeated', `repeats the run at ${time}: ${cause}`);
       else this.#job.report('abandoned a run', new LeaseLostError(`the run at ${time} was abandoned: ${cause}`));
@@ -131,6 +131,16 @@ export class CronDraft {
       totals: { ...totals, [end.outcome]: totals[end.outcome] + 1 },
     };
   }
+}
+
+/** The record does not tell a crash from a lost lock, because neither leaves the holder a way to write. */
+function explainInterruption({ attempt, owner, state }: CronRun, { settings }: Registration): string {
+  const what = `attempt ${attempt} was interrupted on ${owner}`;
+  if (state === 'stopping') return `${what}, which was stopping; raise closeGraceMs to let a run finish`;
+  return (
+    `${what}, which crashed or lost the lock; losing the lock interrupts a job that takes signal or token, even if it returns; ` +
+    `if the job blocks the event loop, raise ttlMs (now ${settings.request.ttlMs}) or set thread: true in joinCluster`
+  );
 }
 
 /** A new or healed cluster can reuse an attempt's number, so its owner and start time count too. */

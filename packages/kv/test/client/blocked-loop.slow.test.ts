@@ -71,6 +71,17 @@ describe.each(['cron', 'once'] as const)('a %s job that returns after its lease 
     expect(connection.warnings).toEqual([expect.stringMatching(/blocked.* at least 4\d{3} ms.*a lock.*ttlMs.*thread/)]);
   });
 
+  it('is interrupted if it took its signal and continued after a block, and the log says what to change', async () => {
+    const { cluster, connection, manual, isDone } = await running(({ signal }) => signal);
+    connection.blockedMs = ttlMs;
+    await cluster.advance(2 * ttlMs);
+    manual.finish();
+    await cluster.advance(3 * ttlMs);
+    expect(await isDone()).toBe(false);
+    const advice = { cron: /repeats.*attempt 1.*lost the lock.*signal.*ttlMs.*thread/, once: /blocked.*ttlMs.*thread/ };
+    expect(connection.warnings).toContainEqual(expect.stringMatching(advice[kind]));
+  });
+
   const nothing = (): void => {};
   it.each<[string, (context: JobContext) => unknown, (context: JobContext) => unknown]>([
     ['isHeld', nothing, ({ isHeld }) => isHeld()],
