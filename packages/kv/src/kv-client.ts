@@ -431,7 +431,7 @@ export class KvClient extends ClusterClient {
   /**
    * Waits for a lock, runs `job`, releases the lock and resolves with the job's result. Waiters get the lock in the
    * order of their arrival, and locks are not reentrant. Rejects with `RAFT_LEASE_LOST` if the lock was lost before the
-   * job ended.
+   * job ended. A failed release does not reject, so an outage can hide a revocation since the last renewal.
    */
   async withLock<Result>(name: Bytes, job: Job<Result>, options: LockOptions = noOptions): Promise<Result> {
     checkOptions('withLock', options, semaphoreOptionNames);

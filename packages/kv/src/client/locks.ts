@@ -177,7 +177,8 @@ export class Locks {
       await this.#revoker.waitBriefly(this.#queue.release(lock, lease));
       return lease.endReason;
     }
-    // A lease that is gone before its deadline was revoked by someone else since the last renewal.
+    // A lease that is gone before its deadline was revoked by someone else since the last renewal. Without a
+    // response, assume that it was not: otherwise, every outage would fail jobs that finished under their locks.
     const existed = await this.#queue.release(lock, lease);
     if (existed !== false || this.#dispatcher.options.clock.now() >= lease.deadline) return undefined;
     return new LeaseLostError(`lease ${lease.id} was lost: it was revoked`);

@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest';
+import { manualJob } from '../../../../tests/support/jobs.js';
+import { watch } from '../support/outcome.js';
 import { virtualCluster } from '../support/virtual-cluster.js';
 
 it('takes a lock again without waiting in its queue, when the release is not awaited', async () => {
@@ -22,4 +24,20 @@ it('releases once when an abort listener also calls release', async () => {
   await cluster.advance(50);
   await cluster.run(lock.release());
   expect([await cluster.run(next), warnings]).toEqual(['done', []]);
+});
+
+it.each([
+  ['rejects if the release reveals it', true, 'RAFT_LEASE_LOST', []],
+  ['resolves with a warning if the release times out', false, 'done', [expect.stringContaining('could not revoke')]],
+])('after an unnoticed revocation, withLock %s', async (_, isConnected, code, warnings) => {
+  const cluster = await virtualCluster();
+  const connection = cluster.connect({ timeoutMs: 200 });
+  const manual = manualJob();
+  const call = watch(connection.client.withLock('l', manual.job));
+  const { token } = await cluster.run(manual.started);
+  await cluster.run(cluster.connect().client.revokeLease(token));
+  connection.setConnected(isConnected);
+  manual.finish();
+  await cluster.advance(300);
+  expect([call.code, connection.warnings]).toEqual([code, warnings]);
 });
