@@ -25,6 +25,7 @@ interface GrantRequest {
   readonly ifFree?: boolean;
   readonly permits?: number;
   readonly standby?: boolean;
+  readonly isCleanup?: boolean;
 }
 
 export interface GrantOptions extends CallOptions {
@@ -95,7 +96,7 @@ export class Leases {
    * response tells which lease to revoke.
    */
   async grant(request: GrantRequest, { signal, ...options }: GrantOptions): Promise<Granted | undefined> {
-    this.#shutdown.signal.throwIfAborted();
+    this.#shutdown.signalFor(request).throwIfAborted();
     if (signal?.aborted === true) throw abortedError(signal);
     const granting = this.#shutdown.track(this.#grant(request, options));
     try {
@@ -113,7 +114,7 @@ export class Leases {
   }
 
   async #grant(
-    { permits = 1, ...grant }: GrantRequest,
+    { permits = 1, isCleanup = false, ...grant }: GrantRequest,
     { timeoutMs, onRetry }: GrantOptions,
   ): Promise<Granted | undefined> {
     const { history: known, options } = this.#dispatcher;
@@ -137,7 +138,7 @@ export class Leases {
     lease.isStandby = grant.standby === true;
     try {
       if (options.clock.now() - sentAt > ttlMs / 2) await this.#confirm(lease);
-      this.#shutdown.signal.throwIfAborted();
+      this.#shutdown.signalFor({ isCleanup }).throwIfAborted();
     } catch (error) {
       void this.revoker.release(lease);
       throw error;

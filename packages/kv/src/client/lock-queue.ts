@@ -5,6 +5,7 @@ import { LockBatcher } from './lock-batcher.js';
 import { attemptMsFor, maxOutageMs } from './lease-requests.js';
 import type { HeldLease } from './lease.js';
 import type { GrantOptions, Leases } from './leases.js';
+import type { Shutdown } from './shutdown.js';
 import { abortedError, LinkedController } from './signals.js';
 
 /** The validated arguments of a call. */
@@ -16,6 +17,8 @@ export interface LockRequest {
   readonly signal: AbortSignal | undefined;
   /** A long wait is normal, so the dashboard must not report it. */
   readonly standby?: boolean;
+  /** The lock only serves to record a finished job, so a client that is shutting down may still acquire it. */
+  readonly isCleanup?: boolean;
 }
 
 /** The conditions under which a call gives up its claim to the lock. */
@@ -52,13 +55,13 @@ const maxPollMs = 10_000;
 export class LockQueue {
   readonly #dispatcher: Dispatcher<KeyValueResponse>;
   readonly #leases: Leases;
-  readonly #closing: AbortSignal;
+  readonly #shutdown: Shutdown;
   readonly #batcher: LockBatcher;
 
-  constructor(dispatcher: Dispatcher<KeyValueResponse>, leases: Leases, closing: AbortSignal) {
+  constructor(dispatcher: Dispatcher<KeyValueResponse>, leases: Leases, shutdown: Shutdown) {
     this.#dispatcher = dispatcher;
     this.#leases = leases;
-    this.#closing = closing;
+    this.#shutdown = shutdown;
     this.#batcher = new LockBatcher(dispatcher.options.clock);
   }
 
@@ -67,7 +70,7 @@ export class LockQueue {
     const { unless } = conditions;
     const { clock, backoffMs, logger } = this.#dispatcher.options;
     const { timeoutMs } = request;
-    const waiting = new LinkedController(request.signal, this.#closing);
+    const waiting = new LinkedController(request.signal, this.#shutdown.signalFor(request));
     const callMs = Math.max(this.#dispatcher.options.timeoutMs, Math.min(request.ttlMs, maxOutageMs));
     const options = { timeoutMs: callMs, signal: waiting.signal };
     let isAdmitted = false;
@@ -149,9 +152,10 @@ export class LockQueue {
     options: WaitOptions,
     noteDelay: (delayMs: number) => void,
   ): Promise<HeldLease | undefined> {
-    const { lock, permits, ttlMs, standby = false } = request;
+    const { lock, permits, ttlMs, standby = false, isCleanup = false } = request;
     const { signal } = options;
-    const grant = () => this.#leases.grant({ ttlMs, lock, ifFree, permits, ...(standby && { standby }) }, options);
+    const grant = () =>
+      this.#leases.grant({ ttlMs, lock, ifFree, permits, isCleanup, ...(standby && { standby }) }, options);
     const granted = await (ifFree ? grant() : this.#batcher.send(request, signal, grant));
     if (granted === undefined) return undefined;
     const { lease, holdsLock, delayMs } = granted;

@@ -41,8 +41,8 @@ export const semaphoreOptionNames: readonly string[] = [...lockOptionNames, 'per
 
 export type TryLockResult<Result> = { readonly acquired: true; readonly result: Result } | { readonly acquired: false };
 
-/** The work that is done under a lock. It can start the release just before it ends. */
-type LeaseJob<Result> = (attempt: Attempt, lease: HeldLease, startRelease: () => void) => Promise<Result>;
+/** The work that is done under a lock. It can release the lock early, and a shutdown still waits for it. */
+type LeaseJob<Result> = (attempt: Attempt, lease: HeldLease, release: () => Promise<unknown>) => Promise<Result>;
 
 /** Nothing is recorded, so the caller gets whatever the job returned or threw, unless the lock was lost. */
 async function passOn<Result>(attempt: Attempt, job: Job<Result>): Promise<Result> {
@@ -64,7 +64,7 @@ export class Locks {
   constructor(dispatcher: Dispatcher<KeyValueResponse>, leases: Leases, shutdown: Shutdown, args: Arguments) {
     this.owner = leases.label;
     this.#dispatcher = dispatcher;
-    this.#queue = new LockQueue(dispatcher, leases, shutdown.signal);
+    this.#queue = new LockQueue(dispatcher, leases, shutdown);
     this.#revoker = leases.revoker;
     this.#shutdown = shutdown;
     this.#arguments = args;
@@ -94,7 +94,7 @@ export class Locks {
     const request = this.#request(name, options);
     return new Promise((resolve, reject) => {
       let token: number | undefined;
-      const job = (attempt: Attempt, lease: HeldLease, startRelease: () => void): Promise<void> =>
+      const job = (attempt: Attempt, lease: HeldLease, startRelease: () => unknown): Promise<void> =>
         new Promise((endJob) => {
           token = lease.id;
           let isReleased = false;
@@ -145,16 +145,31 @@ export class Locks {
     return { acquired: true, result: await this.#shutdown.track(this.#hold(request, lease, job)) };
   }
 
-  async #hold<Result>({ lock, signal }: LockRequest, lease: HeldLease, job: LeaseJob<Result>): Promise<Result> {
+  /**
+   * Takes a lost lock again to record a finished job, even during a shutdown. It does not wait for another holder, which
+   * has taken the job over.
+   */
+  async retake(request: LockRequest, record: LeaseJob<void>): Promise<void> {
+    const { timeoutMs } = this.#dispatcher.options;
+    await this.runIf({ ...request, timeoutMs, signal: undefined, isCleanup: true }, { ifFree: true }, record);
+  }
+
+  /** Makes a shutdown wait for `work` as for a running job. */
+  asJob(work: Promise<void>): Promise<void> {
+    return this.#shutdown.track(work.finally(this.#shutdown.startJob()));
+  }
+
+  async #hold<Result>(request: LockRequest, lease: HeldLease, job: LeaseJob<Result>): Promise<Result> {
+    const { lock, signal } = request;
     const attempt = new Attempt({ token: lease.id, hasLock: () => lease.isHeld(), signals: [lease.signal, signal] });
     let outcome: { readonly result: Result } | { readonly error: unknown };
     const endJob = this.#shutdown.startJob();
     let started: Promise<LeaseLostError | undefined> | undefined;
     const release = (): Promise<LeaseLostError | undefined> => (started ??= this.#release(lock, lease));
     try {
-      this.closing.throwIfAborted();
+      this.#shutdown.signalFor(request).throwIfAborted();
       if (!attempt.isHeld()) throw lease.endReason ?? abortedError(attempt.signal);
-      outcome = { result: await job(attempt, lease, () => void release()) };
+      outcome = { result: await job(attempt, lease, release) };
     } catch (error) {
       outcome = { error };
     }

@@ -7,12 +7,12 @@ import type { KeyValueResponse } from '../wire/response.js';
 export class Shutdown {
   readonly #dispatcher: Dispatcher<KeyValueResponse>;
   readonly #closing = new AbortController();
+  readonly #closed = new AbortController();
   /** Work that may still revoke a lease. None of these promises rejects. */
   readonly #pending = new Set<Promise<unknown>>();
   /** One promise per job that is running under a lock. */
   readonly #jobs = new Set<Promise<void>>();
   #drained: Promise<void> | undefined;
-  #isClosed = false;
 
   constructor(dispatcher: Dispatcher<KeyValueResponse>) {
     this.#dispatcher = dispatcher;
@@ -24,7 +24,12 @@ export class Shutdown {
   }
 
   get isClosed(): boolean {
-    return this.#isClosed;
+    return this.#closed.signal.aborted;
+  }
+
+  /** Aborts when a request for a lease must end. Cleanup may continue until the client has closed. */
+  signalFor({ isCleanup }: { readonly isCleanup?: boolean }): AbortSignal {
+    return isCleanup === true ? this.#closed.signal : this.signal;
   }
 
   get hasPendingWork(): boolean {
@@ -63,13 +68,13 @@ export class Shutdown {
   async #drain(graceMs: number): Promise<void> {
     this.#begin();
     if (this.#jobs.size > 0) await this.#dispatcher.pause(graceMs, undefined, Promise.all(this.#jobs));
-    if (this.#jobs.size === 0 || this.#isClosed) return;
+    if (this.#jobs.size === 0 || this.isClosed) return;
     const message = `a job is still running after the grace period of ${graceMs} ms; unless it stops when its signal aborts, its lock is held until the TTL ends`;
     this.#dispatcher.options.logger('warn', message, { event: 'job_still_running' });
   }
 
   close(): void {
-    this.#isClosed = true;
+    this.#closed.abort(new AbortedError('the client was closed'));
     this.#begin();
   }
 

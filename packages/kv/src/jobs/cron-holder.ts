@@ -116,10 +116,12 @@ export class CronHolder {
     try {
       if (this.#loaded !== undefined && job.unrecorded.length > 0) await this.#save(this.#draft());
     } catch (error) {
-      // A later visit either records the result or logs that the run is retried.
-      const isRoutine = error instanceof LeaseLostError && !this.#setup.stopping.aborted;
-      if (!isRoutine)
-        job.warn('job_failed', `could not record a finished run, which may run again: ${errorText(error)}`);
+      // A later visit either records the result or logs that the run is retried. For a job that is stopping, the
+      // scheduler makes one more attempt, and reports its failure.
+      const isRoutine = this.#setup.stopping.aborted
+        ? job.unrecorded.every(({ survivesLoss }) => survivesLoss)
+        : error instanceof LeaseLostError;
+      if (!isRoutine) job.warnUnrecorded(error);
     }
     job.unrecorded = job.unrecorded.filter(({ survivesLoss }) => survivesLoss);
   }

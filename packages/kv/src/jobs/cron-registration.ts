@@ -6,7 +6,7 @@ import { errorReporter } from '../client/report-errors.js';
 import type { Due } from '../due-queue.js';
 import type { KeyValueResponse } from '../wire/response.js';
 import { hasSchedule, lateMs, plan, restore, type Schedule, type Viewpoint } from './plan.js';
-import { type CronAttempt, type CronRecord, type CronRun, wallNow } from './records.js';
+import { type CronAttempt, type CronRecord, type CronRun, errorText, wallNow } from './records.js';
 
 export type ClientSettings = Dispatcher<KeyValueResponse>['options'];
 
@@ -148,6 +148,10 @@ export class Registration implements Due {
     this.inContext(() =>
       errorReporter(onError, this.#client.logger, `cron job "${name}" ${what}`, 'job_failed')(error),
     );
+  }
+
+  warnUnrecorded(error: unknown): void {
+    this.warn('job_failed', `could not record a finished run, which may run again: ${errorText(error)}`);
   }
 
   warn(event: string, what: string): void {

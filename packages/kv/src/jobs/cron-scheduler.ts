@@ -54,6 +54,7 @@ export class CronScheduler {
   /** Ordered by the wall clock. A job is absent while it is visited, or waits for a change. */
   readonly #queue = new DueQueue<Registration>();
   readonly #visits = new Map<Registration, Visit>();
+  readonly #finishing = new WeakMap<Registration, Promise<void>>();
   #size = 0;
   #starting = 0;
   #timer: Timer | undefined;
@@ -66,7 +67,10 @@ export class CronScheduler {
     this.#dispatcher = dispatcher;
     this.#locks = locks;
     this.#batcher = new WriteBatcher(dispatcher);
-    onAbort(locks.closing, () => this.#updateTimer());
+    onAbort(locks.closing, () => {
+      this.#updateTimer();
+      for (const all of this.#jobs.values()) for (const job of all) void this.#finish(job);
+    });
   }
 
   get size(): number {
@@ -101,13 +105,37 @@ export class CronScheduler {
   async stop(job: Registration, graceMs?: number): Promise<void> {
     this.#forget(job);
     const visit = this.#visits.get(job);
-    if (visit === undefined) return;
+    const finished = this.#finish(job);
+    if (visit === undefined) return finished;
     const reason = new AbortedError('the job was stopped');
     visit.stopping.abort(reason);
-    if (graceMs === undefined) return visit.ended;
+    if (graceMs === undefined) return finished;
     await this.#dispatcher.pause(graceMs, undefined, visit.ended);
     visit.aborting.abort(reason);
-    await visit.ended;
+    await finished;
+  }
+
+  /** Resolves when a job's last visit has ended, and the results that were waiting for another visit are recorded. */
+  #finish(job: Registration): Promise<void> | undefined {
+    const ended = this.#visits.get(job)?.ended;
+    if (job.unrecorded.length > 0 && !this.#finishing.has(job))
+      this.#finishing.set(job, this.#locks.asJob(Promise.resolve(ended).then(() => this.#recordLate(job))));
+    return this.#finishing.get(job) ?? ended;
+  }
+
+  /** The last attempt to record the results of a stopped job that has lost its lock. Never rejects. */
+  async #recordLate(job: Registration): Promise<void> {
+    if (job.unrecorded.length === 0) return;
+    const dispatcher = this.#dispatcher;
+    const store = new CronStore(dispatcher, this.#batcher, job);
+    const signals = { stopping: AbortSignal.abort(), aborting: AbortSignal.abort() };
+    const setup = { job, store, dispatcher, owner: this.#locks.owner, started: () => {}, ...signals };
+    try {
+      await this.#locks.retake(job.settings.request, (_, lease) => new CronHolder(setup, lease).run());
+    } catch (error) {
+      if (job.unrecorded.length > 0) job.warnUnrecorded(error);
+    }
+    job.unrecorded = [];
   }
 
   #forget(job: Registration): void {
@@ -283,9 +311,17 @@ export class CronScheduler {
       await this.#locks.runIf(
         { ...job.settings.request, signal: signals.stopping },
         { unless: isIdle, onQueued },
-        (_, lease) => {
+        async (_, lease, release) => {
           visit.isHolding = true;
-          return new CronHolder(setup, lease).run();
+          try {
+            await new CronHolder(setup, lease).run();
+          } finally {
+            // Do this before returning, because a shutdown gives its grace period only to this function.
+            if (signals.stopping.aborted && job.unrecorded.length > 0) {
+              await release();
+              await this.#recordLate(job);
+            }
+          }
         },
       );
     } finally {

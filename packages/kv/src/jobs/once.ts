@@ -84,17 +84,22 @@ async function lockAndRun<Result>(call: Call<Result>): Promise<OnceResult<Result
   const { locks, request, marker } = call;
   const [unrecorded, id] = [unrecordedRuns.get(locks)!, toBinary(request.lock)];
   try {
-    await locks.runIf(request, { unless: (limits) => marker.isDone(limits) }, async (attempt, lease) => {
+    await locks.runIf(request, { unless: (limits) => marker.isDone(limits) }, async (attempt, lease, release) => {
       if (!(await marker.exists(lease, attempt.signal))) {
         // The lock may have passed from one call of this client to another.
         const earlier = unrecorded.get(id);
-        await (earlier?.history === lease.history ? earlier.record(lease) : run(call, attempt, lease));
+        try {
+          await (earlier?.history === lease.history ? earlier.record(lease) : run(call, attempt, lease));
+        } catch (error) {
+          if (!(error instanceof LeaseLostError) || call.finished === undefined) throw error;
+          await release();
+          await recordLate(call, call.finished, error);
+        }
       }
       call.result ??= { ran: false };
     });
   } catch (error) {
-    if (!(error instanceof LeaseLostError)) throw error;
-    if (call.result === undefined) await recordLate(call, error);
+    if (!(error instanceof LeaseLostError) || call.result === undefined) throw error;
   } finally {
     if (unrecorded.get(id) === call.finished) unrecorded.delete(id);
   }
@@ -139,14 +144,17 @@ async function run<Result>(call: Call<Result>, attempt: Attempt, lease: HeldLeas
  * Takes the lock again to record a run that finished without it. A successor writes nothing before it starts its job,
  * so a write without the lock could let a run start after the job was recorded as done.
  */
-async function recordLate<Result>(call: Call<Result>, lost: LeaseLostError): Promise<void> {
-  const { dispatcher, locks, request, finished } = call;
-  if (finished === undefined) throw lost;
+async function recordLate<Result>(call: Call<Result>, finished: Finished, lost: LeaseLostError): Promise<void> {
+  const { dispatcher, locks, request } = call;
   const timeoutMs = Math.min(Math.max(request.ttlMs, dispatcher.options.timeoutMs), maxOutageMs);
   const conditions = { unless: async () => !finished.history.isCurrent };
+  const record = async (_: Attempt, lease: HeldLease): Promise<void> => {
+    if (lease.history === finished.history) await finished.record(lease);
+  };
   try {
-    await locks.runIf({ ...request, timeoutMs, signal: undefined }, conditions, async (_, lease) => {
-      if (lease.history === finished.history) await finished.record(lease);
+    await locks.runIf({ ...request, timeoutMs, signal: undefined }, conditions, record).catch((error: unknown) => {
+      if (!locks.closing.aborted || call.result !== undefined) throw error;
+      return locks.retake(request, record);
     });
   } catch (error) {
     lost = new LeaseLostError(lost.message, { cause: error });

@@ -16,8 +16,9 @@ function cronOnce(cluster: VirtualCluster, { client }: TestClient, job: (context
     timezone: 'UTC',
     next: (after: number) => (after < at ? at : undefined),
   };
-  startCron(client, { name: 'job', schedule: () => schedule, job, options: { ttlMs }, graceMs: 0 });
-  return async () => decodeCronRecord((await cluster.run(cluster.connect().client.get('__cron/job')))!.value)!;
+  const { stop } = startCron(client, { name: 'job', schedule: () => schedule, job, options: { ttlMs }, graceMs: 0 });
+  const record = async () => decodeCronRecord((await cluster.run(cluster.connect().client.get('__cron/job')))!.value)!;
+  return { record, stop };
 }
 
 /** Lets the lease of a client expire in the cluster. */
@@ -29,13 +30,13 @@ async function loseLock(cluster: VirtualCluster, connection: TestClient): Promis
 
 const kinds = {
   cron(cluster: VirtualCluster, connection: TestClient, job: (context: JobContext) => unknown) {
-    const record = cronOnce(cluster, connection, job);
+    const { record } = cronOnce(cluster, connection, job);
     return async () => (await record()).totals.completed > 0;
   },
   once(cluster: VirtualCluster, { client }: TestClient, job: (context: JobContext) => unknown) {
     const call = watch(client.once('job', job, { ttlMs }));
     return async () => {
-      const isRecorded = (await cluster.run(client.get('__once/job'))) !== undefined;
+      const isRecorded = (await cluster.run(cluster.connect().client.get('__once/job'))) !== undefined;
       expect(call.code).toBe(isRecorded ? 'done' : 'RAFT_LEASE_LOST');
       return isRecorded;
     };
@@ -82,6 +83,35 @@ describe.each(['cron', 'once'] as const)('a %s job that returns after its lease 
     expect(connection.warnings).toContainEqual(expect.stringMatching(advice[kind]));
   });
 
+  it('is recorded as done before a drain ends', async () => {
+    const { cluster, connection, manual, isDone } = await running();
+    await loseLock(cluster, connection);
+    const closed = connection.client.drain().then(() => connection.client.close());
+    manual.finish();
+    await cluster.run(closed);
+    expect([await isDone(), await cluster.leases()]).toEqual([true, []]);
+    expect(connection.warnings).not.toContainEqual(expect.stringMatching(/could not record|still running/));
+  });
+
+  it.each(['revokeLease', 'grantLease'])('is recorded as done if a shutdown begins during its %s', async (step) => {
+    const { cluster, connection, manual, isDone } = await running();
+    await loseLock(cluster, connection);
+    const sent = new Promise<void>((resolve) => (connection.onSend = ({ body }) => void (body === step && resolve())));
+    manual.finish();
+    await cluster.run(sent.then(() => connection.client[Symbol.asyncDispose]()));
+    expect([await isDone(), await cluster.leases()]).toEqual([true, []]);
+  });
+
+  it('does not hold up a shutdown while its successor has the lock', async () => {
+    const { cluster, connection, manual, isDone } = await running();
+    await loseLock(cluster, connection);
+    await cluster.run(cluster.connect().client.lock(`__${kind}/job`));
+    const closed = watch(connection.client[Symbol.asyncDispose]());
+    manual.finish();
+    await cluster.advance(ttlMs);
+    expect([closed.code, await isDone()]).toEqual(['done', false]);
+  });
+
   const nothing = (): void => {};
   it.each<[string, (context: JobContext) => unknown, (context: JobContext) => unknown]>([
     ['isHeld', nothing, ({ isHeld }) => isHeld()],
@@ -99,12 +129,27 @@ describe.each(['cron', 'once'] as const)('a %s job that returns after its lease 
   });
 });
 
+it.each([true, false])('stop records a cron run that lost its lock, or warns (connected: %s)', async (isConnected) => {
+  const cluster = await virtualCluster();
+  const connection = cluster.connect({ timeoutMs: ttlMs });
+  const manual = manualJob();
+  const { record, stop } = cronOnce(cluster, connection, manual.job);
+  await cluster.advance(300);
+  await loseLock(cluster, connection);
+  connection.setConnected(isConnected);
+  const stopped = stop();
+  manual.finish();
+  await cluster.run(stopped);
+  const warnings = connection.warnings.filter((line) => line.includes('may run again'));
+  expect([(await record()).totals.completed, warnings.length]).toEqual(isConnected ? [1, 0] : [0, 1]);
+});
+
 describe('a stale holder', () => {
   it.each(['running', 'completed'])("leaves a cron job's record alone if its successor is %s", async (state) => {
     const cluster = await virtualCluster();
     const [stale, successor] = [cluster.connect({ owner: 'stale' }), cluster.connect({ owner: 'successor' })];
     const [first, second] = [manualJob(), manualJob()];
-    const record = cronOnce(cluster, stale, first.job);
+    const { record } = cronOnce(cluster, stale, first.job);
     await cluster.advance(300);
     cronOnce(cluster, successor, second.job);
     await loseLock(cluster, stale);
