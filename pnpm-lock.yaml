@@ -336,9 +336,15 @@ importers:
         specifier: workspace:^
         version: link:../transport-tcp
     devDependencies:
+      '@types/ws':
+        specifier: 8.18.1
+        version: 8.18.1
       croner:
         specifier: 11.2.0
         version: 11.2.0
+      ws:
+        specifier: 8.23.0
+        version: 8.23.0
 
   packages/etcd:
     dependencies:
