@@ -38,6 +38,11 @@ export interface JoinOptions {
   readonly bootstrapExpect?: number | undefined;
   /** With `discover`: milliseconds of silence after which a member is removed. Default 60000. */
   readonly removeAfterMs?: number | undefined;
+  /**
+   * With `discover`: declares that an instance stays listed until it can never run again. An ephemeral cluster then keeps
+   * serving while lookups fail. Default false. A fixed list of IP addresses implies it.
+   */
+  readonly completeDiscovery?: boolean | undefined;
   /** With `discover`: the `host:port` at which the others reach this instance. Default: derived from `listen`. */
   readonly advertise?: Address | undefined;
   /** This instance's key in `peers`. A number is converted to a string. With `discover`, ids are generated. */
@@ -135,6 +140,7 @@ const optionNames: Readonly<Record<keyof JoinOptions, true>> = {
   voters: true,
   bootstrapExpect: true,
   removeAfterMs: true,
+  completeDiscovery: true,
   advertise: true,
   id: true,
   peers: true,
@@ -244,7 +250,7 @@ function resolveDiscovery(options: JoinOptions, source: Discover, id: NodeId | u
 /** A lower limit is probably given in the wrong unit. */
 const minMemoryBytes = 8 * 1024 * 1024;
 
-const discoveryOptionNames = ['voters', 'bootstrapExpect', 'removeAfterMs', 'advertise'] as const;
+const discoveryOptionNames = ['voters', 'bootstrapExpect', 'removeAfterMs', 'completeDiscovery', 'advertise'] as const;
 
 function checkStorage({ directory, ephemeral, peers, shared }: JoinOptions): void {
   checkOptional('ephemeral', ephemeral, 'boolean');

@@ -40,6 +40,7 @@ const networkOptions = [
   'voters',
   'bootstrapExpect',
   'removeAfterMs',
+  'completeDiscovery',
 ] as const;
 
 /** Ignored options are not errors, so that the same call works where a variable turns off `discover` or `thread`. */

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { InvalidArgumentError } from '@raft/core';
 import type { Address, Connector, NodeId } from '@raft/core';
-import { createDiscovery, defaultListen, findOwnAddress, tlsForDiscovery } from '@raft/net/internal';
+import { createDiscovery, defaultListen, findOwnAddress, isConstant, tlsForDiscovery } from '@raft/net/internal';
 import { storedNodeId } from '@raft/storage-common/internal';
 import { generateNodeId } from './autopilot/api.js';
 import type { Autopilot } from './autopilot/api.js';
@@ -26,6 +26,7 @@ export async function prepareDiscovery(options: MemberOptions, members: Discover
       const lookUp = resolver.createDiscovery(source, { listen, signal });
       return startAutopilot({
         ...settings,
+        completeDiscovery: settings.completeDiscovery === true || isConstant(source),
         node,
         connector,
         random: options.tuning.random,

@@ -3,7 +3,7 @@ export { memberOptions, networkConnector } from './client/connector.js';
 export { createDiscovery } from './discovery/discovery.js';
 export { defaultListen, findOwnAddress } from './discovery/own-address.js';
 export { customServers } from './discovery/records.js';
-export { parseDiscover } from './discovery/source.js';
+export { isConstant, parseDiscover } from './discovery/source.js';
 export { tlsForDiscovery } from './discovery/tls.js';
 export { FramedTransport } from './framed-transport.js';
 export { callOverheadBytes, resolveLimits, targetEnvelopeBytes } from './limits.js';

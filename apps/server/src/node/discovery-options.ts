@@ -27,6 +27,7 @@ const settings = {
     max: 31_536_000_000,
     defaultDescription: '1m',
   }),
+  completeDiscovery: toggle('complete-discovery', 'With --discover: a node stays listed until it can never run again'),
   ephemeral: toggle('ephemeral', 'With --discover: treat --data as a scratch directory, which can be lost'),
   leaveOnStop: toggle('leave-on-stop', 'With --discover: give up the membership when stopping, even with --data'),
 };
@@ -43,6 +44,7 @@ export interface DiscoveryOptions {
   readonly voters: number | undefined;
   readonly bootstrapExpect: number | undefined;
   readonly removeAfterMs: number | undefined;
+  readonly completeDiscovery: boolean;
   readonly ephemeral: boolean;
   readonly leaveOnStop: boolean;
 }

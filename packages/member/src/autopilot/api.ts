@@ -1,5 +1,5 @@
 import type { Address, CallOptions, Connector, Logger, NodeId, Random } from '@raft/core';
-import { checkInteger } from '@raft/core/internal';
+import { checkInteger, checkType } from '@raft/core/internal';
 
 export interface AutopilotSettings {
   /** The target number of voters. Further members are learners. Default 3. */
@@ -8,7 +8,11 @@ export interface AutopilotSettings {
   readonly bootstrapExpect?: number | undefined;
   /** Milliseconds of silence after which the leader removes a member. Default 60000. */
   readonly removeAfterMs?: number | undefined;
+  /** Discovery lists an instance until it can never run again, so an ephemeral one need not suspend. Default false. */
+  readonly completeDiscovery?: boolean | undefined;
 }
+
+export type ResolvedSettings = { readonly [Name in keyof AutopilotSettings]-?: NonNullable<AutopilotSettings[Name]> };
 
 /** The directory of an ephemeral instance. */
 export interface Scratch {
@@ -33,7 +37,7 @@ export interface AutopilotOptions extends AutopilotSettings {
   readonly connector: Connector;
   /** Returns the addresses of the instances, with or without this one. It may fail, hang or be out of date. */
   readonly discover: () => Promise<readonly Address[]>;
-  /** The data may end with the process, so this instance always gives up its membership when it stops. */
+  /** The data may end with the process, so the cluster must be able to continue without this instance. */
   readonly ephemeral: boolean;
   /** Set if an ephemeral instance keeps its data when it restarts on the same disk. */
   readonly scratch?: Scratch | undefined;
@@ -46,7 +50,7 @@ export interface AutopilotOptions extends AutopilotSettings {
 }
 
 export interface HandoverOptions {
-  /** Also gives up the membership. An ephemeral instance always does. Default false. */
+  /** Also gives up the membership. An in-memory instance always does. Default false. */
   readonly leave?: boolean | undefined;
   /** Default: ten times the maximum election timeout. */
   readonly timeoutMs?: number | undefined;
@@ -77,12 +81,13 @@ export interface Autopilot {
 export type StartAutopilot = (options: AutopilotOptions) => Autopilot;
 
 /** Applies the defaults. Throws {@link InvalidArgumentError}, so a host can call it before it starts anything. */
-export function resolveAutopilotSettings(settings: AutopilotSettings): Record<keyof AutopilotSettings, number> {
-  const { voters = 3, bootstrapExpect = 3, removeAfterMs = 60_000 } = settings;
+export function resolveAutopilotSettings(settings: AutopilotSettings): ResolvedSettings {
+  const { voters = 3, bootstrapExpect = 3, removeAfterMs = 60_000, completeDiscovery = false } = settings;
   checkInteger('voters', voters, 1);
   checkInteger('bootstrapExpect', bootstrapExpect, 0);
   checkInteger('removeAfterMs', removeAfterMs, 1);
-  return { voters, bootstrapExpect, removeAfterMs };
+  checkType('completeDiscovery', completeDiscovery, 'boolean');
+  return { voters, bootstrapExpect, removeAfterMs, completeDiscovery };
 }
 
 /** Returns an id for a node with new storage. Leaders recognize the format, and know that such a member can rejoin. */

@@ -1,6 +1,6 @@
 import type { Address, Clock, LogLevel, NodeId, Random, RaftNode } from '@raft/core';
 import type { MembershipControl } from '@raft/core/internal';
-import type { AutopilotSettings, Scratch } from './api.js';
+import type { ResolvedSettings, Scratch } from './api.js';
 import type { Timing } from './timing.js';
 
 /** The dependencies and settings that all parts of the autopilot share. */
@@ -10,7 +10,7 @@ export interface Context {
   readonly label: string;
   readonly node: Pick<RaftNode<never, unknown, never, unknown>, 'barrier' | 'on' | 'transferLeadership'>;
   readonly control: MembershipControl;
-  readonly settings: Readonly<Record<keyof AutopilotSettings, number>>;
+  readonly settings: ResolvedSettings;
   readonly ephemeral: boolean;
   readonly scratch: Scratch | undefined;
   readonly timing: Timing;

@@ -82,6 +82,11 @@ export class Fence {
     if (this.#listed.size === ids.length) this.#allListedAt = now;
     if (missing.length > 0 || this.#listed.size < ids.length) this.#inquire(missing, now);
 
+    // Fact (b) holds from the first listing on, which a DNS cache can delay.
+    if (settings.completeDiscovery && this.#listed.has(context.id)) {
+      this.#safeAt = now;
+      this.#overdueAt = undefined;
+    }
     // Check this before taking new evidence, which says nothing about what happened during a pause.
     if (now - this.#safeAt >= timing.goneMs) this.#overdueAt = now;
     const evidence = {

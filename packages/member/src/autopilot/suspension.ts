@@ -9,6 +9,9 @@ import type { Timing } from './timing.js';
 //   a. Every member is responding.
 //   b. Discovery lists this instance, or one that responds to it. Healers would have to wait for that address.
 //
+// `completeDiscovery` declares that (b) holds for as long as the instance can run. Survivors may then assume that it has
+// stopped once it is unlisted, as they do for any other, so the setting can differ between instances.
+//
 // Let T be the last moment at which one of them held. Evidence is dated by when the request or lookup was sent, so
 // delays and pauses only make it older.
 //
@@ -24,7 +27,7 @@ import type { Timing } from './timing.js';
 // safer: the voters change after the partition, and the survivors do not learn of it.
 //
 // Survivors of earlier releases also wait `goneMs` for the voters. Voters of earlier releases do not stop, so one of them
-// can lead until the partition ends. docs/deploying.md lists the other cases in which the argument does not hold.
+// can lead until the partition ends. docs/healing.md lists the other cases in which the argument does not hold.
 
 export interface Evidence {
   /** When each member that could heal the cluster last responded. */

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { resolveAutopilotSettings } from '../../src/autopilot/api.js';
 import type { Context } from '../../src/autopilot/context.js';
 import { Fence } from '../../src/autopilot/fence.js';
 import { Lookups } from '../../src/autopilot/lookups.js';
@@ -63,12 +64,21 @@ it.each<[string, Report[], string[] | 'failing', Partial<Context>]>([
   ['one reachable member is listed', [b], ['b:1'], {}],
   ['the only seed is missing', [b], ['c:1'], {}],
   ['it has a directory', [b], 'failing', { ephemeral: false }],
-  ['bootstrapExpect is 0', [b], 'failing', { settings: { voters: 3, bootstrapExpect: 0, removeAfterMs: 1 } }],
+  ['bootstrapExpect is 0', [b], 'failing', { settings: resolveAutopilotSettings({ bootstrapExpect: 0 }) }],
 ])('keeps leading if %s', async (_, responding, listed, rest) => {
   const { events, mayLeadAfter } = start(rest);
   await mayLeadAfter(1000, [b, c], listed);
   expect(await mayLeadAfter(30_000, responding, listed)).toBe(true);
   expect(events).not.toContain('cluster_suspended');
+});
+
+it('with completeDiscovery, never suspends once discovery has listed it', async () => {
+  const { time, mayLeadAfter } = start({ settings: resolveAutopilotSettings({ completeDiscovery: true }) });
+  expect(await mayLeadAfter(20_000, [b], 'failing')).toBe(false);
+  expect(await mayLeadAfter(700, [b], [...all, 'x:1', 'y:1'])).toBe(true);
+  expect(await mayLeadAfter(30_000, [b], 'failing')).toBe(true);
+  time.now += 20_000;
+  expect(await mayLeadAfter(100, [b], 'failing')).toBe(true);
 });
 
 it('recognizes a member that is listed under another address than it advertises', async () => {

@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import { InvalidArgumentError } from '@raft/core';
 import type { Address } from '@raft/core';
 import { wrongType } from '@raft/core/internal';
@@ -42,4 +43,9 @@ export function parseEntries(name: string, list: unknown): readonly HostPort[] {
     if (address !== undefined && address.port > 0) return address;
     throw invalid(`${JSON.stringify(entry)} is not host:port or [ipv6]:port`);
   });
+}
+
+/** Whether every lookup has the same result, because the source is a list of IP addresses. */
+export function isConstant(source: Discover): boolean {
+  return typeof source !== 'function' && parseDiscover(source).every(({ host }) => isIP(host) !== 0);
 }

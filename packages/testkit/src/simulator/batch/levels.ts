@@ -14,7 +14,7 @@ import type { DrawProfile, RunResult } from '../shared/options.js';
 
 /** One run of a batch. */
 export interface Run extends SimulationOptions {
-  readonly level: 'node' | 'core' | 'membership' | 'recovery' | 'scratch';
+  readonly level: 'node' | 'core' | 'membership' | 'recovery' | 'directory' | 'scratch' | 'memory';
 }
 
 interface Level {
@@ -35,7 +35,9 @@ export const levels: Readonly<Record<Run['level'], Level>> = {
   core: { simulate: simulateCore, drawProfile: drawCoreProfile, coverage: () => new CoreCoverage() },
   membership: deployment({}),
   recovery: deployment({ family: 'outages' }),
+  directory: deployment({ storage: 'directory' }),
   scratch: deployment({ storage: 'scratch' }),
+  memory: deployment({ storage: 'memory' }),
 };
 
 export const execute = async (run: Run): Promise<RunResult> => levels[run.level].simulate(run);

@@ -1,4 +1,4 @@
-import type { Rng } from '../shared/rng.js';
+import { Rng } from '../shared/rng.js';
 import type { DeploymentProfile } from './profile.js';
 import { changes } from './scenarios/changes.js';
 import { healings } from './scenarios/healing.js';
@@ -19,15 +19,15 @@ export const families: Record<DeploymentProfile['family'], Readonly<Record<strin
 /** The parameters that are fixed instead of drawn. `scenarios` names the faults. */
 export type Choices = Partial<DeploymentProfile> & { readonly scenarios?: readonly string[] };
 
-function drawFamily(rng: Rng, nodes: number | undefined, hasScratch: boolean): DeploymentProfile['family'] {
-  if (hasScratch && rng.chance(0.6)) return 'scratch';
+function drawFamily(rng: Rng, nodes: number | undefined, storage: Choices['storage']): DeploymentProfile['family'] {
+  if (storage === 'scratch' && rng.chance(0.6)) return 'scratch';
   if (rng.chance(0.7) || (nodes ?? 3) < 3) return 'incidents';
   // The time bounds of an outage assume that a killed member returns with its directory.
-  return hasScratch || rng.chance(0.8) ? 'scripts' : 'outages';
+  return (storage ?? 'directory') !== 'directory' || rng.chance(0.8) ? 'scripts' : 'outages';
 }
 
 export function drawDeployment(rng: Rng, nodes: number | undefined, fixed: Choices = {}): DeploymentProfile {
-  const { family = drawFamily(rng, nodes, fixed.storage === 'scratch') } = fixed;
+  const { family = drawFamily(rng, nodes, fixed.storage) } = fixed;
   const kind = family === 'scratch' ? 'incidents' : family;
   const pick = <const T>(options: Record<typeof kind, readonly T[]>): T => rng.pick(options[kind]);
   const all = ['exact', 'cached', 'partial', 'healthChecked', 'seeds'] as const;
@@ -43,7 +43,7 @@ export function drawDeployment(rng: Rng, nodes: number | undefined, fixed: Choic
       rng.pick(Object.keys(families[family])),
     ),
   } = fixed;
-  return {
+  const drawn: Omit<DeploymentProfile, 'completeDiscovery'> = {
     family,
     platform,
     cacheMs: platform === 'cached' ? rng.pick([5000, 30_000]) : 0,
@@ -60,6 +60,10 @@ export function drawDeployment(rng: Rng, nodes: number | undefined, fixed: Choic
     gapMs: isOutage ? (roundTripMs < 40 ? 150 : Math.max(30, roundTripMs * rng.between(0.2, 0.7))) / 4 : 500,
     opening: family === 'scripts' ? rng.pick(Object.keys(openings)) : 'simultaneousStarts',
     faults: scenarios.map((name) => ({ name, atMs: rng.between(0, 500), lastsMs: 0, seed: rng.seed() })),
-    ...fixed,
   };
+  const mayBeComplete = kind === 'incidents' && ['exact', 'cached'].includes(platform);
+  const completeDiscovery = mayBeComplete
+    ? new Rng(drawn.faults[0]?.seed ?? 0).pick(['none', 'some', 'all'] as const)
+    : 'none';
+  return { ...drawn, completeDiscovery, ...fixed };
 }

@@ -30,6 +30,7 @@ export interface InstanceOptions {
   /** The id that is stored on the disk, or that `peers` gives this instance. */
   readonly id?: NodeId | undefined;
   readonly bootstrapExpect: number;
+  readonly completeDiscovery: boolean;
   /** Runs with these fixed peers instead of discovery. */
   readonly peers?: Readonly<Record<NodeId, Address>> | undefined;
   /** Belongs to another deployment, and so has no client. */
@@ -148,7 +149,7 @@ export class Instance {
   }
 
   #members(): MemberOptions['members'] {
-    const { address: listen, peers, bootstrapExpect } = this.options;
+    const { address: listen, peers, bootstrapExpect, completeDiscovery } = this.options;
     if (peers !== undefined) return { id: this.id, listen, advertise: this.advertised, peers, join: false };
     const { discovery, profile } = this.#scene;
     const own = { address: listen, correct: async () => {} };
@@ -158,7 +159,7 @@ export class Instance {
       id: undefined,
       listen,
       advertise: this.advertised,
-      settings: { voters: profile.voters, removeAfterMs: profile.removeAfterMs, bootstrapExpect },
+      settings: { voters: profile.voters, removeAfterMs: profile.removeAfterMs, bootstrapExpect, completeDiscovery },
       resolver: { createDiscovery: () => () => discovery.lookUp(this), findOwnAddress: async () => own },
     };
   }

@@ -7,6 +7,8 @@ export interface DeploymentProfile {
   /** How the instances find each other: through one of four kinds of DNS, a list of seeds, or fixed peers. */
   readonly platform: 'exact' | 'cached' | 'partial' | 'healthChecked' | 'seeds' | 'peers';
   readonly cacheMs: number;
+  /** Which instances set `completeDiscovery`. Unless none does, the platform keeps listing every running instance. */
+  readonly completeDiscovery: 'none' | 'some' | 'all';
   /** Whether instances advertise host names, although discovery returns IP addresses. */
   readonly advertisesNames: boolean;
   readonly storage: 'memory' | 'scratch' | 'directory';

@@ -24,7 +24,7 @@ export function deploymentCoverage({ family, storage }: Choices): SituationCount
     openings,
     families.incidents,
     families.scripts,
-    families[storage === 'scratch' ? 'scratch' : 'outages'],
+    storage === 'memory' ? {} : families[storage === 'scratch' ? 'scratch' : 'outages'],
   ];
   const tables = family === undefined ? drawn : [families[family]];
   const others = family === undefined ? [...discoveryFaults, 'formationsAbandoned', 'healingsLogged'] : [];

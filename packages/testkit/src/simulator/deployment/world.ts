@@ -136,7 +136,14 @@ export class World {
   start({ address = this.newAddress(), ...options }: Partial<InstanceOptions> = {}): Instance {
     const disk = new NodeDisk(diskProfile, this.agenda, this.#rng.fork());
     const bootstrapExpect = Math.min(3, this.profile.instances);
-    const instance = new Instance({ address, disk, bootstrapExpect, ...options }, this.#rng.fork(), this);
+    const completeDiscovery = { none: false, some: this.instances.length % 2 === 0, all: true }[
+      this.profile.completeDiscovery
+    ];
+    const instance = new Instance(
+      { address, disk, bootstrapExpect, completeDiscovery, ...options },
+      this.#rng.fork(),
+      this,
+    );
     this.instances.push(instance);
     return instance;
   }

@@ -119,7 +119,8 @@ export const incidents: Readonly<Record<string, Scenario>> = {
     const isEveryone = victims.length === world.running.length;
     const canLead = 2 * except(world.voters, victims).length <= world.voters.length;
     const reconnect = world.network.isolate(victims);
-    const sight = rng.pick(['fail', 'hang', 'platform', 'own'] as const);
+    const isComplete = profile.completeDiscovery !== 'none';
+    const sight = rng.pick(['fail', 'hang', 'platform', isComplete ? 'fail' : 'own'] as const);
     if (sight !== 'platform') restrict(world, victims, sight === 'own' ? victims : sight);
     const evicts = profile.platform === 'healthChecked' || (profile.platform !== 'seeds' && rng.chance(0.7));
     world.note(`-- isolate ${victims.map(({ id }) => id).join()}; their lookups: ${sight}; evicted: ${evicts}`);
@@ -127,6 +128,7 @@ export const incidents: Readonly<Record<string, Scenario>> = {
     // Replacements that discover no old instance cannot tell this from a first deployment, even with directories.
     if (evicts && (world.ephemeral || !isEveryone)) {
       for (const { address } of victims) discovery.omitted.add(address);
+      if (isComplete && world.ephemeral) for (const victim of victims) victim.crash();
       clusters.givenUp = victims;
       // A majority whose lookups confirm that it is alone keeps serving, while the other side heals.
       clusters.maySplit = world.ephemeral && (isEveryone || (sight === 'own' && canLead));
