@@ -19,7 +19,7 @@ writeLib(join(root, 'lib'));
 /** @param {string} command */
 function pnpm(command) {
   const { packageManager } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-  // npm passes on its settings. Those of the registry are needed, but these describe the application's installation.
+  // npm passes on its settings. The registry settings are needed, but these describe the application's installation.
   const unrelated =
     /^npm_config_(global|location|omit|optional|production|dry_run|force|package_lock(_only)?|workspaces?)$/;
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !unrelated.test(name)));

@@ -151,6 +151,14 @@ describe('runNow', () => {
     expect(new Set(times()).size).toBe(23);
   });
 
+  it('does not report a burst of short runs as blocked', async () => {
+    const { cluster, instance, advance, times } = await scene();
+    const { runNow, connection } = instance('a', '0 0 * * *');
+    await cluster.run(Promise.all(Array.from({ length: 10 }, () => runNow())));
+    await advance(2000);
+    expect([times().length, connection.warnings]).toEqual([10, []]);
+  });
+
   it('rejects beyond 100 unfinished runs', async () => {
     const { cluster, instance } = await scene();
     const { runNow } = instance('a', everySecond, { job: hang });

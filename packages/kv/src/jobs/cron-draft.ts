@@ -138,7 +138,7 @@ function explainInterruption({ attempt, owner, state }: CronRun, { settings }: R
   const what = `attempt ${attempt} was interrupted on ${owner}`;
   if (state === 'stopping') return `${what}, which was stopping; raise closeGraceMs to let a run finish`;
   return (
-    `${what}, which crashed or lost the lock; losing the lock interrupts a job that takes signal or token, even if it returns; ` +
+    `${what}, which crashed or lost the lock; losing the lock can interrupt a job that takes signal or token, even if it returns; ` +
     `if the job blocks the event loop, raise ttlMs (now ${settings.request.ttlMs}) or set thread: true in joinCluster`
   );
 }

@@ -47,6 +47,7 @@ export class CronHolder {
   #loaded: Loaded | undefined;
   /** The run that was last reported as holding up a scheduled time. */
   #blocking: number | undefined;
+  #lastStartedAt = 0;
   /** Set if a timed-out attempt is still running. The next attempt needs a new lock, whose token fences it off. */
   #needsNewToken = false;
   #wake: LinkedController | undefined;
@@ -168,7 +169,10 @@ export class CronHolder {
     const [oldest] = this.#attempts.keys();
     if (oldest === undefined || oldest === this.#blocking || this.#job.isRemoved) return;
     const record = this.#loaded!.record!;
-    const due = plan(record, this.#job.view()).due ?? record.running.find(({ attempt }) => attempt === 0)?.scheduledAt;
+    // A burst of manual runs is not blocked as long as they keep starting.
+    const isMoving = this.#setup.dispatcher.options.clock.now() - this.#lastStartedAt < maxWaitMs;
+    const queued = isMoving ? undefined : record.running.find(({ attempt }) => attempt === 0);
+    const due = plan(record, this.#job.view()).due ?? queued?.scheduledAt;
     if (due === undefined) return;
     this.#blocking = oldest;
     const cause = `the run at ${timeText(oldest)} is still in progress; runTimeoutMs limits how long a run can take`;
@@ -186,7 +190,7 @@ export class CronHolder {
     const call = (context: JobContext): unknown => task(Object.assign(context, details));
     const signals = [this.#holding.signal];
     const attempt = new Attempt({ token: lease.id, hasLock: () => lease.isHeld(), signals, inContext: job.inContext });
-    const startedAt = clock.now();
+    const startedAt = (this.#lastStartedAt = clock.now());
     this.#retryAt.delete(run.scheduledAt);
     const {
       outcome,
