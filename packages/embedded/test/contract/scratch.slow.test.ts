@@ -5,7 +5,6 @@ import { describe, expect, it, vi } from 'vitest';
 import { temporaryDirectory } from '../../../../tests/support/cleanup.js';
 import { freeBasePort } from '../../../../tests/support/ports.js';
 import { modes, previous } from './modes.js';
-import { text } from './support.js';
 
 const quiet = { logger() {} };
 
