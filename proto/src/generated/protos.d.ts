@@ -10891,6 +10891,9 @@ export namespace kv {
             /** InstanceReport stopsFirst. */
             stopsFirst: boolean;
 
+            /** InstanceReport mayReturn. */
+            mayReturn: boolean;
+
             /**
              * Encodes the specified InstanceReport message. Does not implicitly {@link kv.v1.InstanceReport.verify|verify} messages.
              * @param message InstanceReport message or plain object to encode
@@ -11001,6 +11004,9 @@ export namespace kv {
 
                 /** InstanceReport stopsFirst */
                 stopsFirst?: (boolean|null);
+
+                /** InstanceReport mayReturn */
+                mayReturn?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -15878,6 +15878,7 @@ export const kv = $root.kv = (() => {
             InstanceReport.prototype.healedFrom = $util.emptyArray;
             InstanceReport.prototype.removed = $util.emptyArray;
             InstanceReport.prototype.stopsFirst = false;
+            InstanceReport.prototype.mayReturn = false;
 
             InstanceReport.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -15949,6 +15950,8 @@ export const kv = $root.kv = (() => {
                         writer.uint32(226).string(message.removed[i]);
                 if (message.stopsFirst != null && $Object.hasOwnProperty.call(message, "stopsFirst") && message.stopsFirst !== false)
                     writer.uint32(232).bool(message.stopsFirst);
+                if (message.mayReturn != null && $Object.hasOwnProperty.call(message, "mayReturn") && message.mayReturn !== false)
+                    writer.uint32(240).bool(message.mayReturn);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -16229,6 +16232,15 @@ export const kv = $root.kv = (() => {
                                 message.stopsFirst = value;
                             else
                                 delete message.stopsFirst;
+                            continue;
+                        }
+                    case 30: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.mayReturn = value;
+                            else
+                                delete message.mayReturn;
                             continue;
                         }
                     }

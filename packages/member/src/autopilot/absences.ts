@@ -39,3 +39,21 @@ export function trackAbsences(
     }),
   );
 }
+
+const isIpAddress = (address: Address): boolean => /^(\[|[\d.]+:)/.test(address);
+
+/**
+ * Returns the advertised addresses that discovery may still list in another form, such as a host name by its IP address.
+ * An address that refuses connections does not say who is behind it, so it may be any of these members, behind a firewall.
+ */
+export function possibleAliases(
+  advertised: readonly Address[],
+  { self, addresses, responses, refusing }: Omit<Observation, 'suspects'>,
+  lookedUp: readonly Address[],
+): Address[] {
+  const anonymous = addresses.filter(
+    (one) => refusing.has(one) && !advertised.includes(one) && !self.removed.includes(one),
+  );
+  const isTranslated = lookedUp.some((one) => !lookedUp.includes(responses.get(one)?.address ?? one));
+  return advertised.filter((own) => anonymous.some((one) => isTranslated || isIpAddress(one) !== isIpAddress(own)));
+}

@@ -112,7 +112,7 @@ export class Agreement {
     // A founder that is silent now may have founded the cluster, so it must respond before another one is formed.
     for (const { id, address, isVoter } of formation.founders) {
       if (id !== self.id && (isVoter || !formation.heals))
-        this.#survey.suspectFounder(address, formation.clusterUuid, at);
+        this.#survey.suspectFounder(id, address, formation.clusterUuid, at);
     }
     this.#confirmation = undefined;
     this.clearView();

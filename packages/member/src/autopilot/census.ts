@@ -126,6 +126,11 @@ export class Census {
     return members.map((one) => (one.isVoter ? this.#member(one.id, now, timing.replaceMs) : one));
   }
 
+  /** Whether the instances that were stopped together have all had time to announce it. */
+  isQuiet(now: number): boolean {
+    return now - this.#changedAt >= this.#context.timing.stableMs;
+  }
+
   /** The running instances that are not members and have reported recently. */
   applicants(): Reporter[] {
     const { clock, control, timing } = this.#context;
@@ -162,6 +167,7 @@ export class Census {
     const {
       leaves = false,
       willLeave = false,
+      mayReturn = false,
       isDraining = false,
       isUrgent = false,
     } = this.#reporters.get(id)?.report ?? {};
@@ -173,17 +179,22 @@ export class Census {
     const hasTimedOut = silentMs >= settings.removeAfterMs && this.#fence.mayForget(contactAt);
     const hasAddress = ({ report, at }: Reporter): boolean =>
       report.id !== id && report.address === addresses[id] && at > contactAt;
+    const isExpired = isDead && (hasTimedOut || [...this.#reporters.values()].some(hasAddress));
+    const isVoter = voters.includes(id);
+    // A stopped scratch member is kept only for its vote, and only until it is clear that it has been scaled away.
+    const hasLeft = state === 'stopped' && this.#context.ephemeral && this.isEphemeral(id) && (isExpired || !isVoter);
     return {
       id,
       isLeader,
       isUrgent,
       isDraining,
       isDead,
-      isVoter: voters.includes(id),
+      isExpired,
+      isVoter,
+      mayReturn: mayReturn && !hasLeft,
       isAutomatic: this.#members.isAutomatic(id),
-      intent: state === 'running' ? 'stay' : leaves ? 'leave' : willLeave ? 'retire' : 'stop',
+      intent: state === 'running' ? 'stay' : leaves || hasLeft ? 'leave' : willLeave ? 'retire' : 'stop',
       isResponsive: !isDead && hasAnswered && silentMs < timing.responsiveMs && contactAt >= this.#changedAt,
-      isExpired: isDead && (hasTimedOut || [...this.#reporters.values()].some(hasAddress)),
       isCurrent: this.#isCurrent(id, now),
       isStable: now - (this.#currentSince.get(id) ?? now) >= timing.stableMs,
     };

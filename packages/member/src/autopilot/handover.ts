@@ -24,6 +24,7 @@ export class Handover {
   readonly #members: Members;
   readonly #seeker: Seeker;
   #leaves: boolean;
+  #mayReturn: boolean;
   #urgentAt = Number.POSITIVE_INFINITY;
   #ending: Ending | undefined;
   #mayStop = false;
@@ -35,6 +36,7 @@ export class Handover {
     this.#members = members;
     this.#seeker = seeker;
     this.#leaves = context.ephemeral;
+    this.#mayReturn = context.scratch !== undefined;
   }
 
   /** See `Autopilot.beginHandOver`. */
@@ -42,6 +44,7 @@ export class Handover {
     if (this.#ending !== undefined) return;
     this.state = 'stopping';
     this.#leaves ||= leave;
+    this.#mayReturn &&= !leave;
     this.#urgentAt = this.#context.clock.now() + timeoutMs / 2;
     this.#context.wake();
   }
@@ -62,12 +65,12 @@ export class Handover {
     this.#ending?.resolve();
   }
 
-  report(): Pick<Report, 'state' | 'leaves' | 'willLeave' | 'isDraining' | 'isUrgent'> {
+  report(): Pick<Report, 'state' | 'leaves' | 'willLeave' | 'mayReturn' | 'isDraining' | 'isUrgent'> {
     const { state } = this;
     const isDraining = state === 'stopping' && this.#ending === undefined;
     const leaves = this.#leaves && this.#ending !== undefined;
     const isUrgent = this.#context.clock.now() >= this.#urgentAt;
-    return { state, isDraining, leaves, willLeave: this.#leaves && isDraining, isUrgent };
+    return { state, isDraining, leaves, willLeave: this.#leaves && isDraining, mayReturn: this.#mayReturn, isUrgent };
   }
 
   /** Records the leader's permission to stop, unless this instance was draining: earlier releases grant it too soon. */
@@ -119,6 +122,7 @@ export class Handover {
     // Learners that were not promoted in time heal the cluster.
     const isLast = isVoter && voters.every((one) => one === id) && (obstacle === undefined || learners.length === 0);
     const lost = `the cluster's data is lost${scratch === undefined ? '' : ' if this directory is deleted'}`;
+    const leaves = this.#leaves && !(this.#mayReturn && isVoter);
     if (ephemeral && isLast)
       log(
         scratch === undefined ? 'warn' : 'info',
@@ -127,9 +131,9 @@ export class Handover {
       );
     else if (ephemeral && obstacle !== undefined && !hasLeader && this.#seeker.hasLog)
       log('error', 'handover_failed', `stopping while there is no leader; unless another member is running, ${lost}`);
-    else if (obstacle !== undefined && this.#leaves && isVoter)
+    else if (obstacle !== undefined && leaves && isVoter)
       log('warn', 'handover_failed', `stopping without having handed over this node's vote: ${obstacle}`);
-    else if (this.#leaves) log('info', 'handover_done', 'leaving the cluster');
+    else if (leaves) log('info', 'handover_done', 'leaving the cluster');
     else log('info', 'handover_done', `stopping, and remaining a member as a ${isVoter ? 'voter' : 'learner'}`);
   }
 }

@@ -47,6 +47,18 @@ export function votersInDoubt(
   return isLost && !mayContinue ? undefined : [...new Set(sets.flat())].filter(isInDoubt);
 }
 
+/**
+ * Whether the best survivor had left its cluster before it restarted, and no new instance has appeared. The voters then
+ * acknowledged writes without it, which they could not have done had it crashed, so being late must not cost those writes.
+ */
+export function awaitsLastVoters(
+  { voters, learners }: Pick<Configuration, 'voters' | 'learners'>,
+  best: NodeId,
+  founders: readonly Report[],
+): boolean {
+  return ![...voters, ...learners].includes(best) && founders.every(({ hasLog }) => hasLog);
+}
+
 type Origin = Pick<Report, 'clusterUuid' | 'healedFrom' | 'lastIndex'>;
 
 /**

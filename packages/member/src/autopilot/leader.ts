@@ -5,7 +5,7 @@ import { messageOf } from './context.js';
 import type { Context } from './context.js';
 import type { Fence } from './fence.js';
 import { Patrol } from './patrol.js';
-import { hasJoined, mayStop, planOf, successorOf, withCaretakers } from './plan.js';
+import { hasJoined, mayStop, planOf, successorOf, withCaretakers, withKeptVotes } from './plan.js';
 import type { Member, Plan, Situation } from './plan.js';
 import type { Report, Roster } from './report.js';
 import type { Sources } from './sources.js';
@@ -72,7 +72,7 @@ export class Leader {
     const { clock, settings } = this.#context;
     const now = clock.now();
     return {
-      members: withCaretakers(this.census.members(now)),
+      members: withKeptVotes(withCaretakers(this.census.members(now)), this.census.isQuiet(now)),
       targetVoters: settings.voters,
       hasApplicants: this.#admission.hasApplicants,
       expectsApplicants: this.#patrol.expectsApplicants(now),

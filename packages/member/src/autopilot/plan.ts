@@ -13,6 +13,8 @@ export interface Member {
    * leaves when its application has finished.
    */
   readonly intent: 'stay' | 'stop' | 'retire' | 'leave';
+  /** It has a scratch directory, and was not told to leave. See {@link withKeptVotes}. */
+  readonly mayReturn: boolean;
   /** It is stopping, but its application still uses the cluster. */
   readonly isDraining: boolean;
   /** It cannot wait any longer for a successor. */
@@ -53,10 +55,31 @@ export const mayPromote = (member: Member): boolean =>
 
 const isGoing = (member: Member): boolean => leaves(member) || member.intent === 'retire';
 
+const stays = ({ intent, isDead }: Member): boolean => intent === 'stay' && !isDead;
+
 /** If every member is stopping, those whose applications still use the cluster keep it running. */
 export function withCaretakers(members: readonly Member[]): readonly Member[] {
-  if (members.some(({ intent, isDead }) => intent === 'stay' && !isDead)) return members;
+  if (members.some(stays)) return members;
   return members.map((member) => (member.isDraining ? { ...member, intent: 'stay' } : member));
+}
+
+/** Whether the members that keep running would have no majority once the others have stopped. */
+function wouldBeStranded(members: readonly Member[]): boolean {
+  const voters = members.filter(({ isVoter }) => isVoter);
+  const reliable = voters.filter((one) => stays(one) && one.isResponsive && one.isCurrent);
+  return members.some(stays) && 2 * reliable.length <= voters.length;
+}
+
+/**
+ * A voter with a scratch directory keeps its vote when it stops, as it does when it crashes, so that any majority can
+ * restart the cluster. It leaves only if it would strand the members that keep running. They may be about to stop too, so
+ * that decision waits until no further stop has been announced for a while (`isQuiet`), or for caretakers to finish.
+ */
+export function withKeptVotes(members: readonly Member[], isQuiet: boolean): readonly Member[] {
+  const offering = members.filter((one) => one.mayReturn && one.isVoter && isGoing(one));
+  const isScalingDown = isQuiet && members.some((one) => stays(one) && !one.isDraining);
+  if (wouldBeStranded(members) && (isScalingDown || offering.some(({ isUrgent }) => isUrgent))) return members;
+  return members.map((one) => (offering.includes(one) ? { ...one, intent: 'stop' } : one));
 }
 
 const hasLiveMajority = (voters: readonly Member[]): boolean =>
@@ -152,6 +175,11 @@ export function mayStop(situation: Situation, member: Member): boolean {
   if (others.some(leaves)) return false;
   if (leaves(member))
     return others.every(({ isVoter }) => !isVoter) && !expectsSuccessor(situation) && !situation.expectsApplicants;
+  if (member.mayReturn) {
+    const { members, hasApplicants, expectsApplicants } = situation;
+    // The directories may be deleted, so the last voters wait to pass the data on to a starting instance.
+    if (members.some(stays) ? wouldBeStranded(members) : hasApplicants || expectsApplicants) return false;
+  }
   if (member.isUrgent) return true;
   if (member.isLeader && others.some((one) => one.isVoter && one.intent === 'stay')) return false;
   return !expectsSuccessor(situation);

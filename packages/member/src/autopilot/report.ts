@@ -27,6 +27,7 @@ export interface Report {
   readonly roster: Roster | null;
   readonly isDraining: boolean;
   readonly willLeave: boolean;
+  readonly mayReturn: boolean;
   readonly hasDirectory: boolean;
   readonly discovered: Address[];
   readonly lastIndex: LogIndex;

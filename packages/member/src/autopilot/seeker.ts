@@ -5,7 +5,7 @@ import type { Context } from './context.js';
 import { FirstSnapshot } from './first-snapshot.js';
 import { viewOf } from './formation.js';
 import type { Observation, View } from './formation.js';
-import { bestSurvivor, votersInDoubt } from './healing.js';
+import { awaitsLastVoters, bestSurvivor, votersInDoubt } from './healing.js';
 import { Joiner } from './joiner.js';
 import { Lineage } from './lineage.js';
 import type { Report } from './report.js';
@@ -127,15 +127,23 @@ export class Seeker {
     const isCovered = this.restart.isPending || [best.clusterUuid, best.predecessor].includes(self.clusterUuid);
     if (best.id !== self.id && isCovered) return view;
     const { configuration } = control.raft;
+    const describe = (ids: readonly string[]): string =>
+      ids.map((id) => `${id} (${configuration.addresses[id]})`).join(', ');
     const founders = view.instances.map(({ id }) => id);
     const inDoubt = votersInDoubt(configuration, this.#survey.gone, founders);
+    if (this.restart.isPending && awaitsLastVoters(configuration, self.id, view.instances)) {
+      const last = describe(configuration.voters);
+      return {
+        obstacle: `the voters ${last}, which stopped last and have the latest writes, or for a new instance to replace them`,
+      };
+    }
     if (inDoubt === undefined) {
       const [address] = [...this.#survey.absences].find(([, absence]) => mayBeServing(absence, timing)) ?? [];
       return address === undefined
         ? view
         : { obstacle: `the instance at ${address}, which has left discovery, to stop` };
     }
-    const listed = inDoubt.map((id) => `${id} (${configuration.addresses[id]})`).join(', ');
+    const listed = describe(inDoubt);
     return {
       obstacle:
         listed === '' ? 'a leader' : `a leader, or for the voters ${listed} to be replaced or to leave discovery`,

@@ -1,5 +1,5 @@
 import type { Address, LogIndex, NodeId } from '@raft/core';
-import { trackAbsences } from './absences.js';
+import { possibleAliases, trackAbsences } from './absences.js';
 import type { Absences } from './absences.js';
 import type { Contacts } from './contacts.js';
 import type { Context } from './context.js';
@@ -14,6 +14,7 @@ import type { Report } from './report.js';
 import { stoppedForMs } from './suspension.js';
 
 interface Suspect {
+  readonly id: NodeId;
   readonly clusterUuid: string;
   readonly seenAt: number;
   /** False for a founder that may or may not have founded the cluster. */
@@ -104,8 +105,8 @@ export class Survey {
     return [...this.#suspects.values()].some((suspect) => suspect.clusterUuid === clusterUuid);
   }
 
-  suspectFounder(address: Address, clusterUuid: string, seenAt: number): void {
-    this.#suspects.set(address, { clusterUuid, seenAt, isCertain: false });
+  suspectFounder(id: NodeId, address: Address, clusterUuid: string, seenAt: number): void {
+    this.#suspects.set(address, { id, clusterUuid, seenAt, isCertain: false });
   }
 
   /** Records a report. Requests count as well as responses, because a firewall may block one direction. */
@@ -181,20 +182,21 @@ export class Survey {
   }
 
   #countOmissions(observation: Omit<Observation, 'suspects'>, founders: readonly Address[], now: number): void {
-    const { self, lookup = [], addresses, refusing } = observation;
+    const { lookup = [] } = observation;
     // Time in which this process was paused says nothing about discovery.
     const elapsedMs = Math.min(now - (this.#observedAt ?? now), this.#context.timing.idleMs);
     this.#observedAt = now;
-    // If members advertise host names and discovery lists IP addresses, a member that seems omitted may be at one of
-    // the addresses that refuse connections.
-    const isComparable = addresses.includes(self.address) || !addresses.some((address) => refusing.has(address));
-    const addedMs = lookup.length > 0 && isComparable ? elapsedMs : 0;
+    const addedMs = lookup.length > 0 ? elapsedMs : 0;
     const watched = [...this.#suspects.keys(), ...founders, ...this.#otherVoters.map(([, address]) => address)];
+    const known = [...this.#suspects.keys(), ...Object.values(this.#context.control.raft.configuration.addresses)];
+    const addresses = [
+      ...observation.addresses,
+      ...possibleAliases([...watched, ...known], observation, this.#lookups.recent),
+    ];
     const omitted = watched.filter((address) => !addresses.includes(address));
     this.#omittedMs = new Map(omitted.map((address) => [address, (this.#omittedMs.get(address) ?? 0) + addedMs]));
-    const known = [...this.#suspects.keys(), ...Object.values(this.#context.control.raft.configuration.addresses)];
     const interval = { known, refused: this.#contacts.refused(), elapsedMs, omittedMs: addedMs };
-    this.absences = trackAbsences(this.absences, observation, interval);
+    this.absences = trackAbsences(this.absences, { ...observation, addresses }, interval);
   }
 
   #updateSuspects({ self, addresses, responses }: Omit<Observation, 'suspects'>, joining: string, now: number): void {
@@ -211,9 +213,13 @@ export class Survey {
       else if (hasLog && (isOwn || addresses.includes(address) || this.#suspects.has(address)))
         this.#suspect(address, report);
     }
-    for (const [address, { seenAt }] of this.#suspects) {
+    for (const [address, { id, seenAt }] of this.#suspects) {
       if (addresses.includes(address) || responses.has(address)) continue;
-      if (now - seenAt >= settings.removeAfterMs || (ephemeral && this.#isOmitted(address))) this.#clear(address);
+      // A permanent directory outlasts any silence, so only its instance can show that there is no cluster.
+      const isResolved = ephemeral
+        ? now - seenAt >= settings.removeAfterMs || this.#isOmitted(address)
+        : [...responses.values()].some((report) => report.id === id);
+      if (isResolved) this.#clear(address);
     }
   }
 
@@ -222,7 +228,7 @@ export class Survey {
     const last = this.#members.get(id)?.report;
     if (this.#stoppedAt.has(id) || (last !== undefined && isGoneForGood(last))) return;
     const seenAt = this.#context.clock.now();
-    this.#suspects.set(address, { clusterUuid: formation?.clusterUuid ?? clusterUuid, seenAt, isCertain: true });
+    this.#suspects.set(address, { id, clusterUuid: formation?.clusterUuid ?? clusterUuid, seenAt, isCertain: true });
   }
 
   #clear(address: Address): void {

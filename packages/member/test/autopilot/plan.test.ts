@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { hasJoined, mayStop, planOf, successorOf, withCaretakers } from '../../src/autopilot/plan.js';
+import { hasJoined, mayStop, planOf, successorOf, withCaretakers, withKeptVotes } from '../../src/autopilot/plan.js';
 import type { Member, Situation } from '../../src/autopilot/plan.js';
 
 type Trait = Partial<Member>;
@@ -22,6 +22,7 @@ function voter(id: string, ...traits: Trait[]): Member {
     isLeader: false,
     isAutomatic: true,
     intent: 'stay',
+    mayReturn: false,
     isUrgent: false,
     isDraining: false,
     isResponsive: true,
@@ -284,5 +285,42 @@ describe('mayStop', () => {
     ['the last voter while its successor is catching up', leader('a', leaving), [candidate]],
   ])('holds back %s', (_, member, others) => {
     expect(mayStop(situation([...others, member]), member)).toBe(false);
+  });
+});
+
+describe('voters with scratch directories that stop', () => {
+  const offering: Trait = { intent: 'leave', mayReturn: true };
+  const [bStops, cStops] = [voter('b', offering), voter('c', offering)];
+
+  function decide(given: Member[], isQuiet: boolean, rest?: Partial<Situation>) {
+    const members = [...withKeptVotes(withCaretakers(given), isQuiet)];
+    const permitted = members.filter((one) => one.intent !== 'stay' && mayStop(situation(members, rest), one));
+    return { ...plan(members, rest), mayStop: permitted.map(({ id }) => id) };
+  }
+
+  it('keep their votes if a majority keeps running, or if no member does', () => {
+    expect(decide([a, b, cStops], true)).toEqual({ mayStop: ['c'] });
+    expect(decide([leader('a', offering), bStops, cStops], true)).toEqual({ mayStop: ['a', 'b', 'c'] });
+  });
+
+  it('leave once it is clear that a minority keeps running', () => {
+    expect(decide([a, bStops, cStops], false)).toEqual({ mayStop: [] });
+    expect(decide([a, bStops, cStops], true)).toEqual({ remove: ['b', 'c'], mayStop: [] });
+  });
+
+  it('do not count on a voter that is silent, or has not told this leader its intent', () => {
+    for (const trait of [silent, lagging])
+      expect(decide([a, voter('b', trait), cStops], false)).toEqual({ mayStop: [] });
+  });
+
+  it('wait for the jobs of another stopping member for as long as they can', () => {
+    expect(decide([leader('a', retiring), bStops, cStops], true)).toEqual({ mayStop: [] });
+    expect(decide([leader('a', retiring), voter('b', offering, urgent), cStops], true)).toMatchObject({
+      remove: ['b', 'c'],
+    });
+  });
+
+  it('wait for a starting instance if they have the last copies', () => {
+    expect(decide([leader('a', offering), bStops, cStops], true, { expectsApplicants: true })).toEqual({ mayStop: [] });
   });
 });

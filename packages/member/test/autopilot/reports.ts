@@ -25,6 +25,7 @@ export function report(id: string, rest: Partial<Report> = {}): Report {
     roster: null,
     isDraining: false,
     willLeave: false,
+    mayReturn: false,
     hasDirectory: false,
     discovered: [],
     lastIndex: 0,

@@ -21,6 +21,7 @@ export type Choices = Partial<DeploymentProfile> & { readonly scenarios?: readon
 
 function drawFamily(rng: Rng, nodes: number | undefined, storage: Choices['storage']): DeploymentProfile['family'] {
   if (storage === 'scratch' && rng.chance(0.6)) return 'scratch';
+  if (storage === 'directory' && rng.chance(0.25)) return 'scratch';
   if (rng.chance(0.7) || (nodes ?? 3) < 3) return 'incidents';
   // The time bounds of an outage assume that a killed member returns with its directory.
   return (storage ?? 'directory') !== 'directory' || rng.chance(0.8) ? 'scripts' : 'outages';

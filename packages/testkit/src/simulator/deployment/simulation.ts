@@ -17,14 +17,15 @@ import { World } from './world.js';
 import type { Scenario } from './world.js';
 
 /** A run that takes longer than this in virtual time is waiting for something that never happens. */
-const MAX_RUN_MS = 900_000;
+const MAX_RUN_MS = 2_400_000;
 
 export function deploymentCoverage({ family, storage }: Choices): SituationCounter {
   const drawn = [
     openings,
     families.incidents,
     families.scripts,
-    storage === 'memory' ? {} : families[storage === 'scratch' ? 'scratch' : 'outages'],
+    storage === 'scratch' || storage === 'directory' ? families.scratch : {},
+    storage === 'scratch' || storage === 'memory' ? {} : families.outages,
   ];
   const tables = family === undefined ? drawn : [families[family]];
   const others = family === undefined ? [...discoveryFaults, 'formationsAbandoned', 'healingsLogged'] : [];

@@ -171,8 +171,11 @@ export class World {
     return this.profile.storage === 'scratch' ? this.#rng.chance(0.75) : !this.ephemeral;
   }
 
-  /** Stops instances at the same moment. */
-  async stop(instances: readonly Instance[], { leave }: { leave: boolean } = { leave: true }): Promise<void> {
+  /** Stops instances at the same moment. Only a permanent member has to be told that it will not return. */
+  async stop(
+    instances: readonly Instance[],
+    { leave }: { leave: boolean } = { leave: !this.ephemeral },
+  ): Promise<void> {
     this.note(`-- stop ${instances.map(({ id }) => id).join()}`);
     for (const instance of instances) instance.stop(leave).catch((error: unknown) => this.violated(error));
     await this.until('the instances to stop', 20_000, () => instances.every(({ state }) => state === 'down'));

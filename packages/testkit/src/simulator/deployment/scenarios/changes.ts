@@ -191,7 +191,7 @@ export const changes: Readonly<Record<string, Scenario>> = {
     const stopping = rng.pick(world.voters);
     const reconnect = world.network.isolate([stopping]);
     await world.sleep(rng.between(4500, 6000));
-    const stopped = world.stop([stopping]);
+    const stopped = world.stop([stopping], { leave: true });
     await world.sleep(rng.between(0, 500));
     reconnect();
     await stopped;

@@ -40,7 +40,7 @@ async function waitsForDirectories(world: World, rng: Rng): Promise<void> {
   const newcomers = [...victims.map(({ address }) => world.start({ address })), world.start()];
   await world.sleep(6000);
   restrict(world, newcomers, newcomers);
-  await world.sleep(5000);
+  await world.sleep(rng.pick([5000, world.profile.removeAfterMs + 5000]));
   world.discovery.overrides.clear();
   must(world.leader === undefined, () => `${world.leader?.id} leads without a majority`);
   const restarted = victims.map((victim) => world.restart(victim, world.newAddress()));

@@ -14,6 +14,10 @@ function someInstances(world: World, rng: Rng): Instance[] {
 /** A seed keeps its address. It stays listed forever, and a silent address blocks formation and healing. */
 const isSeed = ({ discovery }: World, { address }: Instance): boolean => discovery.seeds?.includes(address) === true;
 
+/** Ephemeral instances that a list of seeds omits look dead as soon as they are unreachable, and cannot know that. */
+const areUnlisted = (world: World, instances: readonly Instance[]): boolean =>
+  world.ephemeral && world.profile.platform === 'seeds' && !instances.some((one) => isSeed(world, one));
+
 /** Starts the next process of each instance after a while, in place or on another machine. */
 async function bringBack(world: World, rng: Rng, instances: readonly Instance[]): Promise<void> {
   const [inPlace, maxDelayMs] = [rng.pick([0, 0.5, 1, 1]), rng.pick([200, 5000])];
@@ -45,6 +49,17 @@ const incident =
     const removable = rng.shuffled(world.running.filter((one) => !isSeed(world, one)));
     await world.stop(removable.slice(0, world.running.length - instances));
   };
+
+/** With permanent directories, a group that has most voters serves, whatever has happened to the other instances. */
+async function majorityServes(world: World, group: readonly Instance[]): Promise<void> {
+  const isMajority = (ids: readonly string[]): boolean =>
+    ids.length === 0 || 2 * group.filter(({ id }) => ids.includes(id)).length > ids.length;
+  const hasQuorum = group.every(
+    ({ status }) => isMajority(status!.membership.voters) && isMajority(status!.membership.outgoing),
+  );
+  if (!world.ephemeral && hasQuorum)
+    await Promise.all(group.map(({ client }) => client!.write(world.bounds.electionMs)));
+}
 
 async function crash(world: World, rng: Rng, victims: readonly Instance[]): Promise<void> {
   for (const victim of victims) victim.crash();
@@ -80,20 +95,46 @@ export const incidents: Readonly<Record<string, Scenario>> = {
     world.clusters.allowed = 0;
     for (const { process } of victims) process.pause();
     await world.sleep(rng.spread(500, 25_000));
+    await majorityServes(world, except(world.running, victims));
     for (const { process } of victims) process.resume();
     await world.sleep(2000);
   }),
 
-  /** A cluster that misses no one keeps serving without DNS. */
+  /** DNS fails, and machines with any learners and a minority of the voters may die at the same time. */
   dnsOutages: incident(async (world, rng) => {
+    const { bounds, membership, profile, running, voters } = world;
     world.clusters.allowed = 0;
-    // An ephemeral cluster that misses a member suspends itself, because that member may be healing it.
-    const isComplete = Object.keys(world.membership!.addresses).length === world.running.length;
-    if (isComplete) world.excuse(world.bounds.recoveryMs);
-    restrict(world, world.running, rng.pick(['fail', 'hang', []]));
+    // Other clusters suspend themselves if they miss a member, because that member may be healing the cluster.
+    const neverSuspends = !world.ephemeral || profile.completeDiscovery === 'all';
+    if (world.ephemeral && neverSuspends) await world.sleep(profile.cacheMs + 6000);
+    const majority = rng.shuffled(voters).slice(0, Math.floor(membership!.voters.length / 2) + 1);
+    const dead = rng.some(except(running, majority), rng.pick([0, 0.8]));
+    const reconnect = world.network.isolate(dead);
+    for (const victim of dead) victim.crash();
+    restrict(world, running, rng.pick(['fail', 'hang', []]));
+    const missesMember = Object.keys(membership!.addresses).length > world.running.length;
+    if (neverSuspends || !missesMember) world.excuse(bounds.recoveryMs);
     await world.sleep(rng.between(5000, 25_000));
     world.discovery.clear();
     world.excuse(Infinity);
+    reconnect();
+    await bringBack(world, rng, dead);
+  }),
+
+  /** A firewall refuses the connections to a majority of the voters, which discovery keeps listing. */
+  majoritiesRefuse: incident(async (world, rng) => {
+    await world.growTo(world.profile.voters + 2);
+    await world.sleep(world.profile.cacheMs);
+    const { clusters, network, profile, voters } = world;
+    const majority = rng.shuffled(voters).slice(0, Math.floor(voters.length / 2) + 1);
+    // A list of seeds may omit these voters, and they then count as gone.
+    if (world.ephemeral && profile.platform === 'seeds' && !majority.every((one) => isSeed(world, one))) return;
+    clusters.allowed = 0;
+    const reconnect = network.isolate(majority);
+    network.refusesAcross = true;
+    await world.sleep(25_000);
+    await majorityServes(world, majority);
+    reconnect();
   }),
 
   /** A machine dies and stays in DNS. After the cluster has removed its instance, other instances crash. */
@@ -124,22 +165,27 @@ export const incidents: Readonly<Record<string, Scenario>> = {
     if (sight !== 'platform') restrict(world, victims, sight === 'own' ? victims : sight);
     const evicts = profile.platform === 'healthChecked' || (profile.platform !== 'seeds' && rng.chance(0.7));
     world.note(`-- isolate ${victims.map(({ id }) => id).join()}; their lookups: ${sight}; evicted: ${evicts}`);
+    if (areUnlisted(world, victims)) Object.assign(clusters, { givenUp: victims, maySplit: canLead });
     await world.sleep(rng.spread(100, 8000));
-    // Replacements that discover no old instance cannot tell this from a first deployment, even with directories.
-    if (evicts && (world.ephemeral || !isEveryone)) {
+    const sides = [victims, except(world.running, victims)];
+    if (evicts) {
       for (const { address } of victims) discovery.omitted.add(address);
       if (isComplete && world.ephemeral) for (const victim of victims) victim.crash();
       clusters.givenUp = victims;
       // A majority whose lookups confirm that it is alone keeps serving, while the other side heals.
       clusters.maySplit = world.ephemeral && (isEveryone || (sight === 'own' && canLead));
-      world.startMany(victims.length);
+      // Replacements that discover no old instance are a first deployment. A permanent cluster must not yield to theirs.
+      world.startMany(victims.length, { isForeign: !world.ephemeral && isEveryone });
     }
     await world.sleep(rng.pick([rng.between(0, 20_000), 32_000 + profile.cacheMs]));
+    for (const side of sides) await majorityServes(world, side);
     // The replacements have never met the old cluster, so theirs is unrelated to it, and an operator must stop one.
     if (clusters.maySplit && isEveryone) for (const victim of victims) victim.crash();
     world.note('-- reconnect');
     reconnect();
     discovery.clear();
+    const foreign = world.running.filter(({ options }) => options.isForeign === true);
+    if (foreign.length > 0) await world.sleep(profile.cacheMs + 10_000).then(() => world.stop(foreign));
     world.startMany(Math.max(0, profile.instances - world.running.length));
   }),
 };

@@ -65,8 +65,9 @@ export const openings: Readonly<Record<string, Scenario>> = {
     await world.sleep(rng.spread(1, 300));
     restrict(world, [common], [common, ...other]);
     const reconnect = world.network.isolate(one);
-    // After a longer silence, the common instance gives up on the first group, which it no longer discovers.
-    await world.sleep(rng.between(2000, world.profile.removeAfterMs - 1000));
+    // After a longer silence, an ephemeral instance gives up on the first group, which it no longer discovers.
+    const { removeAfterMs } = world.profile;
+    await world.sleep(rng.between(2000, world.ephemeral ? removeAfterMs - 1000 : 3 * removeAfterMs));
     reconnect();
     await world.sleep(2000);
     world.discovery.overrides.clear();

@@ -1,9 +1,10 @@
+import { must } from '../../shared/violation.js';
 import type { Rng } from '../../shared/rng.js';
 import type { Instance } from '../instance.js';
 import type { Scenario, World } from '../world.js';
-import { blockingVoters } from './groups.js';
+import { blockingVoters, except } from './groups.js';
 
-// What happens to instances with scratch directories. A crash also loses the writes that were not synced.
+// What happens to instances with scratch or permanent directories. A crash also loses the writes that were not synced.
 
 /** Crashes the instance, unless it is down already, and restarts it on the same disk. */
 async function restartInPlace(world: World, old: Instance, downMs: number, keepsDisk = true): Promise<void> {
@@ -30,23 +31,82 @@ async function crashAtSteps(world: World, rng: Rng, lastsMs: number): Promise<vo
   await Promise.all(restarts);
 }
 
+/** How long Kubernetes waits before each restart of a container that keeps crashing. */
+const BACKOFF_MS = [100, 10_000, 20_000, 40_000, 80_000, 160_000, 300_000];
+
+/** Every instance crashes a few times in a row, out of phase with the others. */
+async function crashLoop(world: World, rng: Rng): Promise<void> {
+  const first = rng.whole(0, BACKOFF_MS.length - 3);
+  const loop = async ({ address }: Instance): Promise<void> => {
+    const current = (): Instance => world.instances.findLast((one) => one.address === address)!;
+    for (const backoffMs of BACKOFF_MS.slice(first, first + 3)) {
+      await world.sleep(rng.spread(10, 8000));
+      await restartInPlace(world, current(), backoffMs + rng.between(0, backoffMs / 10));
+    }
+  };
+  // Enough instances may be running to heal the cluster while its voters are unlisted.
+  const mayHeal = world.ephemeral && world.profile.platform === 'healthChecked' && world.running.length > 3;
+  if (mayHeal) world.clusters.allowed = Infinity;
+  await Promise.all(world.running.map(loop));
+}
+
+/** Permanent members do not heal, so these scenarios become crashes at any step of a restart. */
+const healing =
+  (scenario: Scenario): Scenario =>
+  async (world, rng) => {
+    if (world.ephemeral) {
+      world.clusters.allowed = Infinity;
+      await scenario(world, rng);
+    } else {
+      await Promise.all(blockingVoters(world, rng).map((one) => restartInPlace(world, one, 500)));
+      await crashAtSteps(world, rng, 12_000);
+    }
+    await world.serving(2 * world.bounds.healMs);
+  };
+
 export const scratch: Readonly<Record<string, Scenario>> = {
-  /** Every instance keeps crashing, with a growing backoff. The cluster must keep its history and every write. */
+  /** A crash loop ends without a deploy. The cluster must keep its history and every write. */
   async releasesCrash(world, rng) {
-    const crashLoop = async ({ address }: Instance): Promise<void> => {
-      for (const backoffMs of [100, 10_000, 20_000]) {
-        await world.sleep(rng.spread(10, 8000));
-        await restartInPlace(
-          world,
-          world.running.find((one) => one.address === address)!,
-          backoffMs,
-        );
-      }
-    };
-    // Enough instances may be running to heal the cluster while its voters are unlisted.
-    if (world.profile.platform === 'healthChecked' && world.running.length > 3) world.clusters.allowed = Infinity;
-    await Promise.all(world.running.map(crashLoop));
+    await crashLoop(world, rng);
     await world.serving(world.bounds.healMs);
+  },
+
+  /** A deploy ends a crash loop. The new instances inherit only permanent directories, so scratch data is lost. */
+  async fixesRollOut(world, rng) {
+    await crashLoop(world, rng);
+    await world.sleep(100);
+    const old = world.running;
+    for (const instance of old) instance.crash();
+    for (const { address } of old) world.listRefusing(address);
+    if (world.ephemeral) world.clusters.allowed++;
+    for (const instance of old) {
+      await world.sleep(rng.between(5000, 15_000));
+      world.discovery.extra.delete(instance.address);
+      world.restart(instance, world.discovery.seeds ? instance.address : world.newAddress(), !world.ephemeral);
+    }
+    await world.serving(world.bounds.healMs);
+  },
+
+  /** All instances are stopped within a moment. As after a crash, any majority of the voters can restart the cluster. */
+  async stopsTogether(world, rng) {
+    const old = world.running;
+    const { membership } = old[0]!.status!;
+    const stop = (one: Instance): Promise<void> => world.stop([one], { leave: false });
+    await Promise.all(old.map((one) => world.sleep(rng.spread(1, 500)).then(() => stop(one))));
+    // A learner may have replaced a voter in the meantime.
+    const [latest] = old.map(({ status }) => status!.membership).toSorted((a, b) => b.index - a.index);
+    const { voters } = latest!;
+    must(
+      voters.length >= membership.voters.length,
+      () => `stopping all instances left only the voters ${voters.join()}`,
+    );
+    const majority = rng
+      .shuffled(old.filter(({ id }) => voters.includes(id)))
+      .slice(0, Math.floor(voters.length / 2) + 1);
+    for (const group of [majority, except(old, majority)]) {
+      for (const instance of group) world.restart(instance, instance.address, true);
+      await world.serving(world.bounds.healMs);
+    }
   },
 
   async majoritiesRestart(world, rng) {
@@ -54,11 +114,11 @@ export const scratch: Readonly<Record<string, Scenario>> = {
     await world.serving(5000);
   },
 
-  /** Some or all instances leave and start again. The last one keeps the data. */
+  /** Some or all instances stop or leave, and start again. */
   async crashesWhileLeaving(world, rng) {
     const leaving = rng.shuffled(world.running).slice(0, rng.whole(1, world.running.length));
     const leave = async (instance: Instance): Promise<void> => {
-      await world.stop([instance]);
+      await world.stop([instance], { leave: rng.chance(0.3) });
       await restartInPlace(world, instance, rng.spread(50, 5000));
     };
     await Promise.all([crashAtSteps(world, rng, 6000), ...leaving.map(leave)]);
@@ -69,31 +129,26 @@ export const scratch: Readonly<Record<string, Scenario>> = {
   async addressesRotate(world, rng) {
     await world.growTo(4);
     const old = rng.shuffled(world.running);
-    for (const instance of old) await world.stop([instance]);
+    for (const instance of old) await world.stop([instance], { leave: false });
     for (const [at, instance] of old.entries()) {
-      // If it is unlisted for much longer, the others start a new cluster without its data.
-      if (at === old.length - 1) await world.sleep(rng.between(5000, 12_000));
+      if (at === old.length - 1) await world.sleep(rng.spread(5000, 90_000));
       world.restart(instance, old[(at + 1) % old.length]!.address, true);
     }
     await world.serving(world.bounds.healMs);
   },
 
-  async crashesWhileHealing(world, rng) {
-    world.clusters.allowed = Infinity;
+  crashesWhileHealing: healing(async (world, rng) => {
     await Promise.all(blockingVoters(world, rng).map((one) => restartInPlace(world, one, 500, false)));
     await crashAtSteps(world, rng, 12_000);
-    await world.serving(2 * world.bounds.healMs);
-  },
+  }),
 
   /** The voters return with their directories while or after their replacements heal the cluster. */
-  async directoriesReturn(world, rng) {
-    world.clusters.allowed = Infinity;
+  directoriesReturn: healing(async (world, rng) => {
     const victims = rng.pick([world.voters, blockingVoters(world, rng)]);
     for (const victim of victims) victim.crash();
     for (const { address } of victims) world.start(world.discovery.seeds?.includes(address) ? { address } : {});
     await world.sleep(rng.between(14_000, 20_000) + world.profile.cacheMs);
     for (const victim of victims) world.restart(victim, world.newAddress(), true);
     await crashAtSteps(world, rng, rng.pick([0, 5000]));
-    await world.serving(2 * world.bounds.healMs);
-  },
+  }),
 };
