@@ -51,9 +51,7 @@ export function possibleAliases(
   { self, addresses, responses, refusing }: Omit<Observation, 'suspects'>,
   lookedUp: readonly Address[],
 ): Address[] {
-  const anonymous = addresses.filter(
-    (one) => refusing.has(one) && !advertised.includes(one) && !self.removed.includes(one),
-  );
+  const anonymous = addresses.filter((one) => refusing.has(one) && !self.removed.includes(one));
   const isTranslated = lookedUp.some((one) => !lookedUp.includes(responses.get(one)?.address ?? one));
   return advertised.filter((own) => anonymous.some((one) => isTranslated || isIpAddress(one) !== isIpAddress(own)));
 }
