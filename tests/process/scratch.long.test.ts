@@ -18,7 +18,7 @@ async function platform() {
   const stopAll = async (): Promise<void> => void (await Promise.all(started.map(({ close }) => close())));
   onTestFinished(stopAll);
   async function start(index: number, options: JoinOptions, release = current): Promise<current.Cluster> {
-    const all: JoinOptions = { ...options, discover, listen: discover[index], ephemeral: true, logger };
+    const all: JoinOptions = { ephemeral: true, ...options, discover, listen: discover[index], logger };
     const cluster = await release.joinCluster(all);
     started.push(cluster);
     await cluster.ready(patiently);
@@ -43,6 +43,33 @@ describe.each(modes.filter(({ isClient }) => !isClient))('$name', ({ shared, thr
     expect(newHistories()).toContain('cluster_formed');
     await stopAll();
     for (const { kv } of await startAll()) expect(await kv.get('key', patiently)).toMatchObject({ revision });
+    expect(newHistories()).toEqual([]);
+  });
+
+  it('rolling deploys switch from scratch to permanent directories and back, and lose no write', async () => {
+    const { root, start, newHistories } = await platform();
+    const deploy = (index: number, ephemeral: boolean) =>
+      start(
+        index,
+        { shared, thread, ephemeral, directory: join(root, `${index}`) },
+        isMixed && ephemeral ? previous : current,
+      );
+    const instances = await Promise.all(indexes.map((index) => deploy(index, true)));
+    expect(newHistories()).toContain('cluster_formed');
+    let writes = 0;
+    const write = async (index: number): Promise<void> =>
+      expect((await instances[index % 3]!.kv.increment('writes', 1, patiently)).value).toBe(++writes);
+    for (const ephemeral of [false, true, false]) {
+      for (const index of indexes) {
+        await Promise.all([instances[index]!.close(), write(index + 1)]);
+        await write(index + 2);
+        instances[index] = await deploy(index, ephemeral);
+        await write(index);
+      }
+    }
+    await Promise.all(instances.map(({ close }) => close()));
+    instances.splice(0, 2, ...(await Promise.all([deploy(0, false), deploy(1, false)])));
+    await write(0);
     expect(newHistories()).toEqual([]);
   });
 

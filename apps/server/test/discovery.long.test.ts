@@ -114,10 +114,6 @@ it.each(['simplefile', 'level'])(
     const { id, clusterUuid } = await status(0);
     for (const server of crashing) server.kill('SIGKILL');
     await Promise.all(crashing.map(({ ended }) => ended));
-    expect(await serve(0, ...flags, '--data', 'data-0').ended).toMatchObject({
-      code: 2,
-      stderr: expect.stringContaining('add --ephemeral') as string,
-    });
 
     const restarted = scratch(0);
     scratch(1);

@@ -69,7 +69,7 @@ export async function startLocalMember(
     label: options.owner,
     storage,
     directory,
-    scratch,
+    scratch: options.ephemeral === true ? scratch : undefined,
     createTransport: (context) => createTransport(resolved, tokens, context),
     logger: members === undefined ? logger : warningOfNewCluster(logger),
     tuning: electionTimeoutMs === undefined ? {} : { electionTimeoutMs },

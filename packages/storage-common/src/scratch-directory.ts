@@ -12,7 +12,9 @@ import { syncDirectory } from './sync.js';
  *   raft-scratch-v1/            the storage backend's data directory
  *   raft-scratch-v1/DISCARDED   empty; the data is obsolete, and the next start deletes it
  *
- * A permanent member's files are at the top level, where nothing is ever deleted.
+ * A permanent member's files are at the top level, where nothing is ever deleted. A member that used to be ephemeral
+ * keeps using the subdirectory. Nothing is moved or marked, so the switch can be rolled back, and workers that share the
+ * directory can switch one at a time.
  */
 export const scratchName = 'raft-scratch-v1';
 const markName = 'DISCARDED';
@@ -31,8 +33,11 @@ export interface DirectoryUse {
   readonly option: string;
 }
 
-/** Throws {@link StorageError} `RAFT_STORAGE_IDENTITY` if the other kind of member owns the directory. Changes nothing. */
-export async function checkDirectoryUse({ directory, isEphemeral, option }: DirectoryUse): Promise<void> {
+/**
+ * Resolves with whether the member's data belongs in the subdirectory. Throws {@link StorageError}
+ * `RAFT_STORAGE_IDENTITY` if the member must not use the directory. Changes nothing.
+ */
+export async function checkDirectoryUse({ directory, isEphemeral, option }: DirectoryUse): Promise<boolean> {
   const entries = await readdir(directory, { withFileTypes: true }).catch((error: NodeJS.ErrnoException) =>
     // A permanent member's storage backend lists the directory too, and reports the failure.
     error.code === 'ENOENT' || !isEphemeral ? [] : throwStorageError(directory, error),
@@ -42,24 +47,21 @@ export async function checkDirectoryUse({ directory, isEphemeral, option }: Dire
   };
   const isPermanent = entries.some(({ name }) => isStoredData(name));
   const scratch = entries.find(({ name }) => name === scratchName);
-  if (basename(directory) === scratchName) refuse(`is part of a scratch directory; use its parent with ${option}`);
-  if (isEphemeral) {
-    if (isPermanent) refuse(`contains the data of a permanent member; remove ${option}`);
-    // A symbolic link could lead to the data of a permanent member.
-    if (scratch?.isDirectory() === false) refuse(`contains ${scratchName}, which is not a directory; remove it`);
-  } else if (scratch !== undefined && !isPermanent) {
-    // A directory has both kinds of data if an earlier release has ignored the subdirectory. It is permanent from then on.
-    refuse(`is the scratch directory of an ephemeral member; add ${option}`);
-  }
+  if (basename(directory) === scratchName) refuse('is part of a scratch directory; use its parent');
+  if (isEphemeral && isPermanent) refuse(`contains the data of a permanent member; remove ${option}`);
+  // A directory has both kinds of data if an earlier release has ignored the subdirectory. It is permanent from then on.
+  if (isPermanent) return false;
+  // A symbolic link could lead to the data of another member.
+  if (scratch?.isDirectory() === false) refuse(`contains ${scratchName}, which is not a directory; remove it`);
+  return isEphemeral || scratch !== undefined;
 }
 
 /**
- * Checks the directory like {@link checkDirectoryUse}. For an ephemeral member, also creates it and deletes any discarded
- * data. Resolves with undefined for a permanent member. Throws {@link StorageError}.
+ * Checks the directory like {@link checkDirectoryUse}. Also creates the subdirectory and deletes any discarded data.
+ * Resolves with undefined if the data belongs at the top level. Throws {@link StorageError}.
  */
 export async function prepareScratch(use: DirectoryUse): Promise<ScratchDirectory | undefined> {
-  await checkDirectoryUse(use);
-  if (!use.isEphemeral) return undefined;
+  if (!(await checkDirectoryUse(use))) return undefined;
   const path = join(use.directory, scratchName);
   try {
     await createDurably(path);

@@ -47,7 +47,7 @@ it.each(['store', 'raft-level', '0000000001.log'])('a directory with the file %s
   expect(await prepare(directory, false)).toBeUndefined();
 });
 
-it('never lets a permanent member and an ephemeral one share the subdirectory', async () => {
+it('refuses the subdirectory itself, and a symbolic link in its place', async () => {
   const { scratch } = await scratchWith([]);
   await expect(prepare(scratch.path, false)).rejects.toMatchObject(refused);
   const linking = temporaryDirectory();

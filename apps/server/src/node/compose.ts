@@ -142,7 +142,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
       members: membersOf(options),
       storage,
       directory: options.storage.needsData ? directory : undefined,
-      scratch,
+      scratch: discovery?.ephemeral === true ? scratch : undefined,
       createTransport,
       logger,
       tuning: tuningOf(options),

@@ -10,14 +10,16 @@ const quiet = { logger() {} };
 
 // A client has no directory, and these cases start no instance of the previous release.
 describe.each(modes.filter(({ isClient, isMixed }) => !isClient && !isMixed))('$name', ({ shared, thread }) => {
-  it('a scratch directory keeps the data of a cluster of one, and requires ephemeral', async () => {
+  it('a scratch directory keeps the data of a cluster of one, even after ephemeral is removed', async () => {
     const options = { ...quiet, shared, thread, directory: temporaryDirectory() };
     await using first = await joinCluster({ ...options, ephemeral: true });
     const { revision } = await first.kv.set('key', 'kept');
-    await expect(joinCluster(options)).rejects.toThrow('add ephemeral: true');
     await first.close();
     await using second = await joinCluster({ ...options, ephemeral: true });
     expect(await second.kv.get('key')).toMatchObject({ revision });
+    await second.close();
+    await using permanent = await joinCluster(options);
+    expect(await permanent.kv.get('key')).toMatchObject({ revision });
   });
 
   it("ephemeral refuses a permanent member's directory", async () => {
@@ -29,13 +31,13 @@ describe.each(modes.filter(({ isClient, isMixed }) => !isClient && !isMixed))('$
   });
 });
 
-it('of two workers that start together and disagree about ephemeral, one fails', async () => {
+it('workers that share a scratch directory can remove ephemeral one at a time', async () => {
   const options = { ...quiet, shared: true, directory: temporaryDirectory() };
-  const results = await Promise.allSettled([true, false].map((ephemeral) => joinCluster({ ...options, ephemeral })));
-  for (const result of results) if (result.status === 'fulfilled') await result.value.close();
-  expect(results.filter(({ status }) => status === 'rejected')).toMatchObject([
-    { reason: { code: 'RAFT_STORAGE_IDENTITY' } },
-  ]);
+  await using host = await (previous ?? { joinCluster }).joinCluster({ ...options, ephemeral: true });
+  await using guest = await joinCluster(options);
+  const { revision } = await guest.kv.set('key', 'kept');
+  await host.close();
+  expect(await guest.kv.get('key', { timeoutMs: 30_000 })).toMatchObject({ revision });
 });
 
 it('a worker fails when its member starts over with a new id', async () => {
@@ -60,4 +62,14 @@ it('scratch data survives a rollback to the previous release, and the next upgra
     await using cluster = await release.joinCluster(options);
     expect((await cluster.kv.increment('runs')).value).toBe(run + 1);
   }
+});
+
+it('the previous release needs ephemeral again after a switch to a permanent directory', async ({ skip }) => {
+  skip(previous === undefined, 'this clone does not have the previous release');
+  const options = { ...quiet, directory: temporaryDirectory() };
+  for (const [run, release] of [previous!, { joinCluster }, previous!].entries()) {
+    await using cluster = await release.joinCluster({ ...options, ephemeral: release === previous });
+    expect((await cluster.kv.increment('runs')).value).toBe(run + 1);
+  }
+  await expect(previous!.joinCluster(options)).rejects.toThrow('add ephemeral: true');
 });
