@@ -52,7 +52,9 @@ export async function startLocalMember(
       ? undefined
       : await files!.warnIfStalled(root, logger, files!.prepareScratch(directoryUse(root, options)));
   const directory = scratch?.path ?? root;
-  const storage = directory === undefined ? memoryStorage() : files!.fileStorage({ directory, logger });
+  const createStorage = (path: string): Storage => files!.fileStorage({ directory: path, logger });
+  const storage = directory === undefined ? memoryStorage() : createStorage(directory);
+  const setAside = scratch && new files!.SetAside({ scratch, storage, createStorage, logger });
   const clusterId = await clusterIdOf(storage, options, { ...resolved, directory }, code).catch((error: unknown) =>
     explainStartError(error, options),
   );
@@ -67,9 +69,9 @@ export async function startLocalMember(
       join: false,
     },
     label: options.owner,
-    storage,
+    storage: setAside?.storage ?? storage,
     directory,
-    scratch: options.ephemeral === true ? scratch : undefined,
+    scratch: options.ephemeral === true ? setAside : undefined,
     createTransport: (context) => createTransport(resolved, tokens, context),
     logger: members === undefined ? logger : warningOfNewCluster(logger),
     tuning: electionTimeoutMs === undefined ? {} : { electionTimeoutMs },

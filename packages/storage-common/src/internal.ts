@@ -7,6 +7,8 @@ export { planRecovery, repairFirstError } from './recovery-plan.js';
 export { chooseRepair, hardStateAfterLoss, newStoreIdStep } from './repair-plan.js';
 export type { RepairAction } from './repair-plan.js';
 export { checkDirectoryUse, prepareScratch, scratchName } from './scratch-directory.js';
+export { SetAside } from './set-aside.js';
+export type { AbandonedLog } from './set-aside.js';
 export { warnIfStalled } from './slow-start.js';
 export type { DirectoryUse, ScratchDirectory } from './scratch-directory.js';
 export {

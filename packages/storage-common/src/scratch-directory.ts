@@ -11,12 +11,14 @@ import { syncDirectory } from './sync.js';
  *
  *   raft-scratch-v1/            the storage backend's data directory
  *   raft-scratch-v1/DISCARDED   empty; the data is obsolete, and the next start deletes it
+ *   raft-set-aside-v1/          see `set-aside.ts`
  *
  * A permanent member's files are at the top level, where nothing is ever deleted. A member that used to be ephemeral
  * keeps using the subdirectory. Nothing is moved or marked, so the switch can be rolled back, and workers that share the
  * directory can switch one at a time.
  */
 export const scratchName = 'raft-scratch-v1';
+export const setAsideName = 'raft-set-aside-v1';
 const markName = 'DISCARDED';
 
 export interface ScratchDirectory {
@@ -48,6 +50,9 @@ export async function checkDirectoryUse({ directory, isEphemeral, option }: Dire
   const isPermanent = entries.some(({ name }) => isStoredData(name));
   const scratch = entries.find(({ name }) => name === scratchName);
   if (basename(directory) === scratchName) refuse('is part of a scratch directory; use its parent');
+  // The member that has set the data aside may replace it at any time.
+  if (basename(directory) === setAsideName)
+    refuse('is a copy that was set aside; rename it and run storage recover on it');
   if (isEphemeral && isPermanent) refuse(`contains the data of a permanent member; remove ${option}`);
   // A directory has both kinds of data if an earlier release has ignored the subdirectory. It is permanent from then on.
   if (isPermanent) return false;
@@ -106,7 +111,7 @@ async function deleteDiscarded(path: string): Promise<void> {
   }
 }
 
-function throwStorageError(directory: string, cause: unknown): never {
+export function throwStorageError(directory: string, cause: unknown): never {
   if (cause instanceof RaftError) throw cause;
   const { code, message } = cause as NodeJS.ErrnoException;
   throw new StorageError(

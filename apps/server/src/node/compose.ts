@@ -58,15 +58,16 @@ const names = {
 export async function startServer(options: ComposeOptions): Promise<RunningServer> {
   const { clusterId, discovery, limits, logger, version } = options;
   const certificates = await openCertificates(options, logger);
-  const scratch = options.storage.needsData
-    ? await (await import('./data-directory.js')).prepareData(options, logger)
-    : undefined;
+  const disk = options.storage.needsData ? await import('./data-directory.js') : undefined;
+  const scratch = await disk?.prepareData(options, logger);
   const directory = scratch?.path ?? options.directory;
   // `--id` may stay on the command line of a node that switches from `--peers`, but it cannot name a new node.
   if (discovery !== undefined && options.id !== '' && !(await hasData(directory))) {
     throw new UsageError(`--discover generates the ID of a new node, and ${directory} has no data; remove --id`);
   }
-  const storage = await options.storage.make({ directory, logger });
+  const createStorage = (path: string) => options.storage.make({ directory: path, logger });
+  const storage = await createStorage(directory);
+  const setAside = scratch && new disk!.SetAside({ scratch, storage, createStorage, logger });
   const clusterToken = options.clusterToken?.((message) => logger('warn', message, { event: 'flag_warning' }));
   if (clusterToken?.tokens.some((token) => token.length < minTokenLength) === true) {
     logger(
@@ -140,9 +141,9 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
     member = await startMember({
       clusterId,
       members: membersOf(options),
-      storage,
+      storage: setAside?.storage ?? storage,
       directory: options.storage.needsData ? directory : undefined,
-      scratch: discovery?.ephemeral === true ? scratch : undefined,
+      scratch: discovery?.ephemeral === true ? setAside : undefined,
       createTransport,
       logger,
       tuning: tuningOf(options),

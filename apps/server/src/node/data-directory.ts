@@ -9,6 +9,8 @@ import { detectStorage } from '../storages.js';
 import { UsageError } from '../usage-error.js';
 import type { ServerOptions } from './options.js';
 
+export { SetAside } from '@raft/storage-common/internal';
+
 /** Prepares `--data`. Resolves with its scratch directory if the node is or was `--ephemeral`. Throws {@link UsageError}. */
 export function prepareData(options: ServerOptions, logger: Logger): Promise<ScratchDirectory | undefined> {
   return warnIfStalled(options.directory, logger, prepare(options));

@@ -36,7 +36,9 @@ async function kindOf(directory: string, asked: StorageOptions['storage']): Prom
   const found = detectStorage(files);
   if (found === undefined) {
     if (files.includes(scratchName))
-      throw new UsageError(`${directory} was created as a scratch directory; its data is in ${join(directory, scratchName)}`);
+      throw new UsageError(
+        `${directory} was created as a scratch directory; its data is in ${join(directory, scratchName)}`,
+      );
     const what = files.length === 0 ? 'is empty' : `contains no ${inspectableNames.join(' or ')} data`;
     throw new UsageError(`not a storage directory: ${directory} ${what}`);
   }

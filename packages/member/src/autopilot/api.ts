@@ -1,5 +1,6 @@
-import type { Address, CallOptions, Connector, Logger, NodeId, Random } from '@raft/core';
+import type { Address, CallOptions, Connector, Logger, NodeId, Random, SnapshotMeta } from '@raft/core';
 import { checkInteger, checkType } from '@raft/core/internal';
+import type { AbandonedLog } from '@raft/storage-common/internal';
 
 export interface AutopilotSettings {
   /** The target number of voters. Further members are learners. Default 3. */
@@ -16,8 +17,10 @@ export type ResolvedSettings = { readonly [Name in keyof AutopilotSettings]-?: N
 
 /** The directory of an ephemeral instance. */
 export interface Scratch {
-  /** Durably marks the data as obsolete, so that the next process starts with empty storage and a new id. */
-  discard(): Promise<void>;
+  /** Sets the data aside and durably marks it as obsolete, so that the next process starts empty and with a new id. */
+  discard(log: AbandonedLog): Promise<void>;
+  /** From now on, sets the data aside before storing any snapshot for which `replacedBy` returns a log. */
+  setAsideBefore?(replacedBy: (snapshot: SnapshotMeta) => AbandonedLog | undefined): void;
 }
 
 export interface AutopilotOptions extends AutopilotSettings {

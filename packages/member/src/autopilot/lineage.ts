@@ -1,3 +1,5 @@
+import type { SnapshotMeta } from '@raft/core';
+import type { AbandonedLog } from '@raft/storage-common/internal';
 import type { Context } from './context.js';
 import { votersOf } from './formation.js';
 import { isSuccessor } from './healing.js';
@@ -17,10 +19,13 @@ export class Lineage {
   /** See `Timing.firstLockMs`. */
   grantsLocksAt: number = Number.NEGATIVE_INFINITY;
   readonly #context: Context;
+  /** The last cluster that was reported to be healed from this one. */
+  #healedAs = '';
 
   constructor(context: Context) {
     this.#context = context;
     this.uuid = context.control.raft.clusterUuid;
+    context.scratch?.setAsideBefore?.((snapshot) => this.#replacedBy(snapshot));
   }
 
   /** Whether this node must give up its log for the cluster of `other`, even if its own has a leader. */
@@ -31,7 +36,9 @@ export class Lineage {
   }
 
   /** An instance that joins learns the cluster's origin from the other members. */
-  receive({ clusterUuid, hasLog, healedFrom, predecessor }: Report): void {
+  receive({ clusterUuid, formation, hasLog, healedFrom, predecessor }: Report): void {
+    if (healedFrom.includes(this.uuid)) this.#healedAs = clusterUuid;
+    else if (formation?.heals === true && formation.predecessor === this.uuid) this.#healedAs = formation.clusterUuid;
     if (!hasLog || clusterUuid !== this.uuid) return;
     this.predecessor ||= predecessor;
     if (healedFrom.length > this.healedFrom.length) this.healedFrom = healedFrom.slice(0, maxAncestors);
@@ -46,6 +53,17 @@ export class Lineage {
     this.healedFrom = formation?.heals === true ? [this.predecessor, ...earlier].slice(0, maxAncestors) : [];
     this.#logArrival(before, formation);
     this.#delayLocks(formation !== undefined);
+  }
+
+  /** Returns the log that this node gives up by storing the snapshot, if any. */
+  #replacedBy({ configuration }: SnapshotMeta): AbandonedLog | undefined {
+    const { control, id } = this.#context;
+    const { clusterUuid, isSwitchingCluster, lastIndex } = control.raft;
+    if (!isSwitchingCluster || configuration.clusterUuid === clusterUuid) return undefined;
+    const lastTerm = control.raft.termAt(lastIndex) ?? 0;
+    const isHealed = configuration.clusterUuid === this.#healedAs;
+    // The best survivor carries its data over, as the only voter.
+    return configuration.voters.join() === id ? undefined : { clusterUuid, lastIndex, lastTerm, isHealed };
   }
 
   #delayLocks(isFounder: boolean): void {

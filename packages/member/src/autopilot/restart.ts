@@ -31,6 +31,7 @@ export class Restart {
 
   /** Returns why this instance must not lead yet, or undefined if it may lead. */
   obstacle(now: number): string | undefined {
+    if (this.#isDiscarding) return 'this instance is setting its data aside to join another cluster';
     if (!this.#isPending) return undefined;
     const { contacts, context, lookups } = this.#sources;
     const responses = contacts.responses();
@@ -54,7 +55,8 @@ export class Restart {
     const { control, scratch } = this.#sources.context;
     if (scratch === undefined || this.#isDiscarding) return;
     this.#isDiscarding = true;
-    scratch.discard().then(
+    const { clusterUuid, lastIndex } = control.raft;
+    scratch.discard({ clusterUuid, lastIndex, lastTerm: control.raft.termAt(lastIndex) ?? 0, isHealed: false }).then(
       () => control.fail('its scratch directory is obsolete', new Error(`${reason}; the next start empties it`)),
       (error: unknown) => control.fail('discarding its scratch directory failed', error),
     );

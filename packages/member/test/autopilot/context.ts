@@ -8,7 +8,14 @@ export function fakeContext(rest: Partial<Context> = {}) {
   const addresses: Record<string, string> = { a: 'a:1', b: 'b:1', c: 'c:1' };
   const configuration = { voters: ['a', 'b', 'c'], outgoing: [], learners: [], addresses };
   const control = {
-    raft: { clusterUuid: 'own', lastIndex: 10, leaderContactAt: 0, progress: new Map(), configuration },
+    raft: {
+      clusterUuid: 'own',
+      lastIndex: 10,
+      termAt: () => 1,
+      leaderContactAt: 0,
+      progress: new Map(),
+      configuration,
+    },
     suspension: undefined as string | undefined,
     forbidLeading: (reason?: string): void => void (control.suspension = reason),
   };

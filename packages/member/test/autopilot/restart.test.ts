@@ -41,10 +41,11 @@ it('joins a later cluster immediately', () => {
 });
 
 it('discards its directory before it stops, if an earlier cluster is running', async () => {
-  const { control, discard, seek } = restarted({ ...later, leaderAddress: 'b:1', lastIndex: 5 });
+  const { control, discard, restart, seek } = restarted({ ...later, leaderAddress: 'b:1', lastIndex: 5 });
   seek();
   seek();
   expect(discard).toHaveBeenCalledOnce();
+  expect(restart.obstacle(0)).toMatch(/setting its data aside/);
   expect(control.fail).not.toHaveBeenCalled();
   await vi.waitFor(() => expect(control.fail).toHaveBeenCalledOnce());
 });
