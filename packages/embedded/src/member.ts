@@ -3,9 +3,10 @@ import { CommandVersionError, StorageError, TransportError } from '@raft/core';
 import type { RaftNode, Storage } from '@raft/core';
 import type { KvAnswer, KvQuery, KvResult } from '@raft/kv';
 import { totalMemoryBytes } from '@raft/kv/internal';
-import { startMember } from '@raft/member/internal';
+import { hostApp, startMember } from '@raft/member/internal';
 import type { HandoverOptions, Member } from '@raft/member/internal';
 import { memoryStorage } from '@raft/storage-memory';
+import { instanceOf } from './app/instance.js';
 import { tokenLookup } from './client-tokens.js';
 import { localAddress } from './local-connector.js';
 import type { MemberCode } from './member-code.js';
@@ -46,7 +47,7 @@ export async function startLocalMember(
   const isOpen = clusterTokens === undefined && clientTokens === undefined;
   const localToken = randomUUID();
   const tokens = isOpen ? undefined : tokenLookup(clientTokens ?? {}, localToken);
-  const { app, files, inspector } = code;
+  const { files, inspector } = code;
   const scratch =
     root === undefined
       ? undefined
@@ -79,7 +80,10 @@ export async function startLocalMember(
     // Most of the memory belongs to the application.
     maxMemoryBytes: options.maxMemoryBytes ?? Math.floor(totalMemoryBytes() / 4),
     serviceOptions: () => ({ tokens }),
-    extend: app && ((store) => app.hostApp(store, stateMachine!, options.commandVersions)),
+    extend:
+      stateMachine === undefined
+        ? undefined
+        : (store) => hostApp(store, instanceOf(stateMachine), options.commandVersions),
     names,
     commands: { transport: 'tcp', tlsFlags: tls === undefined ? [] : ['--tls'] },
   }).catch((error: unknown) => explainStartError(error, options));

@@ -1,4 +1,7 @@
 /** @internal Code that raft-server and @raft/embedded share. Not covered by compatibility guarantees. */
+export type { AppMachine } from './app/composed-machine.js';
+export { codecsOf } from './app/formats.js';
+export { hostApp } from './app/host.js';
 export { resolveAutopilotSettings } from './autopilot/api.js';
 export type { HandoverOptions } from './handover.js';
 export { loadDiscovery, startMember } from './member.js';

@@ -1,8 +1,8 @@
 import type { Connector, Logger, NodeId } from '@raft/core';
+import { codecsOf } from '@raft/member/internal';
 import { connect } from '@raft/service';
 import type { Client } from '@raft/service';
 import { localAddress } from '../local-connector.js';
-import { codecsOf } from './formats.js';
 import { instanceOf } from './instance.js';
 import type { AppStateMachine } from './types.js';
 

@@ -1,10 +1,8 @@
 import { InvalidArgumentError } from '@raft/core';
-import type { StateMachine } from '@raft/core';
 import { checkObject, checkType } from '@raft/core/internal';
+import type { AppMachine } from '@raft/member/internal';
 import { checkCommandVersions } from './check-versions.js';
 import type { AppStateMachine } from './types.js';
-
-export type AppMachine = StateMachine<unknown>;
 
 /** Resolves the `stateMachine` option. Throws {@link InvalidArgumentError}. */
 export function instanceOf(option: AppStateMachine): AppMachine {

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import type { Logger } from '@raft/core';
 import { isThenable, STATE_TOKEN } from '@raft/core/internal';
-import type { AppMachine } from '../app/instance.js';
+import type { AppMachine } from '@raft/member/internal';
 
 /**
  * Lets a process host the node more than once although its `stateMachine` is an instance. Every node replays the log,

@@ -23,8 +23,9 @@ import {
 import type { KvQuery, KvResult, KvStateMachine } from '@raft/kv';
 import { encodeError, encodeResponse, resultLost, valueFormats } from '@raft/service/internal';
 import { codecsOf, startsWith } from './formats.js';
-import type { AppMachine } from './instance.js';
 import { digestOf, splitSnapshot, writeSnapshot } from './snapshot.js';
+
+export type AppMachine = StateMachine<unknown>;
 
 /** Wraps a command or query of the application, to distinguish it from the store's commands and queries. */
 export class AppCall {

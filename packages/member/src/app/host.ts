@@ -1,19 +1,13 @@
 import type { KvStateMachine } from '@raft/kv';
 import { extendedKvService } from '@raft/kv/internal';
-import type { Hosted } from '@raft/member/internal';
 import { proposeType, readRoute } from '@raft/service/internal';
+import type { Hosted } from '../options.js';
 import { AppCall, ComposedMachine } from './composed-machine.js';
-import { instanceOf } from './instance.js';
-import type { AppMachine } from './instance.js';
-import type { AppStateMachine } from './types.js';
+import type { AppMachine } from './composed-machine.js';
 
-/** Adds the application's state machine to the store and its service. Throws `InvalidArgumentError`. */
-export function hostApp(
-  store: KvStateMachine,
-  option: AppStateMachine,
-  versions?: AppMachine['commandVersions'],
-): Hosted {
-  const machine = new ComposedMachine(store, instanceOf(option), versions);
+/** Adds the application's state machine to the store and its service. */
+export function hostApp(store: KvStateMachine, app: AppMachine, versions?: AppMachine['commandVersions']): Hosted {
+  const machine = new ComposedMachine(store, app, versions);
   const { formats } = machine;
   const wrap = (value: unknown): never => new AppCall(value) as never;
   return {
