@@ -33,7 +33,11 @@ export async function startMember(options: MemberOptions): Promise<Member> {
   const { clusterId, members, storage, tuning, commandVersion, names } = options;
   const memory = new KvMemory({ limitBytes: options.maxMemoryBytes, logger: options.logger, remedy: names.maxMemory });
   const store = new KvStateMachine({ memory });
-  const { stateMachine, serve } = options.extend?.(store) ?? { stateMachine: store, serve: kvService };
+  const { stateMachine, serve, saveInitialState } = options.extend?.(store) ?? {
+    stateMachine: store,
+    serve: kvService,
+  };
+  if ('discover' in members) await saveInitialState?.();
 
   const { identity, start: startAutopilot } = await identify(options);
   const { id } = identity;

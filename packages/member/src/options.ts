@@ -59,6 +59,8 @@ export interface TransportContext extends Identity {
 export interface Hosted {
   readonly stateMachine: StateMachine<Uint8Array, KvResult, KvQuery, KvAnswer>;
   readonly serve: (node: KvNode, options: KvServiceOptions) => CallHandler;
+  /** Called before the node starts, if it may later give up its state for another cluster's. */
+  readonly saveInitialState?: () => Promise<void>;
 }
 
 /** The names of the host's flags or options, for use in messages. */

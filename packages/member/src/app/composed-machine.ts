@@ -23,6 +23,8 @@ import {
 import type { KvQuery, KvResult, KvStateMachine } from '@raft/kv';
 import { encodeError, encodeResponse, resultLost, valueFormats } from '@raft/service/internal';
 import { codecsOf, startsWith } from './formats.js';
+import { prepareReset } from './initial-state.js';
+import type { Reset } from './initial-state.js';
 import { digestOf, splitSnapshot, writeSnapshot } from './snapshot.js';
 
 export type AppMachine = StateMachine<unknown>;
@@ -51,6 +53,8 @@ const mark = Uint8Array.of(0, 1);
 
 /** The state machines that a node has changed. The node itself rejects them unless it has a snapshot to restore. */
 const changed = new WeakSet<object>();
+/** By state machine, because a later node can take over an instance that is no longer in its initial state. */
+const resets = new WeakMap<object, Reset>();
 
 /**
  * Runs the key-value store and the application's state machine on one log.
@@ -68,6 +72,9 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
   readonly #token: object;
   /** The version that the application was last told about. Negative until the cluster has adopted a pair. */
   #appVersion = -1;
+  /** Whether this node has ever enabled the application's state machine, which may have changed its state. */
+  #wasEnabled = false;
+  #hasCalledUpgraded = false;
 
   constructor(store: KvStateMachine, app: AppMachine, versions: AppMachine['commandVersions'] = app.commandVersions) {
     this.#store = store;
@@ -97,6 +104,14 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
         return versionPair(0, version);
       },
     };
+  }
+
+  /**
+   * A new cluster's first snapshot holds only the store, and implies the application's initial state. A survivor of an
+   * earlier cluster needs a copy of that state to install the snapshot. Call this before the node starts.
+   */
+  async saveInitialState(): Promise<void> {
+    if (!changed.has(this.#token) && !resets.has(this.#token)) resets.set(this.#token, await prepareReset(this.#app));
   }
 
   get #isEnabled(): boolean {
@@ -180,9 +195,13 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
 
   async restore(chunks: AsyncIterable<Uint8Array>, index?: LogIndex): Promise<void> {
     const { app, store } = await splitSnapshot(chunks);
+    const reset = resets.get(this.#token);
     if (app !== undefined) {
+      this.#wasEnabled = true;
       changed.add(this.#token);
       await this.#app.restore(app, index);
+    } else if (this.#wasEnabled && reset !== undefined) {
+      await reset(this.#app, index);
     } else if (changed.has(this.#token)) {
       throw new InvalidArgumentError(
         'the stateMachine was already used by another node, so log entries would be applied twice; create a new one for each start',
@@ -195,7 +214,15 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
   upgraded(version: number): void {
     this.#store.upgraded(firstVersion(version));
     const appVersion = secondVersion(version);
+    // `restore` need not undo `upgraded`, and no call announces version 0, so this replica would use the wrong rules.
+    if (appVersion === 0 && this.#hasCalledUpgraded) {
+      throw new Error(
+        'cannot return the upgraded stateMachine to command version 0 of the new cluster; restart this process',
+      );
+    }
     if (appVersion <= this.#appVersion) return;
+    this.#wasEnabled = true;
+    this.#hasCalledUpgraded = appVersion > 0 && this.#app.upgraded !== undefined;
     this.#appVersion = appVersion;
     // Return the result, so that the node sees a rejected promise.
     return appVersion === 0 ? undefined : this.#app.upgraded?.(appVersion);

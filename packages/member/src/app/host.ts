@@ -12,6 +12,7 @@ export function hostApp(store: KvStateMachine, app: AppMachine, versions?: AppMa
   const wrap = (value: unknown): never => new AppCall(value) as never;
   return {
     stateMachine: machine as unknown as Hosted['stateMachine'],
+    saveInitialState: () => machine.saveInitialState(),
     serve: (node, options) =>
       extendedKvService(node, options, {
         commands: { propose: proposeType(formats.command, wrap) },
