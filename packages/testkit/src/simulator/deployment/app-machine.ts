@@ -1,39 +1,39 @@
-import type { LogIndex } from '@raft/core';
-import type { KvStateMachine } from '@raft/kv';
-import type { Hosted } from '@raft/member/internal';
+import type { Codec, LogIndex, StateMachine } from '@raft/core';
+import type { Client } from '@raft/service';
 
-/** Adds an application's state machine to the store. It is asynchronous, and its state is the index of every command. */
-export function withApp(
-  store: KvStateMachine,
-  indexes: LogIndex[],
-  canSnapshot: () => boolean,
-): Hosted['stateMachine'] {
+export interface KeyList extends StateMachine<string, LogIndex, undefined, string[]> {
+  query(): string[];
+}
+
+export type AppClient = Client<string, LogIndex, undefined, string[]>;
+
+/** An application's asynchronous state machine. A command appends a key to a list, and returns its log index. */
+export function appMachine(canSnapshot: () => boolean = () => true): KeyList {
+  let keys: string[] = [];
   return {
-    resultCodec: store.resultCodec,
-    commandVersions: store.commandVersions,
-    query: (query) => store.query(query),
-    upgraded: (version) => store.upgraded(version),
-    attach: (context) => store.attach(context),
-    recovered: (index, context) => store.recovered(index, context),
+    codec: json(),
+    resultCodec: json(),
+    answerCodec: json(),
     async apply(entries) {
-      indexes.push(...entries.map(({ index }) => index));
-      return store.apply(entries);
+      keys.push(...entries.map(({ command }) => command));
+      return entries.map(({ index }) => index);
     },
-    snapshot() {
-      if (indexes.length > 0 && !canSnapshot()) throw new Error('the state cannot be serialized');
-      return stream(Buffer.from(`${JSON.stringify(indexes)}\n`), store.snapshot());
+    query: () => [...keys],
+    async *snapshot() {
+      if (keys.length > 0 && !canSnapshot()) throw new Error('the state cannot be serialized');
+      yield json().encode(keys);
     },
     async restore(chunks) {
-      let bytes = Buffer.alloc(0);
-      for await (const chunk of chunks) bytes = Buffer.concat([bytes, chunk]);
-      const end = bytes.indexOf('\n');
-      indexes.splice(0, Infinity, ...(JSON.parse(bytes.toString('utf8', 0, end)) as LogIndex[]));
-      await store.restore(stream(bytes.subarray(end + 1)));
+      const parts: Uint8Array[] = [];
+      for await (const chunk of chunks) parts.push(chunk);
+      keys = json<string[]>().decode(Buffer.concat(parts));
     },
   };
 }
 
-async function* stream(first: Uint8Array, rest?: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
-  yield first;
-  yield* rest ?? [];
+function json<Value>(): Codec<Value> {
+  return {
+    encode: (value) => Buffer.from(JSON.stringify(value)),
+    decode: (bytes) => JSON.parse(Buffer.from(bytes).toString()) as Value,
+  };
 }

@@ -1,8 +1,10 @@
-import type { JobContext, LogIndex } from '@raft/core';
+import type { JobContext, Logger, LogIndex } from '@raft/core';
 import { KvClient } from '@raft/kv';
 import { startCron } from '@raft/kv/internal';
+import { connect } from '@raft/service';
 import type { Process } from '../shared/process.js';
 import type { Rng } from '../shared/rng.js';
+import { type AppClient, appMachine } from './app-machine.js';
 import type { Jobs } from './checks/jobs.js';
 import { Progress } from './checks/progress.js';
 import type { PendingCall } from './checks/progress.js';
@@ -27,6 +29,8 @@ export class Client {
   readonly home: Replica | undefined;
   readonly progress: Progress;
   readonly kv: KvClient;
+  /** Undefined if the application has no state machine. */
+  readonly app: AppClient | undefined;
   readonly #rng: Rng;
   readonly #scene: ClientScene;
   readonly #revisions: LogIndex[] = [];
@@ -44,15 +48,17 @@ export class Client {
     const connector = home
       ? embeddedConnector(home.transport!.onCall, process)
       : remoteConnector({ address: 'remote', process }, scene.network);
-    this.kv = new KvClient({
+    const logger: Logger = (level, message) => scene.note(`${this.name} ${level}: ${message}`);
+    const options = {
       peers,
       connector,
       ...(home && { refreshMs: 0 }),
-      owner: this.name,
       clock: process,
       random: rng.fork().random,
-      logger: (level, message) => scene.note(`${this.name} ${level}: ${message}`),
-    });
+      logger,
+    };
+    this.kv = new KvClient({ ...options, owner: this.name });
+    this.app = scene.profile.app === 'none' ? undefined : connect({ ...options, stateMachine: appMachine() });
     this.kv.whileLeader('shared', (context) => this.#hold(context), { ttlMs: scene.profile.ttlMs });
     if (scene.profile.family === 'outages') this.#startTimedCron();
     else this.#startCron('shared', 10_000, (time) => scene.jobs.started(`the cron run for ${time}`, this));
@@ -79,6 +85,9 @@ export class Client {
       );
     };
     const kind = this.#rng.random();
+    // These commands have no time bound. The data check requires those that were acknowledged.
+    if (kind < 0.4 && this.app !== undefined)
+      this.propose().catch((error: unknown) => this.#scene.note(`${this.name} cannot propose: ${String(error)}`));
     if (kind < 0.75) return track('write', callMs, this.write(timeoutMs));
     if (kind < 0.9) return track('read', callMs, this.kv.get('key', { timeoutMs }));
     if (kind < 0.95) {
@@ -101,6 +110,13 @@ export class Client {
     const { revision } = await this.kv.set(key, '', { timeoutMs });
     this.#revisions.push(revision);
     acknowledge(revision);
+  }
+
+  /** Sends a command to the application's state machine. */
+  async propose(): Promise<void> {
+    const key = `app/${this.name}/${++this.#calls}.`;
+    const acknowledge = this.#scene.data.begin(key);
+    acknowledge(await this.app!.propose(key));
   }
 
   async #hold(context: JobContext): Promise<void> {

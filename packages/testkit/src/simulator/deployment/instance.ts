@@ -1,14 +1,14 @@
-import type { Address, LogIndex, LogLevel, NodeId, NodeStatus } from '@raft/core';
+import type { Address, LogLevel, NodeId, NodeStatus } from '@raft/core';
 import { kvService } from '@raft/kv';
 import type { KvStateMachine } from '@raft/kv';
-import { startMember } from '@raft/member/internal';
+import { hostApp, startMember } from '@raft/member/internal';
 import type { Member, MemberOptions } from '@raft/member/internal';
 import { checkIdentity } from '@raft/storage-common/internal';
 import type { NodeDisk } from '../node/cluster/disk.js';
 import { SimulatedStorage } from '../node/cluster/storage.js';
 import type { Process } from '../shared/process.js';
 import type { Rng } from '../shared/rng.js';
-import { withApp } from './app-machine.js';
+import { appMachine, type KeyList } from './app-machine.js';
 import type { Clusters } from './checks/clusters.js';
 import { Client, type ClientScene } from './client.js';
 import type { Discovery } from './platform/discovery.js';
@@ -44,8 +44,8 @@ export class Instance {
   readonly process: Process;
   /** The names of the events that it has logged. */
   readonly events: Set<unknown> = new Set();
-  /** The state of the application's own state machine. */
-  readonly appState: LogIndex[] = [];
+  /** The application's own state machine. It stays empty if the profile has none. */
+  readonly app: KeyList = appMachine(() => this.#scene.canSnapshot);
   id: NodeId;
   state: 'starting' | 'ready' | 'stopping' | 'down' = 'starting';
   /** Whether it was asked to give up its membership. */
@@ -90,7 +90,7 @@ export class Instance {
   async stop(leave: boolean): Promise<void> {
     await this.drain(leave);
     await this.client?.kv.drain({ graceMs: 5000 });
-    await this.client?.kv[Symbol.asyncDispose]();
+    await Promise.all([this.client?.kv[Symbol.asyncDispose](), this.client?.app?.[Symbol.asyncDispose]()]);
     const { handover, node } = await this.#member;
     await handover.finish({ leave });
     await node.stop();
@@ -139,8 +139,7 @@ export class Instance {
       serviceOptions: () => ({}),
       extend: (store) => {
         this.store = store;
-        const stateMachine = app === 'none' ? store : withApp(store, this.appState, () => scene.canSnapshot);
-        return { stateMachine, serve: kvService };
+        return app === 'none' ? { stateMachine: store, serve: kvService } : hostApp(store, this.app);
       },
       beforeStart: async ({ node }) => this.#observe(node),
       names: { id: 'id', directory: 'directory', peers: 'peers', join: 'join', maxMemory: 'maxMemoryBytes' },

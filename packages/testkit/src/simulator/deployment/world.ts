@@ -226,8 +226,8 @@ export class World {
       const hasAddresses = running.length === 1 || running.every(({ id, advertised }) => addresses[id] === advertised);
       return hasTarget && outgoing.length === 0 && hasAddresses;
     });
-    const { client, appState } = this.#rng.pick(this.running);
-    await this.data.verify(client!.kv, appState);
+    const apps = this.running.flatMap(({ client }) => client?.app ?? []);
+    await this.data.verify(this.#rng.pick(this.running).client!.kv, apps);
   }
 
   #isServing(instance: Instance): boolean {

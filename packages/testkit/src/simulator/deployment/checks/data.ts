@@ -1,6 +1,7 @@
 import type { LogIndex } from '@raft/core';
 import type { KvClient } from '@raft/kv';
 import { must } from '../../shared/violation.js';
+import type { AppClient } from '../app-machine.js';
 import type { Replica, Scene } from '../scene.js';
 
 /** Checks that revisions rise, and that an acknowledged write is lost only if no reachable instance had it. */
@@ -43,19 +44,29 @@ export class Data {
       if (!survivors.some((one) => isStored(one, key) || this.#copies.get(one)?.has(key))) this.#required.delete(key);
   }
 
-  async verify(kv: KvClient, appState: readonly LogIndex[]): Promise<void> {
+  async verify(kv: KvClient, apps: readonly AppClient[]): Promise<void> {
     const required = [...this.#required];
-    const stored = new Set<string>();
+    const stored = new Set(await agreedKeys(apps));
     for await (const { key } of kv.list('data/', { timeoutMs: 20_000 })) stored.add(Buffer.from(key).toString());
     for (const [key, revision] of required) {
-      must(stored.has(key), () => `lost data: the acknowledged write at revision ${revision} is missing`);
-      const isApplied = this.#scene.profile.app === 'none' || appState.includes(revision);
-      must(isApplied, () => `lost data: the application's state lacks the command at index ${revision}`);
+      must(stored.has(key), () => `lost data: the acknowledged write of ${key} at revision ${revision} is missing`);
     }
   }
 }
 
-function isStored({ store }: Replica, key: string): boolean {
+/** Returns the keys that every replica of the application's state machine has. Some may already have applied more. */
+async function agreedKeys(apps: readonly AppClient[]): Promise<string[]> {
+  const states = await Promise.all(apps.map((app) => app.read(undefined, { timeoutMs: 20_000 })));
+  states.sort((a, b) => a.length - b.length);
+  const longest = states.at(-1) ?? [];
+  const agree = states.every((keys) => keys.every((key, at) => key === longest[at]));
+  must(agree, () => "the replicas of the application's state machine have diverged");
+  must(new Set(longest).size === longest.length, () => 'a command of the application was applied twice');
+  return states[0] ?? [];
+}
+
+function isStored({ app, store }: Replica, key: string): boolean {
+  if (key.startsWith('app/')) return app.query().includes(key);
   const result = store?.query({ type: 'get', key: Buffer.from(key) });
   return result?.type === 'get' && result.found !== undefined;
 }
