@@ -37,7 +37,8 @@ export async function startMember(options: MemberOptions): Promise<Member> {
     stateMachine: store,
     serve: kvService,
   };
-  if ('discover' in members) await saveInitialState?.();
+  const isEphemeral = options.directory === undefined || options.scratch !== undefined;
+  if ('discover' in members && isEphemeral) await saveInitialState?.();
 
   const { identity, start: startAutopilot } = await identify(options);
   const { id } = identity;
