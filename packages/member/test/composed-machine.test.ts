@@ -15,9 +15,9 @@ const defined = defineStateMachine({
 function handWritten(): AppMachine {
   let state: Uint8Array = Uint8Array.of(10);
   return {
-    apply: (entries) => entries.map(() => ++state[0]!),
+    apply: (entries) => entries.map(() => (state[0] = state.at(0)! + 1)),
     query: () => state[0],
-    upgraded: () => void (state[0]! += 100),
+    upgraded: () => void (state[0] = state.at(0)! + 100),
     async *snapshot() {
       yield state;
     },
