@@ -42,7 +42,7 @@ export async function startLocalMember(
   code: MemberCode,
 ): Promise<LocalMember> {
   const { id = '1', directory: root, members, clusterTokens, tls, logger } = resolved;
-  const { clientTokens, electionTimeoutMs, stateMachine } = options;
+  const { clientTokens, electionTimeoutMs, priority, stateMachine } = options;
   // Peers and clients share a port, so a cluster token would protect nothing if clients could connect without one.
   const isOpen = clusterTokens === undefined && clientTokens === undefined;
   const localToken = randomUUID();
@@ -75,7 +75,7 @@ export async function startLocalMember(
     scratch: options.ephemeral === true ? setAside : undefined,
     createTransport: (context) => createTransport(resolved, tokens, context),
     logger: members === undefined ? logger : warningOfNewCluster(logger),
-    tuning: electionTimeoutMs === undefined ? {} : { electionTimeoutMs },
+    tuning: { electionTimeoutMs, priority },
     commandVersion: options.commandVersion,
     // Most of the memory belongs to the application.
     maxMemoryBytes: options.maxMemoryBytes ?? Math.floor(totalMemoryBytes() / 4),

@@ -98,6 +98,11 @@ export interface JoinOptions {
   readonly clientTokens?: ClientTokens | undefined;
   /** Milliseconds without a leader before an election. `min` must exceed event-loop stalls. Default 500 to 1000. */
   readonly electionTimeoutMs?: { readonly min: number; readonly max: number } | undefined;
+  /**
+   * Leadership priority, a non-negative integer. The voter with the highest priority leads, and one with 0 leads only if
+   * no other can. It does not affect which instances vote, hold locks or run cron jobs. Default 1.
+   */
+  readonly priority?: number | undefined;
   /** Milliseconds that `close` gives running jobs to finish. Default 5000. */
   readonly closeGraceMs?: number | undefined;
   /** Labels this process's leases, locks and runs for operators. Default: host name and pid, as in `web-1:4242`. */
@@ -156,6 +161,7 @@ const optionNames: Readonly<Record<keyof JoinOptions, true>> = {
   clusterToken: true,
   clientTokens: true,
   electionTimeoutMs: true,
+  priority: true,
   closeGraceMs: true,
   owner: true,
   maxMemoryBytes: true,
@@ -305,6 +311,8 @@ function checkShape(options: JoinOptions): void {
   resolveAutopilotSettings(options);
   if (typeof (id ?? '') !== 'string' && !Number.isSafeInteger(id))
     throw wrongNumber('id', 'a string or an integer', id);
+  // With `shared`, the node might not see an invalid value until this process takes over.
+  if (options.priority !== undefined) checkInteger('priority', options.priority, 0);
   checkInteger('closeGraceMs', closeGraceMs, 0, MAX_TIMER_MS);
   if (!Number.isSafeInteger(maxMemoryBytes) || maxMemoryBytes < minMemoryBytes) {
     throw wrongNumber('maxMemoryBytes', `an integer of at least ${minMemoryBytes} (8 MiB)`, maxMemoryBytes);

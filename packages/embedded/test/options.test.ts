@@ -45,6 +45,9 @@ it.each([
   ['invalid shared: must be a boolean', { directory: 'data', shared: 'true' }],
   ['shared processes find each other through it', { shared: true }],
   ['shared processes find each other through it', { shared: true, ephemeral: true }],
+  ['invalid priority', { ephemeral: true, priority: -1 }],
+  ['invalid priority', { ephemeral: true, priority: 0.5 }],
+  ['invalid priority', { ephemeral: true, priority: '0', thread: true }],
   ['invalid stateMachine: must be an object, got null', { ephemeral: true, stateMachine: null }],
   ['invalid stateMachine: got a class', { ephemeral: true, stateMachine: Machine }],
 ])('rejects invalid options: %s', async (message, options) => {
