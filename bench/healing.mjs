@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom } from '@raft/core';
-import { Deployment, restartDelayMs } from './harness/deployment.mjs';
+import { Deployment, maxBackoffMs, restartDelayMs } from './harness/deployment.mjs';
 import { count, someOf, toggle } from './harness/flags.mjs';
 import { now, waitFor } from './harness/processes.mjs';
 import { longestGap, steadySince } from './harness/recovery-time.mjs';
 import { failuresOf } from './harness/report.mjs';
 
-/** @import { Pod, Release } from './harness/deployment.mjs' */
+/** @import { Pod, Release, StorageKind } from './harness/deployment.mjs' */
 /** @import { Work } from './workers/pod.mjs' */
 /** @typedef {import('./harness/flags.mjs').Values<typeof flags>} Values */
 
@@ -21,7 +21,7 @@ import { failuresOf } from './harness/report.mjs';
  * @property {number} [replicas]
  * @property {Release} [release] The release that runs before the fault.
  * @property {boolean} [keepsCrashing] The outage may last as long as the fault, so only the recovery has a target.
- * @property {boolean} [hasScratch] Each pod has a directory that lasts as long as the pod.
+ * @property {StorageKind} [storage] Default: memory.
  * @property {boolean} [keepsWrites] No acknowledged write may be lost.
  * @property {boolean} [resumes] The history must continue, and writes must return within `resumeMs`.
  */
@@ -56,23 +56,26 @@ const inMemory = {
     },
   },
   sigkill: { targetMs: newAddressesMs, release: { ignoresSigterm: true }, fault: rollOutGoodRelease },
-  'crash-1': { targetMs: newAddressesMs, replicas: 1, keepsCrashing: true, fault: rollOutBadRelease },
-  'crash-2': { targetMs: newAddressesMs, replicas: 2, keepsCrashing: true, fault: rollOutBadRelease },
-  'crash-3': { targetMs: newAddressesMs, replicas: 3, keepsCrashing: true, fault: rollOutBadRelease },
+  'crash-1': { targetMs: newAddressesMs, replicas: 1, keepsCrashing: true, fault: fixCrashLoop },
+  'crash-2': { targetMs: newAddressesMs, replicas: 2, keepsCrashing: true, fault: fixCrashLoop },
+  'crash-3': { targetMs: newAddressesMs, replicas: 3, keepsCrashing: true, fault: fixCrashLoop },
   first: { targetMs: newAddressesMs, release: { lacksLibrary: true }, fault: rollOutGoodRelease },
 };
 
 /** @type {Record<string, Scenario>} */
 const scenarios = {
   ...inMemory,
-  'scratch-restart': { ...inMemory['restart'], hasScratch: true, keepsWrites: true, resumes: true },
-  'scratch-replace': { ...inMemory['replace'], hasScratch: true },
-  'scratch-crash-1': { ...inMemory['crash-1'], hasScratch: true, keepsWrites: true },
-  'scratch-crash-2': { ...inMemory['crash-2'], hasScratch: true, keepsWrites: true },
-  'scratch-crash-3': { ...inMemory['crash-3'], hasScratch: true, keepsWrites: true },
+  'scratch-restart': { ...inMemory['restart'], storage: 'scratch', keepsWrites: true, resumes: true },
+  'scratch-replace': { ...inMemory['replace'], storage: 'scratch' },
+  'scratch-crash-1': { ...inMemory['crash-1'], storage: 'scratch' },
+  'scratch-crash-2': { ...inMemory['crash-2'], storage: 'scratch' },
+  'scratch-crash-3': { ...inMemory['crash-3'], storage: 'scratch' },
+  'permanent-crash-1': { ...inMemory['crash-1'], storage: 'permanent', keepsWrites: true },
+  'permanent-crash-2': { ...inMemory['crash-2'], storage: 'permanent', keepsWrites: true },
+  'permanent-crash-3': { ...inMemory['crash-3'], storage: 'permanent', keepsWrites: true },
 };
 
-export const description = `Measures how an ephemeral cluster recovers from crashes and deploys without an operator. Each instance is a
+export const description = `Measures how a cluster recovers from crashes and deploys without an operator. Each instance is a
 process that follows docs/deploying.md. It writes unique keys and acquires a shared lock at fixed rates, and runs cron
 jobs every second. A supervisor models a Kubernetes Deployment with maxSurge 1 and without minReadySeconds. Discovery
 lists every pod that exists, a crashed process restarts after ${restartDelayMs / 1000} s, and a deleted pod's address stops responding.
@@ -80,10 +83,13 @@ lists every pod that exists, a crashed process restarts after ${restartDelayMs /
   restart  kills two of three, including the leader, which restart at the same addresses
   replace  kills two of three, including the leader, and replaces them at new addresses
   sigkill  a rolling deploy in which each old instance gets SIGKILL as soon as its successor is ready
-  crash-N  rolls out a release that crashes 3 to 8 s after each start to N replicas, and a good one ${badReleaseMs / 1000} s later
+  crash-N  all N replicas crash 3 to 8 s after each start, and restart out of phase with Kubernetes' backoff, which
+           doubles from 10 s to ${maxBackoffMs / 1000} s; the rollout of the fix begins after ${badReleaseMs / 1000} s
   first    adds the library to a Deployment of three
 
-These keep their data in memory. With the prefix scratch-, each pod has a scratch directory, like an emptyDir.
+These keep their data in memory. With the prefix scratch-, each pod has a scratch directory, like an emptyDir. With
+permanent-, the pods are not ephemeral, and a StatefulSet replaces them one at a time on the same directories.
+Scenarios that differ only in N run concurrently.
 
 The fault ends when the new processes start, or when the good release has replaced the last old pod. An outage is the
 longest time in which no instance succeeded, so it is at least the interval between calls. Recovery is the time from
@@ -92,11 +98,12 @@ at the end.
 
 Fails if an outage or a recovery takes ${sameAddressesMs / 1000} s at the same addresses or ${newAddressesMs / 1000} s at new ones, if a fencing token falls, or if
 a process exits on its own. In crash-N, outages have no target, because all instances can be down. Also fails if
-scratch-crash-N loses a write, or if scratch-restart loses a write, begins a new history or pauses writes for ${resumeMs / 1000} s.`;
+permanent-crash-N loses a write, or if scratch-restart loses a write, begins a new history or pauses writes for ${resumeMs / 1000} s.`;
 
 export const flags = {
   scenarios: someOf(Object.keys(scenarios), 'the scenarios to run'),
   rate: count(20, 'writes per second of each instance'),
+  backoff: count(maxBackoffMs / 1000, 'seconds of backoff that a crash loop has reached; 10 for a new one'),
   seed: count(1, 'determines when the bad release crashes'),
   verbose: toggle('print the logs of the supervisor and the instances'),
 };
@@ -104,18 +111,33 @@ export const flags = {
 /** @param {Values} values */
 export async function run(values) {
   const results = [];
-  for (const name of values.scenarios) {
-    console.error(scenarios[name].keepsCrashing ? `${name}, seed ${values.seed}` : name);
-    const scratchRoot = scenarios[name].hasScratch ? await mkdtemp(join(tmpdir(), 'raft-healing-')) : undefined;
-    const deployment = new Deployment({ ...values, scratchRoot, replicas: scenarios[name].replicas ?? 3 });
-    try {
-      results.push(await measure(name, deployment, values));
-    } finally {
-      await deployment.stop();
-      if (scratchRoot) await rm(scratchRoot, { recursive: true, force: true });
-    }
+  for (const group of new Set(values.scenarios.map(groupOf))) {
+    const runs = values.scenarios.filter((name) => groupOf(name) === group).map((name) => runScenario(name, values));
+    // Let every run clean up, even if one fails.
+    await Promise.allSettled(runs);
+    results.push(...(await Promise.all(runs)));
   }
   return { results: results.map(({ row }) => row), failures: results.flatMap(({ failures }) => failures) };
+}
+
+/** Crash loops mostly wait, so those with the same storage run together. @param {string} name */
+const groupOf = (name) => name.replace(/-\d$/, '');
+
+/**
+ * @param {string} name
+ * @param {Values} values
+ */
+async function runScenario(name, values) {
+  const { keepsCrashing, replicas = 3, storage = 'memory' } = scenarios[name];
+  console.error(keepsCrashing ? `${name}, seed ${values.seed}` : name);
+  const root = await mkdtemp(join(tmpdir(), 'raft-healing-'));
+  const deployment = new Deployment({ ...values, replicas, root, storage });
+  try {
+    return await measure(name, deployment, values);
+  } finally {
+    await deployment.stop();
+    await rm(root, { recursive: true, force: true });
+  }
 }
 
 /** @param {Deployment} deployment */
@@ -130,12 +152,10 @@ function rollOutGoodRelease(deployment) {
 }
 
 /** @type {Scenario['fault']} */
-async function rollOutBadRelease(deployment, { seed }) {
+async function fixCrashLoop(deployment, { backoff, seed }) {
   const random = seededRandom(seed);
-  await Promise.all([
-    deployment.rollOut({ crashAfterMs: () => 3000 + 5000 * random() }, badReleaseMs),
-    sleep(badReleaseMs),
-  ]);
+  deployment.startCrashLoop(() => 3000 + 5000 * random(), 1000 * backoff);
+  await sleep(badReleaseMs);
   return rollOutGoodRelease(deployment);
 }
 
@@ -172,6 +192,9 @@ async function measure(name, deployment, values) {
     ...Object.fromEntries(works.map((work, at) => [`${work} outage, s`, seconds(outages[at])])),
     ...Object.fromEntries(works.map((work, at) => [`${work} recovery, s`, seconds(recoveries[at])])),
     'acknowledged writes': written.length,
+    'writes before the new history': hasNewHistory
+      ? timesOf(deployment, 'writes').filter((at) => at < deployment.historyBeganAt).length
+      : '',
     'lost writes': lost,
     'new history': hasNewHistory ? 'yes' : 'no',
     'token fell': hasTokenFallen ? 'yes' : 'no',

@@ -1,4 +1,5 @@
-// A model of a Kubernetes Deployment with maxSurge 1 and maxUnavailable 0, whose pods are real processes.
+// A model of a Kubernetes Deployment with maxSurge 1 and maxUnavailable 0, whose pods are real processes. With
+// permanent directories, it models a StatefulSet with podManagementPolicy: Parallel.
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -17,17 +18,36 @@ import { freeAddresses, kill, listenSilently, now, track, workerProgram } from '
 /**
  * @typedef {object} Pod
  * @property {string} address
- * @property {string} name Unique, unlike the address. It names the pod's scratch directory.
+ * @property {string} name Names the pod's directory. Only a StatefulSet reuses it.
  * @property {Release} release
  * @property {'starting' | 'ready' | 'terminating'} state
  * @property {import('../../scripts/child.mjs').Child<Commands>} [worker]
  * @property {NodeJS.Timeout} [timer] Its next crash, restart or forced stop.
+ * @property {Iterator<number, never>} [backoff] The delays of its restarts in a crash loop.
  * @property {boolean} [isLeader]
  * @property {string | undefined} [lastError]
  */
 
+/** @typedef {'memory' | 'scratch' | 'permanent'} StorageKind */
+
+/** After a single crash. */
 export const restartDelayMs = 1000;
+export const maxBackoffMs = 300_000;
 const gracePeriodMs = 30_000;
+
+/** The port of a pod that has no process looks free, to concurrent deployments too. @type {Set<string>} */
+const usedAddresses = new Set();
+
+/**
+ * The delays of Kubernetes' CrashLoopBackOff, from `delayMs` on.
+ * @param {number} delayMs
+ * @param {number} remaining The fraction of the first delay that has not yet passed.
+ * @returns {Iterator<number, never>}
+ */
+function* backoffFrom(delayMs, remaining) {
+  yield remaining * Math.min(delayMs, maxBackoffMs);
+  for (let factor = 2; ; factor *= 2) yield Math.min(factor * delayMs, maxBackoffMs);
+}
 
 export class Deployment {
   /** Discovery lists all of these, whatever their state. @type {Pod[]} */
@@ -44,7 +64,7 @@ export class Deployment {
   #startedAt = now();
   #options;
 
-  /** @param {{ replicas: number, rate: number, verbose: boolean, scratchRoot: string | undefined }} options */
+  /** @param {{ replicas: number, rate: number, verbose: boolean, storage: StorageKind, root: string }} options */
   constructor(options) {
     this.#options = options;
   }
@@ -60,7 +80,7 @@ export class Deployment {
    * @param {number} timeoutMs
    */
   async rollOut(release, timeoutMs) {
-    const { replicas } = this.#options;
+    const { replicas, storage } = this.#options;
     this.log('a rollout begins');
     for (const deadline = now() + timeoutMs; now() < deadline; await sleep(20)) {
       const active = this.pods.filter(({ state }) => state !== 'terminating');
@@ -68,7 +88,10 @@ export class Deployment {
       const old = active.filter((pod) => pod.release !== release);
       const ready = current.filter(({ state }) => state === 'ready').length;
       const missing = Math.min(replicas - current.length, replicas + 1 - active.length);
-      if (missing > 0) await this.add(release, missing);
+      if (storage === 'permanent' && old.length > 0) {
+        // A StatefulSet replaces its pods from the last to the first, each when the previous replacement is ready.
+        if (ready === current.length) await this.#replace(old[old.length - 1], release);
+      } else if (missing > 0) await this.add(release, missing);
       // As in Kubernetes, an old pod goes only when a new one is ready, and unready old pods go first.
       else if (old.length + ready > replicas) this.#terminate(old.find(({ state }) => state !== 'ready') ?? old[0]);
       else if (this.pods.length === current.length && ready === replicas) return true;
@@ -80,17 +103,29 @@ export class Deployment {
    * Creates pods at new addresses.
    * @param {Release} release
    * @param {number} count
+   * @param {string} [name] The name of the pod whose directory a single new pod takes over.
    */
-  async add(release, count) {
-    const used = new Set(this.pods.map(({ address }) => address));
-    // The port of a pod that has no process looks free.
-    const addresses = (await freeAddresses(count + used.size)).filter((address) => !used.has(address));
+  async add(release, count, name) {
+    const addresses = (await freeAddresses(count)).filter((address) => !usedAddresses.has(address));
+    if (addresses.length < count) return void (await this.add(release, count, name));
+    for (const address of addresses) usedAddresses.add(address);
     /** @type {Pod[]} */
-    const added = addresses
-      .slice(0, count)
-      .map((address) => ({ address, name: randomUUID(), release, state: 'ready' }));
+    const added = addresses.map((address) => ({ address, name: name ?? randomUUID(), release, state: 'ready' }));
     this.#publish([...this.pods, ...added]);
     if (!release.lacksLibrary) for (const pod of added) this.#run(pod);
+  }
+
+  /**
+   * Puts all pods into a crash loop whose backoff has reached `backoffMs`. Their restarts are evenly out of phase.
+   * @param {() => number} crashAfterMs
+   * @param {number} backoffMs
+   */
+  startCrashLoop(crashAfterMs, backoffMs) {
+    for (const [index, pod] of this.pods.entries()) {
+      pod.release = { crashAfterMs };
+      pod.backoff = backoffFrom(backoffMs, (index + 0.5) / this.pods.length);
+      pod.timer = setTimeout(() => this.crash(pod), crashAfterMs());
+    }
   }
 
   /**
@@ -122,9 +157,19 @@ export class Deployment {
     for (const cleanup of this.#cleanups) cleanup();
   }
 
+  /**
+   * @param {Pod} pod
+   * @param {Release} release
+   */
+  async #replace(pod, release) {
+    this.#terminate(pod);
+    while (this.pods.includes(pod)) await sleep(20);
+    await this.add(release, 1, pod.name);
+  }
+
   /** @param {Pod} pod */
   #run(pod) {
-    const { replicas, rate, scratchRoot } = this.#options;
+    const { replicas, rate, root, storage } = this.#options;
     /** @type {Settings} */
     const settings = {
       listen: pod.address,
@@ -132,7 +177,8 @@ export class Deployment {
       bootstrapExpect: Math.min(3, replicas),
       clusterToken: this.#clusterToken,
       rate,
-      directory: scratchRoot && join(scratchRoot, pod.name),
+      directory: storage === 'memory' ? undefined : join(root, pod.name),
+      ephemeral: storage !== 'permanent',
     };
     this.log(`${pod.address} starts`);
     const { crashAfterMs } = pod.release;
@@ -158,7 +204,7 @@ export class Deployment {
       if (!child.killed || code) this.unexpectedExits.push(`${pod.address} exited with code ${code}`);
       if (pod.state === 'terminating') return this.#delete(pod);
       pod.state = 'starting';
-      pod.timer = setTimeout(() => this.#run(pod), restartDelayMs);
+      pod.timer = setTimeout(() => this.#run(pod), pod.backoff?.next().value ?? restartDelayMs);
     });
   }
 

@@ -7,7 +7,7 @@ import { now } from '../harness/processes.mjs';
 
 /** @typedef {'writes' | 'lock' | 'cron' | 'own cron'} Work */
 /** @typedef {{ work: Work, at: number, key?: string, token?: number }} Success */
-/** @typedef {{ listen: string, addresses: string[], bootstrapExpect: number, clusterToken: string, rate: number, directory: string | undefined }} Settings */
+/** @typedef {{ listen: string, addresses: string[], bootstrapExpect: number, clusterToken: string, rate: number, directory: string | undefined, ephemeral: boolean }} Settings */
 /** @typedef {{ isReady?: true, isLeader?: boolean, success?: Success, log?: string, event?: unknown, error?: string }} Message */
 
 /** @type {Settings} */
@@ -30,7 +30,6 @@ serve(commands);
 const cluster = await joinCluster({
   ...options,
   discover: () => discovered,
-  ephemeral: true,
   logger: (level, message, fields) =>
     void (level === 'debug' || send({ log: `${level} ${message}`, event: fields?.['event'] })),
 });
