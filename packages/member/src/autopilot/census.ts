@@ -163,7 +163,7 @@ export class Census {
     const { control, settings, timing } = this.#context;
     const { addresses, voters } = control.raft.configuration;
     const isLeader = id === this.#context.id;
-    const { contactAt = now, hasAnswered = isLeader } = control.raft.progress.get(id) ?? {};
+    const { contactAt = now, hasAnswered = isLeader, priority = 1 } = control.raft.progress.get(id) ?? {};
     const {
       leaves = false,
       willLeave = false,
@@ -186,6 +186,7 @@ export class Census {
     return {
       id,
       isLeader,
+      priority,
       isUrgent,
       isDraining,
       isDead,

@@ -6,6 +6,7 @@ export interface Member {
   readonly id: NodeId;
   readonly isVoter: boolean;
   readonly isLeader: boolean;
+  readonly priority: number;
   /** False for a member with fixed peers. It cannot rejoin, so it is never promoted, demoted or removed. */
   readonly isAutomatic: boolean;
   /**
@@ -105,7 +106,9 @@ function expectsSuccessor(situation: Situation, promote: readonly Member[] = [])
  */
 export function successorOf({ members }: Situation): Member | undefined {
   if (members.some(({ isLeader, intent }) => isLeader && intent === 'stay')) return undefined;
-  const ready = keptVoters(members).filter(({ isResponsive, isCurrent }) => isResponsive && isCurrent);
+  const ready = keptVoters(members)
+    .filter(({ isResponsive, isCurrent }) => isResponsive && isCurrent)
+    .toSorted((a, b) => b.priority - a.priority);
   return ready.find(({ isAutomatic }) => isAutomatic) ?? ready[0];
 }
 

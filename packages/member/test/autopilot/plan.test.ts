@@ -20,6 +20,7 @@ function voter(id: string, ...traits: Trait[]): Member {
     id,
     isVoter: true,
     isLeader: false,
+    priority: 1,
     isAutomatic: true,
     intent: 'stay',
     mayReturn: false,
@@ -286,6 +287,12 @@ describe('mayStop', () => {
   ])('holds back %s', (_, member, others) => {
     expect(mayStop(situation([...others, member]), member)).toBe(false);
   });
+});
+
+it('a stopping leader transfers leadership to the ready voter with the highest priority', () => {
+  const small = voter('b', { priority: 0 });
+  expect(successorOf(situation([leader('a', stopping), small, c]))).toBe(c);
+  expect(successorOf(situation([leader('a', stopping), small, voter('c', lagging)]))).toBe(small);
 });
 
 describe('voters with scratch directories that stop', () => {
