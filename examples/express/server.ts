@@ -24,7 +24,6 @@ const cluster = await joinCluster({
   // In production, this is one DNS name that resolves to every instance.
   discover: [1, 2, 3].map((offset) => `127.0.0.1:${port + offset}`),
   listen: `127.0.0.1:${port + instance}`,
-  ephemeral: true,
   directory: process.env['DATA_DIR'] ?? `.data/${instance}`,
 });
 cluster.cron('report', '*/2 * * * * *', ({ scheduledAt }) => console.log('sending the report for', scheduledAt));

@@ -1,6 +1,6 @@
 // Runs the web server at the top of docs/deploying.md in real processes.
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { request } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import { tmpdir } from 'node:os';
@@ -9,6 +9,7 @@ import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { launch } from '../process/support/programs.js';
 import type { RunningProgram } from '../process/support/programs.js';
+import { read } from '../repo/files.js';
 import { freeBasePort } from '../support/ports.js';
 import { blocksOf } from './documents.js';
 import { installFromBuild } from './install.js';
@@ -36,7 +37,7 @@ function start(port: number, index: number, edits: Record<string, string> = {}):
   const httpPort = port + 100 + index;
   let code = blocksOf('docs/deploying.md')[0]?.text ?? '';
   for (const [from, to] of Object.entries({
-    'ephemeral: true,': `ephemeral: true, listen: '127.0.0.1:${port + index}',`,
+    'joinCluster({': `joinCluster({ listen: '127.0.0.1:${port + index}',`,
     'listen(3000)': `listen(${httpPort}, '127.0.0.1')`,
     "response.end('hello');": application,
     ...edits,
@@ -45,7 +46,7 @@ function start(port: number, index: number, edits: Record<string, string> = {}):
     code = code.replace(from, to);
   }
   const DISCOVER = [0, 1, 2].map((each) => `127.0.0.1:${port + each}`).join();
-  const env = { DISCOVER, DATA_DIR: `scratch-${port + index}` };
+  const env = { DISCOVER, DATA_DIR: `data-${port + index}` };
   const program = launch(process.execPath, ['--input-type=module', '-e', code], { cwd, env });
   onTestFinished(() => program.kill('SIGKILL'));
   return { ...program, url: `http://127.0.0.1:${httpPort}` };
@@ -57,11 +58,20 @@ const probe = ({ url }: Instance): Promise<number | 'down'> =>
     () => 'down',
   );
 
-it('finishes a request in flight on SIGINT and SIGTERM, then hands over and exits', async () => {
-  const port = await freeBasePort();
-  const instances = [start(port, 0), start(port, 1), start(port, 2)] as const;
-  await expect.poll(() => Promise.all(instances.map(probe))).toEqual([200, 200, 200]);
+/** Returns the inline code that starts with `prefix`, with which a recipe changes the server. */
+function inlineCode(prefix: string): string {
+  const spans = read('docs/deploying.md').split('`');
+  return spans.find((span) => span.startsWith(prefix)) ?? expect.unreachable(`no code starts with ${prefix}`);
+}
 
+async function startThree(port: number, edits?: Record<string, string>) {
+  const instances = [start(port, 0, edits), start(port, 1, edits), start(port, 2, edits)] as const;
+  await expect.poll(() => Promise.all(instances.map(probe))).toEqual([200, 200, 200]);
+  return instances;
+}
+
+/** Stops two instances in turn, one with each signal, while each has a request in flight. */
+async function stopTwo(instances: readonly Instance[]): Promise<void> {
   for (const [index, instance] of instances.slice(0, 2).entries()) {
     const inFlight = request(instance.url, { method: 'POST', agent: false });
     const responded = once(inFlight, 'response') as Promise<[IncomingMessage]>;
@@ -73,8 +83,34 @@ it('finishes a request in flight on SIGINT and SIGTERM, then hands over and exit
     expect(await text((await responded)[0])).toBe('written');
     expect((await instance.ended).code).toBe(0);
   }
-  // One of three instances has a quorum only if the others have given up their votes.
-  expect(await (await fetch(instances[2].url)).text()).toBe('written');
+}
+
+const write = async ({ url }: Instance): Promise<string> => (await fetch(url)).text();
+
+it('finishes requests in flight on SIGINT and SIGTERM, and serves again when a majority runs', async () => {
+  const port = await freeBasePort();
+  const instances = await startThree(port);
+  await stopTwo(instances);
+  start(port, 0);
+  expect(await write(instances[2])).toBe('written');
+});
+
+it('scales a StatefulSet down to one instance if the others are marked to leave', async () => {
+  const close = inlineCode('cluster.close({ leave: existsSync').replace('/tmp/leave', 'leave');
+  const instances = await startThree(await freeBasePort(), {
+    'import { once }': "import { existsSync } from 'node:fs'; import { once }",
+    'cluster.close()': close,
+  });
+  await writeFile(join(cwd, 'leave'), '');
+  await stopTwo(instances);
+  expect(await write(instances[2])).toBe('written');
+});
+
+it('scales a Deployment down to one instance', async () => {
+  const options = inlineCode('ephemeral: true, completeDiscovery');
+  const instances = await startThree(await freeBasePort(), { 'directory:': `${options}, directory:` });
+  await stopTwo(instances);
+  expect(await write(instances[2])).toBe('written');
 });
 
 it('becomes ready when there is no cluster to join, as on the first rollout', async () => {
