@@ -1,4 +1,4 @@
-// Runs the web server at the top of docs/deploying.md in real processes.
+// Runs the web server at the top of docs/deploying.md, and the recipes that build on it, in real processes.
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { request } from 'node:http';
@@ -33,13 +33,11 @@ beforeAll(async () => {
 });
 afterAll(async () => rm(cwd, { recursive: true, force: true }));
 
-function start(port: number, index: number, edits: Record<string, string> = {}): Instance {
-  const httpPort = port + 100 + index;
-  let code = blocksOf('docs/deploying.md')[0]?.text ?? '';
+/** Runs the first code block that contains `part`. */
+function run(part: string, port: number, index: number, edits: Record<string, string> = {}): RunningProgram {
+  let code = blocksOf('docs/deploying.md').find((block) => block.text.includes(part))?.text ?? '';
   for (const [from, to] of Object.entries({
     'joinCluster({': `joinCluster({ listen: '127.0.0.1:${port + index}',`,
-    'listen(3000)': `listen(${httpPort}, '127.0.0.1')`,
-    "response.end('hello');": application,
     ...edits,
   })) {
     expect(code).toContain(from);
@@ -49,6 +47,16 @@ function start(port: number, index: number, edits: Record<string, string> = {}):
   const env = { DISCOVER, DATA_DIR: `data-${port + index}` };
   const program = launch(process.execPath, ['--input-type=module', '-e', code], { cwd, env });
   onTestFinished(() => program.kill('SIGKILL'));
+  return program;
+}
+
+function start(port: number, index: number, edits: Record<string, string> = {}): Instance {
+  const httpPort = port + 100 + index;
+  const program = run('createServer', port, index, {
+    'listen(3000)': `listen(${httpPort}, '127.0.0.1')`,
+    "response.end('hello');": application,
+    ...edits,
+  });
   return { ...program, url: `http://127.0.0.1:${httpPort}` };
 }
 
@@ -111,6 +119,17 @@ it('scales a Deployment down to one instance', async () => {
   const instances = await startThree(await freeBasePort(), { 'directory:': `${options}, directory:` });
   await stopTwo(instances);
   expect(await write(instances[2])).toBe('written');
+});
+
+it('survives the crash of one of two servers with the third voter', async () => {
+  const port = await freeBasePort();
+  const [a, b, third] = [start(port, 0), start(port, 1), run('priority: 0', port, 2)];
+  await expect.poll(() => Promise.all([a, b].map(probe))).toEqual([200, 200]);
+  a.kill('SIGKILL');
+  await a.ended;
+  expect(await write(b)).toBe('written');
+  third.kill('SIGTERM');
+  expect((await third.ended).code).toBe(0);
 });
 
 it('becomes ready when there is no cluster to join, as on the first rollout', async () => {
