@@ -4,7 +4,7 @@ import type { Cron } from './cron.js';
 import type { EmbeddedNode } from './member.js';
 
 export interface CloseOptions {
-  /** With `discover`: also gives up the membership, as an ephemeral instance always does. Default false. */
+  /** With `discover`: also gives up the membership, as an in-memory instance always does. Default false. */
   readonly leave?: boolean | undefined;
 }
 
@@ -26,7 +26,7 @@ export interface Cluster {
   /**
    * Aborts the `whileLeader` jobs and gives all jobs `closeGraceMs` to finish. As soon as the `whileLeader` jobs have
    * stopped, it hands over leadership and, with `discover`, its vote. After the other jobs, it releases this instance's
-   * locks and leases, and stops the node. Afterward, nothing keeps the process alive. Unless it is ephemeral, the
+   * locks and leases, and stops the node. Afterward, nothing keeps the process alive. With a permanent directory, the
    * instance remains a member and can restart. Later calls wait for the first.
    */
   readonly close: { (): Promise<void>; (options: CloseOptions): Promise<void> };
