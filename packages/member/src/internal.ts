@@ -6,4 +6,4 @@ export { resolveAutopilotSettings } from './autopilot/api.js';
 export type { HandoverOptions } from './handover.js';
 export { loadDiscovery, startMember } from './member.js';
 export type { Member } from './member.js';
-export type { Hosted, MemberOptions, TransportContext } from './options.js';
+export type { MemberOptions, TransportContext } from './options.js';
