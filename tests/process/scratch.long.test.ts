@@ -31,13 +31,18 @@ async function platform() {
 
 // A client has no directory.
 describe.each(modes.filter(({ isClient }) => !isClient))('$name', ({ shared, thread, isMixed = false }) => {
-  it('a restart of all instances in place keeps the data and the history', async ({ skip }) => {
-    skip(isMixed, 'the previous release has no scratch directory');
+  it('a restart of all instances in place keeps the data and the history', async () => {
     const { root, start, stopAll, newHistories } = await platform();
     const stateMachine = new URL('../../packages/embedded/test/thread-machine.mjs', import.meta.url);
     const startAll = () =>
       Promise.all(
-        indexes.map((index) => start(index, { shared, thread, stateMachine, directory: join(root, `${index}`) })),
+        indexes.map((index) =>
+          start(
+            index,
+            { shared, thread, stateMachine, directory: join(root, `${index}`) },
+            isMixed && index === 0 ? previous : current,
+          ),
+        ),
       );
     const { revision } = await (await startAll())[0]!.kv.set('key', 'kept', patiently);
     expect(newHistories()).toContain('cluster_formed');
@@ -91,3 +96,19 @@ describe.each(modes.filter(({ isClient }) => !isClient))('$name', ({ shared, thr
     expect(newHistories()).toEqual([]);
   });
 });
+
+it.each(['one', 'all'])(
+  'after a clean stop of %s, two of three scratch directories serve without the leader',
+  async (who) => {
+    const { root, start, stopAll } = await platform();
+    const startOn = (index: number) => start(index, { directory: join(root, `${index}`) });
+    const instances = await Promise.all(indexes.map(startOn));
+    const { revision } = await instances[0]!.kv.set('key', 'kept', patiently);
+    const leader = instances.find(({ node }) => node!.status().role === 'leader')!;
+    const stopped = indexes.filter((index) => instances[index] !== leader).slice(who === 'one' ? 1 : 0);
+    await (who === 'all' ? stopAll() : instances[stopped[0]!]!.close());
+    await leader.node!.stop();
+    for (const { kv } of await Promise.all(stopped.map(startOn)))
+      expect(await kv.get('key', patiently)).toMatchObject({ revision });
+  },
+);

@@ -63,7 +63,7 @@ it.each(['simplefile', 'level'] as const)(
     expect(kept()).toBe('earlier');
     await receive();
     await receive();
-    expect([kept(), list(), events]).toEqual(['own', withCopy, ['data_set_aside']]);
+    expect([kept(), list(), events]).toEqual(['own', withCopy, ['data_copying', 'data_set_aside']]);
     expect(createStorage).toHaveBeenCalledOnce();
     const copy = await make(path);
     onTestFinished(() => copy.close());
@@ -102,7 +102,7 @@ it('joins without a copy if its snapshot is missing', async () => {
   const { events, list, receive, storage } = await member();
   await storage.compact(2);
   await receive();
-  expect([list(), events]).toEqual([onlyScratch, ['data_not_set_aside']]);
+  expect([list(), events]).toEqual([onlyScratch, ['data_copying', 'data_not_set_aside']]);
 });
 
 it.each([

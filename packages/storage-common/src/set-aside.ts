@@ -130,6 +130,9 @@ export class SetAside {
     }
     await this.#cleanUp();
     const staging = `${this.#path}.tmp`;
+    logger('info', `copying the data of cluster ${log.clusterUuid} before giving it up; other disk writes wait`, {
+      event: 'data_copying',
+    });
     try {
       const bytes = await copyStorage(storage, await createStorage(staging), this.#identity!, log.lastIndex);
       this.#staged = { ...log, bytes, copiedAt: new Date().toISOString() };

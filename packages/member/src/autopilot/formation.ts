@@ -67,7 +67,9 @@ export function viewOf(observation: Observation, bootstrapExpect: number, hasScr
   const expected = addresses.filter((address) => !removed.includes(address));
   const missing = [...new Set([...expected, ...suspects.keys()])].filter((address) => !responses.has(address));
   const silent = missing.filter((address) => !isIgnored(address));
-  if (silent.length > 0) return { obstacle: `a response from ${silent.join(', ')}, which may have a cluster` };
+  const isRemembered = self.hasDirectory && silent.some((address) => !addresses.includes(address));
+  const advice = isRemembered ? '; if that cluster was deleted, restart this instance' : '';
+  if (silent.length > 0) return { obstacle: `a response from ${silent.join(', ')}, which may have a cluster${advice}` };
   // A survivor that is stopping can still pass its data on.
   const stopping = found.find(({ state, hasLog }) => state !== 'running' && (state === 'stopped' || !hasLog));
   if (stopping !== undefined) return { obstacle: `the instance at ${stopping.address} to stop` };

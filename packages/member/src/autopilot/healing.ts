@@ -48,15 +48,17 @@ export function votersInDoubt(
 }
 
 /**
- * Whether the best survivor had left its cluster before it restarted, and no new instance has appeared. The voters then
+ * Whether `self` has the best log, had left its cluster before it restarted, and sees no new instance. The voters have
  * acknowledged writes without it, which they could not have done had it crashed, so being late must not cost those writes.
  */
 export function awaitsLastVoters(
   { voters, learners }: Pick<Configuration, 'voters' | 'learners'>,
-  best: NodeId,
-  founders: readonly Report[],
+  self: Report,
+  others: readonly Report[],
 ): boolean {
-  return ![...voters, ...learners].includes(best) && founders.every(({ hasLog }) => hasLog);
+  const hasLeft = ![...voters, ...learners].includes(self.id);
+  const hasAlsoLeft = ({ id, hasLog }: Report): boolean => hasLog && !voters.includes(id);
+  return hasLeft && others.every(hasAlsoLeft) && bestSurvivor([self, ...others]) === self;
 }
 
 type Origin = Pick<Report, 'clusterUuid' | 'healedFrom' | 'lastIndex'>;

@@ -26,7 +26,7 @@ export interface Member {
   readonly isDead: boolean;
   /** It has been silent for `removeAfterMs`, or another member has its address. */
   readonly isExpired: boolean;
-  /** It has caught up and, if it is automatic, has told this leader its intent. */
+  /** It has caught up and, if it is automatic, has told this leader its intent. False for the leader. */
   readonly isCurrent: boolean;
   /** It has been current for a while without interruption. */
   readonly isStable: boolean;
@@ -67,7 +67,7 @@ export function withCaretakers(members: readonly Member[]): readonly Member[] {
 /** Whether the members that keep running would have no majority once the others have stopped. */
 function wouldBeStranded(members: readonly Member[]): boolean {
   const voters = members.filter(({ isVoter }) => isVoter);
-  const reliable = voters.filter((one) => stays(one) && one.isResponsive && one.isCurrent);
+  const reliable = voters.filter((one) => stays(one) && (one.isLeader || (one.isResponsive && one.isCurrent)));
   return members.some(stays) && 2 * reliable.length <= voters.length;
 }
 

@@ -1,4 +1,4 @@
-import type { Address } from '@raft/core';
+import type { Address, NodeId } from '@raft/core';
 import { Agreement } from './agreement.js';
 import type { Contacts } from './contacts.js';
 import type { Context } from './context.js';
@@ -117,33 +117,36 @@ export class Seeker {
       this.agreement.negotiate(self, view.instances, now);
   }
 
+  #describe(ids: readonly NodeId[]): string {
+    const { addresses } = this.#context.control.raft.configuration;
+    return ids.map((id) => `${id} (${addresses[id]})`).join(', ');
+  }
+
   #viewOf(observation: Observation): View {
     const { control, scratch, settings, timing } = this.#context;
     const { self } = observation;
     const view = viewOf(observation, settings.bootstrapExpect, scratch !== undefined);
-    if ('obstacle' in view || !self.hasLog) return view;
+    if (!self.hasLog) return view;
+    const { configuration } = control.raft;
+    // Report this before a lack of instances, because adding one would give up the writes.
+    if (this.restart.isPending && awaitsLastVoters(configuration, self, [...observation.responses.values()])) {
+      const last = this.#describe(configuration.voters);
+      return { obstacle: `${last}, which stopped last; replacing it with a new instance loses the latest writes` };
+    }
+    if ('obstacle' in view) return view;
     // Only the best survivor knows who the voters of its cluster are.
     const best = bestSurvivor(view.instances)!;
     const isCovered = this.restart.isPending || [best.clusterUuid, best.predecessor].includes(self.clusterUuid);
     if (best.id !== self.id && isCovered) return view;
-    const { configuration } = control.raft;
-    const describe = (ids: readonly string[]): string =>
-      ids.map((id) => `${id} (${configuration.addresses[id]})`).join(', ');
     const founders = view.instances.map(({ id }) => id);
     const inDoubt = votersInDoubt(configuration, this.#survey.gone, founders);
-    if (this.restart.isPending && awaitsLastVoters(configuration, self.id, view.instances)) {
-      const last = describe(configuration.voters);
-      return {
-        obstacle: `the voters ${last}, which stopped last and have the latest writes, or for a new instance to replace them`,
-      };
-    }
     if (inDoubt === undefined) {
       const [address] = [...this.#survey.absences].find(([, absence]) => mayBeServing(absence, timing)) ?? [];
       return address === undefined
         ? view
         : { obstacle: `the instance at ${address}, which has left discovery, to stop` };
     }
-    const listed = describe(inDoubt);
+    const listed = this.#describe(inDoubt);
     return {
       obstacle:
         listed === '' ? 'a leader' : `a leader, or for the voters ${listed} to be replaced or to leave discovery`,

@@ -34,7 +34,7 @@ function voter(id: string, ...traits: Trait[]): Member {
   };
   return Object.assign(healthy, ...traits);
 }
-const leader = (id: string, ...traits: Trait[]): Member => voter(id, { isLeader: true }, ...traits);
+const leader = (id: string, ...traits: Trait[]): Member => voter(id, { isLeader: true, isCurrent: false }, ...traits);
 const learner = (id: string, ...traits: Trait[]): Member => voter(id, { isVoter: false }, ...traits);
 
 /** Healthy members. `a` is the leader, `b` to `e` are voters, and `x` and `y` are learners. */

@@ -138,15 +138,18 @@ export const openings: Readonly<Record<string, Scenario>> = {
     const count = world.profile.instances;
     const foreign = world.startMany(count, { isForeign: true });
     restrict(world, foreign, foreign);
-    if (rng.chance(0.7)) await world.ready(foreign);
+    const hasCluster = rng.chance(0.7);
+    if (hasCluster) await world.ready(foreign);
+    // Records for most of an empty deployment cannot be told from partial lookups of one larger deployment.
+    const targets = hasCluster ? foreign : foreign.slice(0, 1);
     const own = [world.start()];
     // The first instance discovers only itself and the stale record.
-    restrict(world, own, [...(rng.chance(0.5) ? [rng.pick(foreign)] : []), ...own]);
+    restrict(world, own, [...(rng.chance(0.5) ? [rng.pick(targets)] : []), ...own]);
     await world.sleep(rng.between(0, 3000));
     own.push(...world.startMany(count - 1));
     const showStaleRecord = async (instances: readonly Instance[]): Promise<void> => {
       restrict(world, own, own);
-      restrict(world, instances, [rng.pick(foreign), ...own]);
+      restrict(world, instances, [rng.pick(targets), ...own]);
       await world.sleep(rng.between(2000, 8000));
       restrict(world, own, own);
       await world.ready(own, 35_000);

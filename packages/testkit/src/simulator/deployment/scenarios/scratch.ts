@@ -109,6 +109,31 @@ export const scratch: Readonly<Record<string, Scenario>> = {
     }
   },
 
+  /** A voter is stopped, and others crash while it is down. When it returns, it completes a majority. */
+  async crashesDuringRestart(world, rng) {
+    await world.growTo(3);
+    const count = world.membership!.voters.length;
+    const stopped = rng.pick(world.voters);
+    const isSpare = 2 * (world.voters.length - 1) > count && world.running.length === world.voters.length;
+    await world.stop([stopped], { leave: false });
+    const victims = isSpare ? rng.shuffled(world.running).slice(Math.floor(count / 2)) : [];
+    for (const victim of victims) victim.crash();
+    for (const group of [[stopped], victims]) {
+      for (const instance of group) world.restart(instance, instance.address, true);
+      await world.serving(world.bounds.healMs);
+    }
+  },
+
+  /** A voter with a scratch directory is scaled away, and does not stay a member forever. */
+  async stopsForGood(world, rng) {
+    await world.growTo(3);
+    const stopped = rng.pick(world.voters);
+    await world.stop([stopped]);
+    const isRemoved = (): boolean => world.membership !== undefined && !(stopped.id in world.membership.addresses);
+    await world.until('the stopped voter to be removed', world.profile.removeAfterMs + 5000, isRemoved);
+    world.restart(stopped, stopped.address);
+  },
+
   async majoritiesRestart(world, rng) {
     await Promise.all(blockingVoters(world, rng).map((one) => restartInPlace(world, one, rng.spread(50, 1000))));
     await world.serving(5000);
