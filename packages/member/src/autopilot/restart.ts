@@ -42,7 +42,10 @@ export class Restart {
     const failed = contacts.failed();
     // The founders of a later cluster may be restarting too. At least one of them would be at a non-member address.
     const down = lookups.recent.filter((address) => failed.has(address));
-    const members = Object.values(context.control.raft.configuration.addresses);
+    // If this instance has moved, a replacement may have taken its old address.
+    const members = Object.entries(context.control.raft.configuration.addresses).flatMap(([id, address]) =>
+      id === context.id && address !== context.address ? [] : address,
+    );
     if (down.length >= context.settings.bootstrapExpect && down.some((address) => !members.includes(address)))
       return `this instance has restarted, and has no response from ${down.join(', ')}, which may have a later cluster; start those instances, or remove them from discovery`;
     const isChecked = (address: Address): boolean => responses.has(address) || failed.has(address);

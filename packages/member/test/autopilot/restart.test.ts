@@ -8,9 +8,9 @@ import { report } from './reports.js';
 const listed = ['a:1', 'b:1', 'c:1'];
 
 /** `a` has restarted with a log that ends at index 10. `b` sends the given report, and `c` does not respond. */
-function restarted(b: Parameters<typeof report>[1], failed = new Set(['c:1'])) {
+function restarted(b: Parameters<typeof report>[1], failed = new Set(['c:1']), address = 'a:1') {
   const discard = vi.fn(async () => {});
-  const { context } = fakeContext({ scratch: { discard } });
+  const { context } = fakeContext({ address, scratch: { discard } });
   const control = Object.assign(context.control, { fail: vi.fn(), expectCluster: vi.fn() });
   const self = report('a', { hasLog: true, clusterUuid: 'own' });
   const responses = new Map([self, report('b', b)].map((one) => [one.address, one]));
@@ -31,6 +31,11 @@ it('waits for a later cluster to get a leader, but not for an earlier one or for
   expect(restarted(later).restart.obstacle(60_000)).toMatch(/another cluster at b:1/);
   expect(restarted({ ...later, lastIndex: 5 }).restart.obstacle(0)).toBeUndefined();
   expect(restarted({ ...later, discovered: ['b:1', 'x:1'] }).restart.obstacle(3000)).toBeUndefined();
+});
+
+it('does not take its own former address for a member, because a later cluster may be restarting there', () => {
+  expect(restarted({}, new Set(listed)).restart.obstacle(0)).toBeUndefined();
+  expect(restarted({}, new Set(listed), 'x:1').restart.obstacle(0)).toMatch(/may have a later cluster/);
 });
 
 it('joins a later cluster immediately', () => {
