@@ -5,6 +5,7 @@ import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { startDnsServer } from '../../../tests/support/dns-server.js';
 import { createDiscovery } from '../src/discovery/discovery.js';
 import { defaultListen, findOwnAddress } from '../src/discovery/own-address.js';
+import { isConstant } from '../src/discovery/source.js';
 import { searchedNames } from '../src/link/resolver-config.js';
 
 const server = await startDnsServer();
@@ -141,4 +142,9 @@ describe('the own address', () => {
     useInterfaces('127.0.0.1', '::1');
     expect(defaultListen('a:7')).toBe('[::]:7');
   });
+});
+
+test('only a list of IP addresses is constant', () => {
+  const sources = ['10.0.0.1:1,[::1]:2', '10.0.0.1:1,app:1', async () => ['10.0.0.1:1']];
+  expect(sources.map(isConstant)).toEqual([true, false, false]);
 });

@@ -11,6 +11,13 @@ test.each(scenarioNames)('a deployment keeps its guarantees in the variants of %
 });
 
 describe('a deployment keeps its guarantees', () => {
+  test.each([
+    ['crashes', { instances: 7, platform: 'partial', storage: 'memory' }],
+    ['locksResume', { instances: 5, advertisesNames: true, app: 'plain', storage: 'memory' }],
+  ] as const)('in %s with %j', async (name, fixed) => {
+    expect(await failureOf(name, 3, fixed)).toBeUndefined();
+  });
+
   // A change to the order of the draws gives these seeds other runs, so check them with `pnpm simulate --log` afterward.
   test.each([
     ['the state of a survivor cannot be snapshotted', 32],
@@ -30,6 +37,7 @@ describe('a deployment keeps its guarantees', () => {
   test.each([
     ['instances that have left restart during a deploy', 246],
     ['the only voter restarts while its replacement is down', 726],
+    ['a replacement restarts at the former address of the only voter', 949],
   ])('with scratch directories when %s (seed %i)', async (_, seed) => {
     expect((await simulateDeployment({ seed }, { storage: 'scratch' })).failure).toBeUndefined();
   });

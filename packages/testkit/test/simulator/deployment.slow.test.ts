@@ -8,11 +8,10 @@ const withDirectories = new Set(['switchesToDiscovery', 'leavesAfterSwitch', 'ro
 describe('a deployment keeps its guarantees', () => {
   test.each([
     ['crashes', { instances: 1, platform: 'seeds', storage: 'memory' }],
-    ['crashes', { instances: 7, platform: 'partial', storage: 'memory' }],
     ['rollouts', { instances: 2, platform: 'cached', storage: 'directory' }],
-    ['locksResume', { instances: 5, advertisesNames: true, app: 'plain', storage: 'memory' }],
     ['majoritiesReplaced', { instances: 3, storage: 'directory' }],
     ['rollingRestarts', { instances: 3, voters: 3, storage: 'directory' }],
+    ['majoritiesRefuse', { instances: 3, voters: 3, platform: 'exact', advertisesNames: true, storage: 'memory' }],
     ['refusingAddresses', { instances: 3, storage: 'directory' }],
   ] as const)('in %s with %j', async (name, fixed) => {
     expect(await failureOf(name, 3, fixed)).toBeUndefined();
@@ -23,6 +22,10 @@ describe('a deployment keeps its guarantees', () => {
     const fixed = name in outages ? { gapMs: 50 } : ({ storage } as const);
     expect(await failureOf(name, 1, { instances: 3, voters: 3, ...fixed })).toBeUndefined();
   });
+});
+
+test('a permanent instance does not form a second cluster while the founders of the first are silent', async () => {
+  expect(await failureOf('competingFormations', 2, { instances: 3, voters: 3, storage: 'directory' })).toBeUndefined();
 });
 
 test('a seed repeats its run exactly', async () => {
