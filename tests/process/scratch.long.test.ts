@@ -104,10 +104,10 @@ it.each(['one', 'all'])(
     const startOn = (index: number) => start(index, { directory: join(root, `${index}`) });
     const instances = await Promise.all(indexes.map(startOn));
     const { revision } = await instances[0]!.kv.set('key', 'kept', patiently);
-    const leader = instances.find(({ node }) => node!.status().role === 'leader')!;
+    const leader = instances.find(({ node }) => node.status().role === 'leader')!;
     const stopped = indexes.filter((index) => instances[index] !== leader).slice(who === 'one' ? 1 : 0);
     await (who === 'all' ? stopAll() : instances[stopped[0]!]!.close());
-    await leader.node!.stop();
+    await leader.node.stop();
     for (const { kv } of await Promise.all(stopped.map(startOn)))
       expect(await kv.get('key', patiently)).toMatchObject({ revision });
   },

@@ -43,10 +43,10 @@ export class Restart {
     // The founders of a later cluster may be restarting too. At least one of them would be at a non-member address.
     const down = lookups.recent.filter((address) => failed.has(address));
     // If this instance has moved, a replacement may have taken its old address.
-    const members = Object.entries(context.control.raft.configuration.addresses).flatMap(([id, address]) =>
-      id === context.id && address !== context.address ? [] : address,
+    const members = new Set(
+      Object.values({ ...context.control.raft.configuration.addresses, [context.id]: context.address }),
     );
-    if (down.length >= context.settings.bootstrapExpect && down.some((address) => !members.includes(address)))
+    if (down.length >= context.settings.bootstrapExpect && down.some((address) => !members.has(address)))
       return `this instance has restarted, and has no response from ${down.join(', ')}, which may have a later cluster; start those instances, or remove them from discovery`;
     const isChecked = (address: Address): boolean => responses.has(address) || failed.has(address);
     if (!isEarly || (lookups.hasResultSince(this.#startedAt) && lookups.recent.every(isChecked))) return undefined;

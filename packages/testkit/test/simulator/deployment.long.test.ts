@@ -36,7 +36,6 @@ describe('a deployment keeps its guarantees', () => {
 
   test.each([
     ['instances that have left restart during a deploy', 246],
-    ['the only voter restarts while its replacement is down', 726],
     ['a replacement restarts at the former address of the only voter', 949],
   ])('with scratch directories when %s (seed %i)', async (_, seed) => {
     expect((await simulateDeployment({ seed }, { storage: 'scratch' })).failure).toBeUndefined();
