@@ -50,6 +50,8 @@ export class World {
   clockOffsetMs = 0;
   /** Whether a planned change is in progress, during which nothing may log a warning and calls must succeed. */
   isPlanned = false;
+  /** The members that were already dead when the planned change began. The warnings about them can come seconds late. */
+  deadBeforePlan: readonly NodeId[] = [];
   /** Whether a node was elected right after a restart, without the roster of an earlier leader. */
   hasLostRoster = false;
   onLogged: ((event: unknown, instance: Instance) => void) | undefined;
@@ -111,7 +113,9 @@ export class World {
     instance.events.add(event);
     const { allowed, latest } = this.clusters;
     const isHasty = event === 'majority_lost' && allowed === 0 && latest.isFirst && this.agenda.now - latest.at < 5000;
-    const isExpected = !this.isPlanned && event !== 'autopilot_failed' && !isHasty;
+    const isAboutEarlierCrash =
+      event === 'peer_unreachable' && this.deadBeforePlan.some((id) => message.includes(`peer ${id} `));
+    const isExpected = (!this.isPlanned || isAboutEarlierCrash) && event !== 'autopilot_failed' && !isHasty;
     this.check(level === 'info' || isExpected, () => `${instance.id} logged: ${message}`);
     if (event === 'cluster_healed') this.count('healingsLogged');
     if (event === 'formation_abandoned') this.count('formationsAbandoned');

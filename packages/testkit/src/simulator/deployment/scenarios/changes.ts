@@ -19,6 +19,8 @@ const planned =
   async (world, rng) => {
     disturbDiscovery(world, rng);
     world.isPlanned = true;
+    const members = Object.keys(world.membership?.addresses ?? {});
+    world.deadBeforePlan = members.filter((id) => world.running.every((one) => one.id !== id));
     await change(world, rng);
     await world.settle();
     world.isPlanned = false;
