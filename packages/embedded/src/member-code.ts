@@ -1,4 +1,5 @@
 import { loadDiscovery } from '@raft/member/internal';
+import type * as AppInstance from './app/instance.js';
 import type * as Disk from './disk.js';
 import type * as Inspector from './inspector.js';
 import type { LoadedOptions, ResolvedOptions } from './options.js';
@@ -6,6 +7,7 @@ import type * as RestoredDirectory from './restored-directory.js';
 
 /** The modules that only some members need. Each is undefined unless the options call for it. */
 export interface MemberCode {
+  readonly app: typeof AppInstance | undefined;
   readonly files: typeof Disk | undefined;
   readonly restored: typeof RestoredDirectory | undefined;
   readonly inspector: typeof Inspector | undefined;
@@ -18,12 +20,13 @@ export interface MemberCode {
 export async function loadMemberCode(options: LoadedOptions, resolved: ResolvedOptions): Promise<MemberCode> {
   const { directory, members } = resolved;
   const mayBeRestored = members === undefined && directory !== undefined && options.clusterId !== undefined;
-  const [files, restored, inspector] = await Promise.all([
+  const [app, files, restored, inspector] = await Promise.all([
+    options.stateMachine === undefined ? undefined : import('./app/instance.js'),
     directory === undefined ? undefined : import('./disk.js'),
     mayBeRestored ? import('./restored-directory.js') : undefined,
     // Otherwise, a monitor reads the node directly.
     options.shared === true || options.thread === true ? import('./inspector.js') : undefined,
     members !== undefined && 'discover' in members ? loadDiscovery() : undefined,
   ]);
-  return { files, restored, inspector };
+  return { app, files, restored, inspector };
 }

@@ -6,7 +6,6 @@ import { totalMemoryBytes } from '@raft/kv/internal';
 import { hostApp, startMember } from '@raft/member/internal';
 import type { HandoverOptions, Member } from '@raft/member/internal';
 import { memoryStorage } from '@raft/storage-memory';
-import { instanceOf } from './app/instance.js';
 import { tokenLookup } from './client-tokens.js';
 import { localAddress } from './local-connector.js';
 import type { MemberCode } from './member-code.js';
@@ -47,7 +46,7 @@ export async function startLocalMember(
   const isOpen = clusterTokens === undefined && clientTokens === undefined;
   const localToken = randomUUID();
   const tokens = isOpen ? undefined : tokenLookup(clientTokens ?? {}, localToken);
-  const { files, inspector } = code;
+  const { app, files, inspector } = code;
   const scratch =
     root === undefined
       ? undefined
@@ -80,10 +79,7 @@ export async function startLocalMember(
     // Most of the memory belongs to the application.
     maxMemoryBytes: options.maxMemoryBytes ?? Math.floor(totalMemoryBytes() / 4),
     serviceOptions: () => ({ tokens }),
-    extend:
-      stateMachine === undefined
-        ? undefined
-        : (store) => hostApp(store, instanceOf(stateMachine), options.commandVersions),
+    extend: app && ((store) => hostApp(store, app.instanceOf(stateMachine!), options.commandVersions)),
     names,
     commands: { transport: 'tcp', tlsFlags: tls === undefined ? [] : ['--tls'] },
   }).catch((error: unknown) => explainStartError(error, options));
