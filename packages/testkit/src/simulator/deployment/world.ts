@@ -1,4 +1,4 @@
-import type { Address, LogLevel, Membership } from '@raft/core';
+import type { Address, LogLevel, Membership, NodeId } from '@raft/core';
 import { NodeDisk } from '../node/cluster/disk.js';
 import { EventQueue } from '../shared/event-queue.js';
 import { Process } from '../shared/process.js';
