@@ -1,4 +1,5 @@
 import assert from 'node:assert';
+import { KvClient } from '@raft/kv';
 import { kvV1 } from '@raft/proto';
 import { tcpConnector } from '@raft/transport-tcp';
 import { expect, it } from 'vitest';
@@ -73,6 +74,51 @@ it(`can be rolled back to ${release} until a semaphore is used`, async (context)
     expect((await send('3', { check: {} })).check?.ok).toBe(true);
     const { listLocks } = await send('3', { listLocks: { after: lock } });
     expect(listLocks?.locks).toMatchObject([{ holders: [{ owner: 'c' }, { owner: 'c' }], waiters: 1 }]);
+
+    await cluster.stop('3');
+    expect((await cluster.start('3', old).ended).code).not.toBe(0);
+  } finally {
+    await cluster.killAll();
+  }
+});
+
+it('can be rolled back to 6d99cd88 until expire is called with all members upgraded', async (context) => {
+  const old = await builds.get('6d99cd88', context);
+  const basePort = await freeBasePort();
+  const cluster = new ServerCluster({ transport: 'tcp', storage: 'simplefile', directory: `${old}-data`, basePort });
+  let expectedTtlMs = ttlMs;
+
+  async function withClient(use: (kv: KvClient) => Promise<unknown>): Promise<void> {
+    await using kv = new KvClient({ peers: cluster.addresses, connector: tcpConnector() });
+    await use(kv);
+    expect((await kv.listPage('key')).items).toMatchObject([{ ttlMs: expectedTtlMs }]);
+    expect((await kv.check()).ok).toBe(true);
+  }
+  const set = (kv: KvClient) => kv.set('key', 'value', { ttlMs: ++expectedTtlMs });
+  const expire = (kv: KvClient) => kv.expire('key', ++expectedTtlMs);
+  async function replace(id: string, root?: string): Promise<void> {
+    await cluster.stop(id);
+    cluster.start(id, root);
+    await cluster.leader(60_000);
+    await cluster.converged();
+  }
+
+  try {
+    cluster.startAll();
+    await cluster.leader(60_000);
+    await withClient(set);
+    for (const id of cluster.ids) {
+      await replace(id, old);
+      await withClient((kv) => Promise.all([set(kv), expire(kv)]));
+    }
+    for (const id of cluster.ids) {
+      await replace(id);
+      await withClient(expire);
+    }
+    await withClient((kv) => kv.snapshot(cluster.addresses[2]!));
+    await withClient(expire);
+    await replace('3');
+    await withClient(async () => {});
 
     await cluster.stop('3');
     expect((await cluster.start('3', old).ended).code).not.toBe(0);

@@ -34,7 +34,6 @@ export type {
   SetCondition,
   SetOptions,
 } from './client/writes.js';
-export type { ExpireResult } from './client/ttls.js';
 export type { MirrorItem } from './client/mirror-items.js';
 export type { KvMirror, MirrorOptions } from './client/mirror.js';
 export type { KvWatch, WatchOptions, WatchSelection } from './client/watch.js';
@@ -46,6 +45,7 @@ export type { Expected } from './wire/command.js';
 export type {
   CompareAndSetResult,
   DeleteResult,
+  ExpireResult,
   KvChange,
   KvChanges,
   KvItem,

@@ -26,6 +26,7 @@ import { type KvLimitOptions, resolveLimits } from './limits.js';
 import type {
   CompareAndSetResult,
   DeleteResult,
+  ExpireResult,
   GetManyResult,
   KvChanges,
   KvItem,
@@ -41,7 +42,7 @@ import { Arguments, checkItems, rejectUndefined } from './client/arguments.js';
 import { type ElectionOptions, whileLeader } from './jobs/election.js';
 import type { JsonOptions, JsonStore } from './client/json-types.js';
 import { PrefixedJson } from './client/json.js';
-import { DeleteCommand, GetRequest, SetCommand } from './client/key-request.js';
+import { DeleteCommand, GetRequest, SetCommand, TtlSetCommand } from './client/key-request.js';
 import { KvDispatcher } from './client/kv-dispatcher.js';
 import { listLeases, listLocks, type LockInfo, revokeLease, type RevokeLeaseResult } from './client/lease-admin.js';
 import { resolveOwner } from './client/lease-owner.js';
@@ -61,7 +62,7 @@ import { clientParts } from './client/parts.js';
 import { Shutdown } from './client/shutdown.js';
 import { stoppable, type UnlessStopped } from './client/stoppable.js';
 import { detachedValue, type Transaction, Transactions } from './client/transactions.js';
-import { type ExpireResult, Ttls } from './client/ttls.js';
+import { Ttls } from './client/ttls.js';
 import { Updates } from './client/updates.js';
 import { WatchCursor } from './client/watch-cursor.js';
 import { type KvWatch, Watch, type WatchOptions, type WatchSelection } from './client/watch.js';
@@ -75,7 +76,7 @@ import {
   increment,
   type IncrementOptions,
   type IncrementResult,
-  needsTransaction,
+  hasLeaseOrCondition,
   onlyResult,
   rejectLease,
   type SetCondition,
@@ -187,9 +188,15 @@ export class KvClient extends ClusterClient {
         options = checkCall('set', options, setOptionNames, this.#logger, changesSet);
         rejectUndefined(options, 'ifRevision');
         rejectUndefined(options, 'lease');
-        if (needsTransaction(options)) return setInTransaction(this.#transactions, key, value, options);
+        if (hasLeaseOrCondition(options)) return setInTransaction(this.#transactions, key, value, options);
       }
-      const command = new SetCommand(this.#arguments.wireKey(key), this.#arguments.wireValue(value));
+      key = this.#arguments.wireKey(key);
+      value = this.#arguments.wireValue(value);
+      const { ttlMs } = options;
+      const command =
+        ttlMs === undefined
+          ? new SetCommand(key, value)
+          : new TtlSetCommand(key, value, checkInteger('ttlMs', ttlMs, 1));
       return this.#dispatcher.submit(command, options);
     } catch (error) {
       return Promise.reject(error);
@@ -247,9 +254,9 @@ export class KvClient extends ClusterClient {
   }
 
   /**
-   * Sets or restarts the TTL of an existing key, in call order with the client's other writes of that key. It never undoes
-   * another write. The key gets a new revision, and watches see a put. Rejects with `RAFT_INVALID_ARGUMENT` if the key
-   * is attached to a lease.
+   * Sets or restarts the TTL of an existing key. The key gets a new revision, and watches see a put. Rejects with
+   * `RAFT_INVALID_ARGUMENT` if the key is attached to a lease. The first call moves the cluster to command version 3 if
+   * every member supports it.
    */
   async expire(key: Bytes, ttlMs: number, options: CallOptions = noOptions): Promise<ExpireResult> {
     options = checkCall('expire', options, callOptionNames);

@@ -128,6 +128,13 @@ export type CompareAndSetResult =
   /** `current` is the value that was there instead of the expected one; undefined if the key is absent. */
   | { readonly swapped: false; readonly current: KvValue | undefined };
 
+export interface ExpireResult {
+  /** Whether the key existed. If not, nothing was changed. */
+  readonly existed: boolean;
+  /** Log index of the write. */
+  readonly revision: LogIndex;
+}
+
 /** The keys that a watch selects. */
 export type KvSelection = { readonly key: Uint8Array } | { readonly prefix: Uint8Array };
 
@@ -161,6 +168,7 @@ export type StoreResult =
   | { readonly type: 'grantLease'; readonly id: LogIndex; readonly holdsLock: boolean; readonly delayMs?: number }
   | { readonly type: 'renewLeases'; readonly missing: readonly LogIndex[] }
   | { readonly type: 'revokeLease'; readonly existed: boolean; readonly revision: LogIndex }
+  | ({ readonly type: 'setTtl' } & ExpireResult)
   /** The result of the leader's `expire` and `tick` commands. */
   | { readonly type: 'done' }
   /** The command is not valid in the current state. Nothing was changed. Clients receive this as an error. */

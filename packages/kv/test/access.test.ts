@@ -29,6 +29,7 @@ const needed: Readonly<Record<string, readonly string[]>> = {
     'transaction',
     'grantLease',
     'grantPermit',
+    'setTtl',
     'renewLeases',
     'revokeLease',
   ],

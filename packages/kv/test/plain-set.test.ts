@@ -1,7 +1,10 @@
+import { kvV1 } from '@raft/proto';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { parsePlainSet } from '../src/state-machine/plain-set.js';
+import { TtlSetCommand } from '../src/client/key-request.js';
+import { parsePlainSet, parseTtlSet } from '../src/state-machine/plain-set.js';
 import { encodeSet, parseCommand } from '../src/wire/command.js';
+import { encodeResult } from '../src/wire/response.js';
 
 function expectAgreement(bytes: Uint8Array): void {
   const pair = parsePlainSet(bytes);
@@ -31,3 +34,60 @@ it('never disagrees with the general parser, which would make replicas of differ
   });
   fc.assert(property, { numRuns: 5000 });
 });
+
+const ttlSet = (set: kvV1.Operation.Set.$Properties) =>
+  Buffer.from(kvV1.Command.encode({ transaction: { success: [{ set }] } }).finish());
+
+/** Encodes what the fast parser found, if anything. */
+function reencoded(bytes: Uint8Array): Buffer | undefined {
+  const set = parseTtlSet(bytes);
+  return (
+    set &&
+    ttlSet({
+      key: bytes.subarray(set.keyStart, set.keyEnd),
+      value: bytes.subarray(set.valueStart, set.valueEnd),
+      ttlMs: set.ttlMs,
+    })
+  );
+}
+
+it.each([1, 55, 60, 128, 16_384])(
+  'encodes and parses a set of %i bytes with a TTL as the generated code does',
+  (length) => {
+    const [key, value] = [Buffer.alloc(length, 'k'), Buffer.alloc(length, 'v')];
+    for (const ttlMs of [1, 128, 2 ** 32, 2 ** 49 - 1, Number.MAX_SAFE_INTEGER]) {
+      const command = new TtlSetCommand(key, value, ttlMs);
+      const bytes = Buffer.alloc(command.length);
+      command.write(bytes, 0);
+      expect(bytes.equals(ttlSet({ key, value, ttlMs }))).toBe(true);
+      expect(reencoded(bytes)?.equals(bytes)).toBe(ttlMs < 2 ** 49 ? true : undefined);
+    }
+  },
+);
+
+it('never disagrees with the generated decoder about a set with a TTL', () => {
+  const someBytes = fc.array(fc.constantFrom(0, 1, 2, 0x0a, 0x12, 0x18, 0x20, 0x80, 0x81, 0xff), { maxLength: 4 });
+  const original = [...ttlSet({ key: Uint8Array.of(1), value: Uint8Array.of(2), ttlMs: 300 })];
+  const property = fc.property(
+    fc.nat(original.length),
+    fc.nat(2),
+    someBytes,
+    fc.nat(3),
+    (at, removed, inserted, depth) => {
+      const bytes = Uint8Array.from(original.toSpliced(at, removed, ...inserted));
+      for (const lengthAt of [2, 4, 6].slice(0, depth)) bytes[lengthAt] = bytes.length - lengthAt - 1;
+      const fast = reencoded(bytes);
+      return fast === undefined || fast.equals(kvV1.Command.encode(kvV1.Command.decode(bytes)).finish());
+    },
+  );
+  fc.assert(property, { numRuns: 5000 });
+});
+
+it.each([1, 128, 2 ** 40])(
+  'stores the same result of a set with a TTL as earlier releases at revision %i',
+  (revision) => {
+    const expected = kvV1.Response.encode({ transaction: { succeeded: true, revision, results: [{ set: true }] } });
+    const bytes = encodeResult({ type: 'transaction', succeeded: true, revision, results: [{ type: 'set' }] });
+    expect([...bytes]).toEqual([...expected.finish()]);
+  },
+);

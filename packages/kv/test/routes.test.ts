@@ -1,7 +1,7 @@
 import { kvV1 } from '@raft/proto';
 import { describe, expect, it } from 'vitest';
 import { serializedRequest } from '../../service/src/wire/request.js';
-import { encodeSet, KvMemory, kvService, kvUnaryService, LeaseNotFoundError } from '../src/index.js';
+import { encodeSet, KvMemory, KvStateMachine, kvService, kvUnaryService, LeaseNotFoundError } from '../src/index.js';
 import { BodyTag } from '../src/wire/command.js';
 import { ask, FakeNode, requestOf, settled } from './support/node.js';
 
@@ -99,16 +99,28 @@ it.each([
   { percent: 93, accepted: ['coordination'] },
   { percent: 98, accepted: [] },
 ])('accepts $accepted at $percent percent of the memory limit', ({ percent, accepted }) => {
-  const memory = new KvMemory({ limitBytes: 1_000_000, heapBytes: () => percent * 10_000 });
+  const memory = new KvMemory({ limitBytes: 1e9, heapBytes: () => percent * 1e7 });
+  const existing = { key: Buffer.from('existing'), value: Buffer.alloc(100) };
+  new KvStateMachine({ memory }).apply([{ index: 2, term: 1, command: encode({ set: existing }) }]);
   const records = ['__cron/a', '__cron:a', '__once/a'].map((name) => ({ set: { key: Buffer.from(name) } }));
   const requests: Record<string, Request[]> = {
     data: [
+      { set: { ...existing, value: Buffer.alloc(165) } },
+      { transaction: { success: [{ set: existing }, { set: { key } }] } },
       running({ set: { key, ttlMs: 1000 } }),
       running({ set: { key, lease: 1 } }),
       { transaction: { success: [...records, { increment: { key, by: 1 } }] } },
       { transaction: { success: records, failure: [{ set: { key } }] } },
     ],
-    accumulating: [{ grantLease: { ttlMs: 1000 } }, { grantLease: { ttlMs: 1000, lock: Buffer.from('__once/a') } }],
+    accumulating: [
+      { set: { ...existing, value: Buffer.alloc(164) } },
+      { compareAndSet: { ...existing, expectedRevision: 2 } },
+      { setTtl: { key: existing.key, ttlMs: 1000 } },
+      running({ set: { ...existing, ttlMs: 1000 } }),
+      running({ increment: { key: existing.key, by: 1 } }),
+      { grantLease: { ttlMs: 1000 } },
+      { grantLease: { ttlMs: 1000, lock: Buffer.from('__once/a') } },
+    ],
     coordination: [
       { grantLease: { ttlMs: 1000, lock: key } },
       { grantPermit: { ttlMs: 1000, lock: key, permits: 2 } },

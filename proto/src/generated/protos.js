@@ -5068,6 +5068,7 @@ export const kv = $root.kv = (() => {
             Request.prototype.batch = null;
             Request.prototype.grantPermit = null;
             Request.prototype.listLocks = null;
+            Request.prototype.setTtl = null;
             Request.prototype.autopilot = null;
             Request.prototype.session = null;
             Request.prototype.forward = false;
@@ -5076,7 +5077,7 @@ export const kv = $root.kv = (() => {
             let $oneOfFields;
 
             $Object.defineProperty(Request.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "grantPermit", "listLocks", "autopilot"]),
+                get: $util.oneOfGetter($oneOfFields = ["get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "grantPermit", "listLocks", "setTtl", "autopilot"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -5159,6 +5160,8 @@ export const kv = $root.kv = (() => {
                     $root.kv.v1.GrantPermitRequest.encode(message.grantPermit, writer.uint32(274).fork(), _depth + 1).ldelim();
                 if (message.listLocks != null && $Object.hasOwnProperty.call(message, "listLocks"))
                     $root.kv.v1.ListLocksRequest.encode(message.listLocks, writer.uint32(282).fork(), _depth + 1).ldelim();
+                if (message.setTtl != null && $Object.hasOwnProperty.call(message, "setTtl"))
+                    $root.kv.v1.SetTtlRequest.encode(message.setTtl, writer.uint32(306).fork(), _depth + 1).ldelim();
                 if (message.autopilot != null && $Object.hasOwnProperty.call(message, "autopilot"))
                     $root.kv.v1.InstanceReport.encode(message.autopilot, writer.uint32(322).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
@@ -5405,6 +5408,13 @@ export const kv = $root.kv = (() => {
                             message.body = "listLocks";
                             continue;
                         }
+                    case 38: {
+                            if (wireType !== 2)
+                                break;
+                            message.setTtl = $root.kv.v1.SetTtlRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.setTtl);
+                            message.body = "setTtl";
+                            continue;
+                        }
                     case 40: {
                             if (wireType !== 2)
                                 break;
@@ -5488,12 +5498,13 @@ export const kv = $root.kv = (() => {
             Response.prototype.waitForLock = null;
             Response.prototype.batch = null;
             Response.prototype.listLocks = null;
+            Response.prototype.setTtl = null;
             Response.prototype.autopilot = null;
 
             let $oneOfFields;
 
             $Object.defineProperty(Response.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["error", "get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "listLocks", "autopilot"]),
+                get: $util.oneOfGetter($oneOfFields = ["error", "get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "listLocks", "setTtl", "autopilot"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -5562,6 +5573,8 @@ export const kv = $root.kv = (() => {
                     $root.kv.v1.BatchResponse.encode(message.batch, writer.uint32(266).fork(), _depth + 1).ldelim();
                 if (message.listLocks != null && $Object.hasOwnProperty.call(message, "listLocks"))
                     $root.kv.v1.ListLocksResponse.encode(message.listLocks, writer.uint32(282).fork(), _depth + 1).ldelim();
+                if (message.setTtl != null && $Object.hasOwnProperty.call(message, "setTtl"))
+                    $root.kv.v1.SetTtlResponse.encode(message.setTtl, writer.uint32(306).fork(), _depth + 1).ldelim();
                 if (message.autopilot != null && $Object.hasOwnProperty.call(message, "autopilot"))
                     $root.kv.v1.InstanceReport.encode(message.autopilot, writer.uint32(322).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
@@ -5797,6 +5810,13 @@ export const kv = $root.kv = (() => {
                                 break;
                             message.listLocks = $root.kv.v1.ListLocksResponse.decode(reader, reader.size(), $undefined, _depth + 1, message.listLocks);
                             message.body = "listLocks";
+                            continue;
+                        }
+                    case 38: {
+                            if (wireType !== 2)
+                                break;
+                            message.setTtl = $root.kv.v1.SetTtlResponse.decode(reader, reader.size(), $undefined, _depth + 1, message.setTtl);
+                            message.body = "setTtl";
                             continue;
                         }
                     case 40: {
@@ -6309,11 +6329,12 @@ export const kv = $root.kv = (() => {
             Command.prototype.grantPermit = null;
             Command.prototype.etcd = null;
             Command.prototype.etcdCompact = null;
+            Command.prototype.setTtl = null;
 
             let $oneOfFields;
 
             $Object.defineProperty(Command.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["set", "delete", "compareAndSet", "transaction", "grantLease", "renewLeases", "revokeLease", "expire", "tick", "grantPermit", "etcd", "etcdCompact"]),
+                get: $util.oneOfGetter($oneOfFields = ["set", "delete", "compareAndSet", "transaction", "grantLease", "renewLeases", "revokeLease", "expire", "tick", "grantPermit", "etcd", "etcdCompact", "setTtl"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -6348,6 +6369,8 @@ export const kv = $root.kv = (() => {
                     $root.kv.v1.EtcdOperation.encode(message.etcd, writer.uint32(290).fork(), _depth + 1).ldelim();
                 if (message.etcdCompact != null && $Object.hasOwnProperty.call(message, "etcdCompact"))
                     $root.kv.v1.EtcdCompaction.encode(message.etcdCompact, writer.uint32(298).fork(), _depth + 1).ldelim();
+                if (message.setTtl != null && $Object.hasOwnProperty.call(message, "setTtl"))
+                    $root.kv.v1.SetTtlRequest.encode(message.setTtl, writer.uint32(306).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -6462,6 +6485,13 @@ export const kv = $root.kv = (() => {
                                 break;
                             message.etcdCompact = $root.kv.v1.EtcdCompaction.decode(reader, reader.size(), $undefined, _depth + 1, message.etcdCompact);
                             message.body = "etcdCompact";
+                            continue;
+                        }
+                    case 38: {
+                            if (wireType !== 2)
+                                break;
+                            message.setTtl = $root.kv.v1.SetTtlRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.setTtl);
+                            message.body = "setTtl";
                             continue;
                         }
                     }
@@ -8398,6 +8428,193 @@ export const kv = $root.kv = (() => {
             };
 
             return DeleteResponse;
+        })();
+
+        v1.SetTtlRequest = (function() {
+
+            const SetTtlRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SetTtlRequest.prototype.key = $util.newBuffer([]);
+            SetTtlRequest.prototype.ttlMs = 0;
+            SetTtlRequest.prototype.session = null;
+
+            SetTtlRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                    writer.uint32(10).bytes(message.key);
+                if (message.ttlMs != null && $Object.hasOwnProperty.call(message, "ttlMs") && (typeof message.ttlMs === "object" ? message.ttlMs.low || message.ttlMs.high : message.ttlMs !== 0))
+                    writer.uint32(16).uint64(message.ttlMs);
+                if (message.session != null && $Object.hasOwnProperty.call(message, "session"))
+                    $root.kv.v1.Session.encode(message.session, writer.uint32(122).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
+                return writer;
+            };
+
+            SetTtlRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.kv.v1.SetTtlRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.key = value;
+                            else
+                                delete message.key;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.ttlMs = value;
+                            else
+                                delete message.ttlMs;
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 2)
+                                break;
+                            message.session = $root.kv.v1.Session.decode(reader, reader.size(), $undefined, _depth + 1, message.session);
+                            continue;
+                        }
+                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SetTtlRequest;
+        })();
+
+        v1.SetTtlResponse = (function() {
+
+            const SetTtlResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SetTtlResponse.prototype.existed = false;
+            SetTtlResponse.prototype.revision = 0;
+
+            SetTtlResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.existed != null && $Object.hasOwnProperty.call(message, "existed") && message.existed !== false)
+                    writer.uint32(8).bool(message.existed);
+                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                    writer.uint32(16).uint64(message.revision);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
+                return writer;
+            };
+
+            SetTtlResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.kv.v1.SetTtlResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.existed = value;
+                            else
+                                delete message.existed;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.revision = value;
+                            else
+                                delete message.revision;
+                            continue;
+                        }
+                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SetTtlResponse;
         })();
 
         v1.CompareAndSetRequest = (function() {

@@ -290,5 +290,6 @@ function version1Writes(rng: Rng): Omit<kvV1.Command.$Properties, 'body'>[] {
     { grantLease: { ttlMs: number(rng), lock: someKey(rng), ifFree: rng.chance(0.5) } },
     { renewLeases: { ids: [id, number(rng)] } },
     { revokeLease: { id } },
+    { setTtl: { key: someKey(rng), ttlMs: number(rng) } },
   ];
 }

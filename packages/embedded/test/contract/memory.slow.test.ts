@@ -6,7 +6,7 @@ const full = { code: 'RAFT_MEMORY_FULL' };
 
 // The leader enforces the limit, so a mixed cluster would test only the previous release.
 describe.each(modes.filter(({ isMixed }) => !isMixed))('$name', ({ start }) => {
-  it('keeps leases, locks, once and cron working when application data fills the store', async () => {
+  it('keeps overwrites, leases, locks, once and cron working when application data fills the store', async () => {
     await using cluster = await start({ maxMemoryBytes: 8 * 2 ** 20 });
     const { a, b } = cluster;
     let keys = 0;
@@ -15,6 +15,10 @@ describe.each(modes.filter(({ isMixed }) => !isMixed))('$name', ({ start }) => {
     };
     for (const bytes of [200_000, 20_000, 2000, 0]) await expect(fill(bytes)).rejects.toMatchObject(full);
 
+    for (const { kv } of [a, b]) {
+      await kv.set('cache/1', 'y'.repeat(200_000), { ttlMs: forever });
+      expect(await kv.expire('cache/1', forever)).toMatchObject({ existed: true });
+    }
     expect(await a.kv.withLock('lock', () => 'held')).toBe('held');
     expect(await a.kv.withLock('semaphore', () => 'held', { permits: 2 })).toBe('held');
     expect(await a.kv.once('migrate', () => {})).toMatchObject({ ran: true });

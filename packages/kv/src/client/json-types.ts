@@ -1,9 +1,8 @@
 import type { CallOptions, LogIndex, ReadOptions } from '@raft/core';
 import type { InvalidValueError } from '../errors.js';
-import type { DeleteResult, KvValue, SetResult } from '../types.js';
+import type { DeleteResult, ExpireResult, KvValue, SetResult } from '../types.js';
 import type { StandardSchema } from './json-codec.js';
 import type { KvMirror, MirrorOptions } from './mirror.js';
-import type { ExpireResult } from './ttls.js';
 import type { WatchOptions } from './watch.js';
 import type { ConditionalDeleteResult, DeleteCondition, SetCondition, SetOptions } from './writes.js';
 

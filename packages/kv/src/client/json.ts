@@ -3,7 +3,7 @@ import { callOptionNames, checkOptional, checkOptions, checkType, noOptions } fr
 import { checkCall } from '@raft/service/internal';
 import { type Bytes, toBinary, toBytes } from '../bytes.js';
 import { InvalidValueError } from '../errors.js';
-import type { DeleteResult, KvChange, KvItem, KvValue, SetResult } from '../types.js';
+import type { DeleteResult, ExpireResult, KvChange, KvItem, KvValue, SetResult } from '../types.js';
 import { rejectUndefined } from './arguments.js';
 import { JsonCodec } from './json-codec.js';
 import { DecodedItems } from './json-mirror.js';
@@ -22,7 +22,6 @@ import { checkMirrorOptions, type KvMirror, type MirrorOptions, type Prepare } f
 import { errorReporter } from './report-errors.js';
 import { stoppable } from './stoppable.js';
 import type { KeyLifetime } from './transactions.js';
-import type { ExpireResult } from './ttls.js';
 import type { Updates } from './updates.js';
 import type { KvWatch, WatchOptions, WatchSelection } from './watch.js';
 import {

@@ -1,4 +1,4 @@
-import { allocatePooled, bytesFieldBytes, writeVarint } from '@raft/proto/wire';
+import { allocatePooled, bytesFieldBytes, varintFieldBytes, writeVarint, writeVarintField } from '@raft/proto/wire';
 import {
   type Answer,
   type Command,
@@ -15,6 +15,9 @@ import { BodyTag } from '../wire/command.js';
 
 const keyTag = 0x0a;
 const valueTag = 0x12;
+const ttlTag = 0x18;
+const successTag = 0x12;
+const setOperationTag = 0x12;
 
 /** Copying a string by character is faster than a native encoder up to about this length. */
 const maxCopiedChars = 128;
@@ -50,6 +53,41 @@ export class SetCommand implements Command<SetResult> {
 
   write(out: Uint8Array, at: number): void {
     writeBody(out, at, BodyTag.set, this.scope, this.#value);
+  }
+
+  result(answer: Answer): SetResult {
+    return { revision: (answer as Answer & SetResult).revision };
+  }
+}
+
+/** A transaction that only sets one key with a TTL. */
+export class TtlSetCommand implements Command<SetResult> {
+  readonly type = 'transaction';
+  readonly hasSmallResult = true;
+  readonly needsUpgrade = true;
+  readonly scope: Bytes;
+  readonly length: number;
+  readonly #value: Bytes;
+  readonly #ttlMs: number;
+  readonly #setBytes: number;
+
+  constructor(key: Bytes, value: Bytes, ttlMs: number) {
+    this.scope = key;
+    this.#value = value;
+    this.#ttlMs = ttlMs;
+    this.#setBytes = bytesFieldBytes(key.length) + bytesFieldBytes(value.length) + varintFieldBytes(ttlMs);
+    // The set is nested in an operation and a transaction, whose tag takes one more byte.
+    this.length = 1 + bytesFieldBytes(bytesFieldBytes(bytesFieldBytes(this.#setBytes)));
+  }
+
+  write(out: Uint8Array, start: number): void {
+    const operationBytes = bytesFieldBytes(this.#setBytes);
+    let at = writeVarint(out, writeVarint(out, start, BodyTag.transaction), bytesFieldBytes(operationBytes));
+    at = writeVarintField(out, at, successTag, operationBytes);
+    at = writeVarintField(out, at, setOperationTag, this.#setBytes);
+    at = writeField(out, at, keyTag, this.scope);
+    at = writeField(out, at, valueTag, this.#value);
+    writeVarintField(out, at, ttlTag, this.#ttlMs);
   }
 
   result(answer: Answer): SetResult {

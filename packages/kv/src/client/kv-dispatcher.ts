@@ -39,12 +39,18 @@ export class KvDispatcher extends Dispatcher<KeyValueResponse> {
   }
 
   override readonly call: Base['call'] = (request, options, origin) => {
+    // A grant changes no keys, but it must not overtake the release of the same lock.
+    if (request.type === 'grantLease' && !this.order.isIdle)
+      return this.order.run({}, options, (rest) => super.call(request, rest, origin));
     const changesKeys = request.type === 'revokeLease' || request.type === 'transaction';
     if (!changesKeys) return super.call(request, options, origin);
-    return this.order.run(request, options, (rest) => {
-      const result = super.call(request, rest, origin);
-      return this.#readers > 0 ? this.#record(result) : result;
-    });
+    return this.order.run(request, options, (rest) => this.callNow(request, rest, origin));
+  };
+
+  /** Like {@link submitNow}, for a write that is not batched. */
+  readonly callNow: Base['call'] = (request, options, origin) => {
+    const result = super.call(request, options, origin);
+    return this.#readers > 0 ? this.#record(result) : result;
   };
 
   /** The session ends after the writes that are still waiting to be sent. The empty prefix matches every reserved key. */

@@ -15,6 +15,7 @@ export const kvProtocol: Protocol<KeyValueResponse> = {
     switch (answer.type) {
       case 'set':
       case 'delete':
+      case 'setTtl':
         return seen.note(answer.revision, key);
       case 'get':
         return noteValue(seen, answer.found, key);
@@ -29,7 +30,7 @@ export const kvProtocol: Protocol<KeyValueResponse> = {
       case 'transaction':
         for (const [at, result] of answer.results.entries()) {
           // `keys` lists the keys of the success branch, then the keys of the failure branch.
-          const scope = keys?.at(answer.succeeded ? at : at - answer.results.length);
+          const scope = keys?.at(answer.succeeded ? at : at - answer.results.length) ?? key;
           if (result.type === 'get') noteValue(seen, result.found, scope);
           else if (result.type !== 'deletePrefix') seen.note(answer.revision, scope);
         }

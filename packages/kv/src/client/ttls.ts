@@ -1,44 +1,32 @@
-import { type CallOptions, InvalidArgumentError, type LogIndex, type ReadOptions } from '@raft/core';
+import { type CallOptions, InvalidArgumentError, RaftError, type ReadOptions, UnknownOutcomeError } from '@raft/core';
 import { checkTimeout } from '@raft/core/internal';
-import { protoRequest, readLevelToProto } from '@raft/service/internal';
-import { toBinary } from '../bytes.js';
+import {
+  type Answer,
+  type Command,
+  type History,
+  protoCommand,
+  protoRequest,
+  readLevelToProto,
+} from '@raft/service/internal';
+import type { ExpireResult } from '../types.js';
 import type { Arguments } from './arguments.js';
-import { GetRequest } from './key-request.js';
 import type { KvDispatcher } from './kv-dispatcher.js';
-import { Transactions } from './transactions.js';
-import { type Attempt, Updates } from './updates.js';
-import { onlyResult } from './writes.js';
+import { TtlRewrites } from './ttl-rewrites.js';
 
-export interface ExpireResult {
-  /** Whether the key existed. If not, nothing was changed. */
-  readonly existed: boolean;
-  /** Log index of the write. */
-  readonly revision: LogIndex;
-}
+/** How long to use the fallback before trying the command again. The last older member may have been upgraded. */
+const fallbackMs = 10_000;
 
-/** Consecutive `expire` calls for one key, with no other write of that key by this client in between. */
-interface Renewals {
-  started: number;
-  ended: number;
-  /** The latest write, if it succeeded, and the number of calls that had started when it was sent. */
-  last?: { readonly ttlMs: number; readonly covers: number; readonly result: ExpireResult } | undefined;
-}
-
-/** Reads and renews the TTLs of keys, with requests that earlier releases accept. */
+/** Reads and renews the TTLs of keys. */
 export class Ttls {
   readonly #dispatcher: KvDispatcher;
-  readonly #transactions: Transactions;
-  /** Separate from the queue of JSON updates, whose writes may be waiting for an `expire`. */
-  readonly #updates: Updates;
-  readonly #renewals = new Map<string, Renewals>();
+  readonly #fallback: TtlRewrites;
+  /** The history in which a `setTtl` command was applied. A cluster's command version is never lowered. */
+  #acceptedIn: History | undefined;
+  #fallbackUntil = Number.NEGATIVE_INFINITY;
 
   constructor(dispatcher: KvDispatcher, args: Arguments) {
     this.#dispatcher = dispatcher;
-    this.#transactions = new Transactions(
-      { history: dispatcher.history, submit: dispatcher.submitNow.bind(dispatcher) },
-      args,
-    );
-    this.#updates = new Updates(dispatcher, 'TTL update');
+    this.#fallback = new TtlRewrites(dispatcher, args);
   }
 
   async remainingMs(key: Uint8Array, options: ReadOptions): Promise<number | undefined> {
@@ -63,60 +51,74 @@ export class Ttls {
   }
 
   expire(key: Uint8Array, ttlMs: number, options: CallOptions): Promise<ExpireResult> {
-    const { order } = this.#dispatcher;
-    return order.run({}, options, async ({ signal, timeoutMs = this.#dispatcher.options.timeoutMs }) => {
+    const dispatcher = this.#dispatcher;
+    if (this.#acceptedIn?.isCurrent === true) return dispatcher.submit(setTtlCommand(key, ttlMs), options);
+    return dispatcher.order.run({}, options, ({ signal, timeoutMs = dispatcher.options.timeoutMs }) => {
       checkTimeout(timeoutMs);
-      const id = toBinary(key);
-      const renewals = this.#renewals.get(id) ?? { started: 0, ended: 0 };
-      const position = ++renewals.started;
-      this.#renewals.set(id, renewals);
-      order.reserve(id);
-      try {
-        return await this.#updates.run(id, { signal, timeoutMs }, async (attempt) => {
-          // The parallel requests of one web session share a write, if it was sent after they called.
-          const { last } = renewals;
-          if (last?.ttlMs === ttlMs && position <= last.covers) return { ...last.result };
-          return this.#rewrite(key, ttlMs, renewals, attempt);
-        });
-      } finally {
-        if (++renewals.ended === renewals.started) {
-          this.#renewals.delete(id);
-          order.release(id);
-        }
-      }
+      const limits = { signal, timeoutMs };
+      if (dispatcher.options.clock.now() < this.#fallbackUntil || this.#fallback.isRewriting(key))
+        return this.#fallback.expire(key, ttlMs, limits);
+      // This call may have waited for the first one.
+      if (this.#acceptedIn?.isCurrent === true) return dispatcher.submitNow(setTtlCommand(key, ttlMs), limits);
+      return this.#tryCommand(key, ttlMs, limits);
     });
   }
 
-  /** No command changes only a TTL, so this writes the value again unless it has changed. Undefined means a conflict. */
-  async #rewrite(
+  /** Later writes wait for the response. If the cluster rejects the command, they would overtake the fallback. */
+  async #tryCommand(
     key: Uint8Array,
     ttlMs: number,
-    renewals: Renewals,
-    attempt: Attempt,
-  ): Promise<ExpireResult | undefined> {
-    renewals.last = undefined;
-    // The read can overtake the client's earlier writes, so the transaction also confirms an absent or leased key.
-    let { found } = await this.#dispatcher.call(new GetRequest(key), attempt.limits());
-    for (let writes = 0; writes < writesPerAttempt; writes++) {
-      const covers = renewals.started;
-      const success = found && found.lease === undefined ? [{ set: key, value: found.value, ttlMs }] : [];
-      const { succeeded, revision, results } = await this.#transactions.run(
-        { compare: [{ key, revision: found?.revision ?? 0 }], success, failure: [{ get: key }] },
-        attempt.limits(),
-      );
-      if (!succeeded) found = onlyResult(results, 'get').found;
-      if (found?.lease !== undefined)
-        throw new InvalidArgumentError(
-          `cannot set a TTL: the key is attached to lease ${found.lease}; use set with ttlMs to detach it`,
-        );
-      if (succeeded || found === undefined) {
-        renewals.last = { ttlMs, covers, result: { existed: found !== undefined, revision } };
-        return { ...renewals.last.result };
-      }
+    limits: CallOptions & { readonly timeoutMs: number },
+  ): Promise<ExpireResult> {
+    const { history, options, order } = this.#dispatcher;
+    const deadline = options.clock.now() + limits.timeoutMs;
+    const encode = protoRequest({ setTtl: { key, ttlMs } });
+    const request = {
+      type: 'setTtl',
+      encode,
+      kind: 'command',
+      scope: key,
+      needsUpgrade: true,
+      hasFallback: true,
+    } as const;
+    order.pause();
+    try {
+      const answer = await this.#dispatcher.callNow(request, limits);
+      this.#acceptedIn = history.current;
+      return resultOf(answer);
+    } catch (error) {
+      // A retry can be rejected after a response was lost. Setting the TTL a second time is harmless.
+      const isUncertain = error instanceof UnknownOutcomeError;
+      if (!isUnsupported(isUncertain ? error.cause : error)) throw error;
+      const now = options.clock.now();
+      this.#fallbackUntil = now + fallbackMs;
+      // Not awaited, because the writes of other keys may resume as soon as this key is reserved.
+      const result = this.#fallback.expire(key, ttlMs, {
+        ...limits,
+        timeoutMs: Math.max(1, Math.ceil(deadline - now)),
+      });
+      return isUncertain
+        ? result.catch((cause: Error) =>
+            Promise.reject(new UnknownOutcomeError(`a response was lost, and then: ${cause.message}`, { cause })),
+          )
+        : result;
+    } finally {
+      order.resume();
     }
-    return undefined;
   }
 }
 
-/** A conflict returns the current value, so an immediate retry has a head start on the clients that must read first. */
-const writesPerAttempt = 4;
+function setTtlCommand(key: Uint8Array, ttlMs: number): Command<ExpireResult> {
+  const { length, write } = protoCommand({ setTtl: { key, ttlMs } });
+  return { type: 'setTtl', scope: key, hasSmallResult: true, needsUpgrade: true, length, write, result: resultOf };
+}
+
+function resultOf(answer: Answer): ExpireResult {
+  const { existed, revision } = answer as Answer & ExpireResult;
+  return { existed, revision };
+}
+
+/** An older server refuses the request, and a newer one rejects it while any member is older. */
+function isUnsupported(error: unknown): boolean {
+  return error instanceof RaftError && (error.code === 'RAFT_CHANNEL_REFUSED' || error.code === 'RAFT_COMMAND_VERSION');
+}

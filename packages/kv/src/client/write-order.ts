@@ -13,24 +13,34 @@ export interface Footprint {
 }
 
 /**
- * Keeps call order around `expire`, which takes several requests and reserves its key meanwhile. A write that uses a
- * reserved key waits, and all later writes wait behind it. Other writes pass: if they all waited, an application that
- * renews a session on every request would handle one request at a time.
+ * Keeps call order around the fallback of `expire`, which takes several requests and reserves its key meanwhile. A write
+ * that uses a reserved key waits, and all later writes wait behind it. Other writes pass: if they all waited, an
+ * application that renews a session on every request would handle one request at a time.
  */
 export class WriteOrder {
   readonly #options: Dispatcher<Answer>['options'];
   readonly #missingCluster: Dispatcher<Answer>['missingCluster'];
   readonly #reserved = new Set<string>();
   readonly #waiting = new Set<{ readonly footprint: Footprint; start(): void }>();
+  #isPaused = false;
 
   constructor({ options, missingCluster }: Pick<Dispatcher<Answer>, 'options' | 'missingCluster'>) {
     this.#missingCluster = missingCluster;
     this.#options = options;
   }
 
-  /** Writes wait only while a key is reserved. */
   get isIdle(): boolean {
-    return this.#reserved.size === 0;
+    return this.#reserved.size === 0 && !this.#isPaused;
+  }
+
+  /** Makes all writes wait until {@link resume}. */
+  pause(): void {
+    this.#isPaused = true;
+  }
+
+  resume(): void {
+    this.#isPaused = false;
+    this.#advance();
   }
 
   /** `key` is a binary string. */
@@ -107,6 +117,7 @@ export class WriteOrder {
 
   #isBlocked({ scope, scopes = [], compared = [], prefixes = [] }: Footprint): boolean {
     return (
+      this.#isPaused ||
       [scope ?? '', ...scopes, ...compared].some((key) => this.#reserved.has(binary(key))) ||
       prefixes.map(binary).some((prefix) => [...this.#reserved].some((key) => key.startsWith(prefix)))
     );

@@ -63,8 +63,8 @@ export function rejectLease(options: SetOptions | null): void {
   throw new InvalidArgumentError('invalid options: got a lease; pass { lease } to attach the key to it');
 }
 
-export function needsTransaction({ ttlMs, lease, ifRevision, ifAbsent = false }: AnySetOptions): boolean {
-  return ttlMs !== undefined || lease !== undefined || ifRevision !== undefined || ifAbsent;
+export function hasLeaseOrCondition({ lease, ifRevision, ifAbsent = false }: AnySetOptions): boolean {
+  return lease !== undefined || ifRevision !== undefined || ifAbsent;
 }
 
 export async function setInTransaction(

@@ -3,12 +3,11 @@ import { decodeMessage, kvV1 } from '@raft/proto';
 import { toBytes } from '../bytes.js';
 import { checkKeyBytes, checkValueBytes, type KvLimits, maxListItems, maxOwnerBytes, maxPermits } from '../limits.js';
 import { checkRepeated } from '../wire/request.js';
-import { priorityOf } from './priority.js';
 
 const maxRenewedLeases = 1000;
 
 /** Approximate bytes that a key with a TTL, or a lease, needs beyond its bytes in the command. */
-const recordBytes = 384;
+export const recordBytes = 384;
 
 /**
  * A client's request as a log entry. The entry is encoded again from the validated fields, so it has exactly one body
@@ -18,8 +17,6 @@ export interface CheckedCommand {
   readonly bytes: Uint8Array;
   /** The memory that applying it may add. With 0, the command is accepted even when memory is full. */
   readonly growthBytes: number;
-  /** See `KvMemory.admit`. */
-  readonly priority: number;
 }
 
 /** Validates the body of a request. Throws {@link InvalidArgumentError} and {@link DecodeError}. */
@@ -32,6 +29,17 @@ export const checkTransaction: CheckCommand = (body, limits) => {
   const writes = Math.max(checkOperations(success, limits), checkOperations(failure, limits));
   return commandOf({ transaction: { compare, success, failure } }, writes);
 };
+
+export const checkSetTtl: CheckCommand = (body, limits) => {
+  const { key, ttlMs } = decodeMessage(kvV1.SetTtlRequest, body, 'set TTL request');
+  checkKeyBytes(key.length, limits);
+  checkTtl(ttlMs);
+  return commandOf({ setTtl: { key, ttlMs } }, 1);
+};
+
+function checkTtl(ttlMs: number): void {
+  if (ttlMs === 0) throw new InvalidArgumentError('invalid TTL 0: must be at least 1 millisecond');
+}
 
 export const checkGrantLease: CheckCommand = (body, limits) => {
   const request = decodeMessage(kvV1.GrantLeaseRequest, body, 'grant lease request');
@@ -53,7 +61,7 @@ export const checkGrantPermit: CheckCommand = (body, limits) => {
 type Grant = Pick<kvV1.GrantLeaseRequest, 'ttlMs' | 'lock' | 'ifFree' | 'owner'>;
 
 function checkGrant({ ttlMs, lock, ifFree, owner }: Grant, limits: KvLimits): Grant {
-  if (ttlMs === 0) throw new InvalidArgumentError('invalid TTL 0: must be at least 1 millisecond');
+  checkTtl(ttlMs);
   if (lock.length > 0) checkLockName(lock, limits);
   else if (ifFree) throw new InvalidArgumentError('if_free requires the name of a lock');
   checkOwner(owner);
@@ -89,7 +97,7 @@ export const checkRevokeLease: CheckCommand = (body) => {
 function commandOf(command: kvV1.Command.$Properties, newRecords: number): CheckedCommand {
   const bytes = kvV1.Command.encode(command).finish();
   const growthBytes = newRecords === 0 ? 0 : bytes.length + newRecords * recordBytes;
-  return { bytes, growthBytes, priority: priorityOf(command) };
+  return { bytes, growthBytes };
 }
 
 function checkLockName({ length }: Uint8Array, { maxKeyBytes }: KvLimits): void {

@@ -10,7 +10,8 @@ export interface KvServiceOptions extends ServiceOptions, KvLimitOptions {
   readonly maxWatches?: number | undefined;
   /**
    * The same instance that was passed to the state machine. Writes that do not fit are rejected with
-   * `RAFT_MEMORY_FULL`; reads and deletes still work, and leases, locks and jobs have a reserve. Default: no limit.
+   * `RAFT_MEMORY_FULL`; reads and deletes still work, and overwrites, leases, locks and jobs have a reserve.
+   * Default: no limit.
    */
   readonly memory?: KvMemory | undefined;
 }

@@ -4,7 +4,9 @@ import { WireReader } from '@raft/proto/wire';
 import { commandRoutes, type CommandType, detached, type ServiceContext } from '@raft/service/internal';
 import { LeaseNotFoundError } from '../errors.js';
 import { checkKeyBytes, checkValueBytes, type KvLimits } from '../limits.js';
-import { parsePlainSet } from '../state-machine/plain-set.js';
+import type { Pair } from '../state-machine/arena/record.js';
+import { priorities, trackedStores } from '../state-machine/memory.js';
+import { parsePlainSet, parseTtlSet } from '../state-machine/plain-set.js';
 import type { StoreResult } from '../types.js';
 import { BodyTag, type CommandSpans, parseCommand } from '../wire/command.js';
 import { bodyBytes, encodeResult, resultBody } from '../wire/response.js';
@@ -14,13 +16,16 @@ import {
   checkGrantPermit,
   checkRenewLeases,
   checkRevokeLease,
+  checkSetTtl,
   checkTransaction,
+  recordBytes,
 } from './commands.js';
 import { addCounterTimes } from './counter-times.js';
 import type { EncodedResult, KvExtension } from './extension.js';
 import type { LockDelays } from './lock-delays.js';
 import type { StoreNode } from './node.js';
 import type { KvServiceOptions } from './options.js';
+import { priorityOf } from './priority.js';
 
 /** What a key needs besides its name and value. If ignored, a burst of small writes would fill the memory reserve. */
 const keyOverheadBytes = 64;
@@ -48,8 +53,14 @@ export function writeRoutes(
   const reencoded = (tag: number, check: CheckCommand): CommandType<Uint8Array> => ({
     tag,
     check(request, bodyStart, batch) {
-      const { bytes, growthBytes, priority } = check(request.subarray(bodyStart), limits);
-      batch.add(bytes, growthBytes, priority);
+      // A set with a TTL is on the hot path, and its parser accepts no unknown fields.
+      const set = parseTtlSet(request);
+      if (set !== undefined) {
+        checkPair(set, limits);
+        return batch.add(request, request.length + recordBytes);
+      }
+      const { bytes, growthBytes } = check(request.subarray(bodyStart), limits);
+      batch.add(bytes, growthBytes);
     },
   });
   return commandRoutes<Uint8Array, StoreResult, StoreResult | EncodedResult>(context, {
@@ -60,6 +71,7 @@ export function writeRoutes(
       delete: verbatim(BodyTag.delete),
       compareAndSet: { ...verbatim(BodyTag.compareAndSet), mayBeLarge: () => true },
       transaction: { ...reencoded(BodyTag.transaction, checkTransaction), mayBeLarge: hasGet },
+      setTtl: reencoded(BodyTag.setTtl, checkSetTtl),
       grantLease: reencoded(BodyTag.grantLease, checkGrantLease),
       grantPermit: reencoded(BodyTag.grantPermit, checkGrantPermit),
       // Otherwise a burst of writes would cost every client its leases and locks.
@@ -69,6 +81,8 @@ export function writeRoutes(
     },
     // The commands of an extension are not bytes.
     detach: (command) => (command instanceof Uint8Array ? detached(command) : command),
+    priorityOf: (command) =>
+      command instanceof Uint8Array ? priorityOf(command, trackedStores.get(memory!)?.map) : priorities.data,
     repliesOf: (results) => results,
     review(replies, commands) {
       const locks = delays.review(replies);
@@ -122,19 +136,19 @@ function encodeAccepted(result: StoreResult | EncodedResult): Uint8Array {
 /** Throws {@link InvalidArgumentError} for a set, delete or compare-and-set that must not be appended to the log. */
 function checkWrite(bytes: Uint8Array, limits: KvLimits): void {
   const plain = parsePlainSet(bytes);
-  if (plain !== undefined) {
-    checkKeyBytes(plain.keyEnd - plain.keyStart, limits);
-    checkValueBytes(plain.valueEnd - plain.valueStart, limits);
-    return;
-  }
+  if (plain !== undefined) return checkPair(plain, limits);
   let command: CommandSpans;
   try {
     command = parseCommand(bytes);
   } catch (error) {
     throw error instanceof DecodeError ? new InvalidArgumentError(error.message) : error;
   }
-  checkKeyBytes(command.keyEnd - command.keyStart, limits);
-  checkValueBytes(command.valueEnd - command.valueStart, limits);
+  checkPair(command, limits);
   const { expected } = command;
   if (expected?.type === 'value') checkValueBytes(expected.end - expected.start, limits);
+}
+
+function checkPair({ keyStart, keyEnd, valueStart, valueEnd }: Omit<Pair, 'bytes'>, limits: KvLimits): void {
+  checkKeyBytes(keyEnd - keyStart, limits);
+  checkValueBytes(valueEnd - valueStart, limits);
 }

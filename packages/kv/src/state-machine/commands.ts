@@ -7,18 +7,18 @@ import { type CommandSpans, parseCommand } from '../wire/command.js';
 import type { Stored } from './arena/record.js';
 import { applyEtcd, compactEtcd } from './etcd/evaluation.js';
 import type { EtcdOperation } from './etcd/types.js';
-import { valueOf } from './map.js';
-import { parsePlainSet } from './plain-set.js';
+import { pairOf, valueOf } from './map.js';
+import { parsePlainSet, parseTtlSet } from './plain-set.js';
 import type { KvStore } from './store.js';
 import { applyTransaction, invalid } from './transaction.js';
 
-/** The fields of Command that have version 1 and 2. Their tags are two bytes long. */
-const version1Fields = new Set([25, 26, 27, 28, 31, 32]);
-const version2Fields = new Set([34, 36, 37]);
+/** The fields of Command that each version added, from version 1 on. Their tags are two bytes long. */
+const addedFields = [[25, 26, 27, 28, 31, 32], [34, 36, 37], [38]];
+const versionByField = new Map(addedFields.flatMap((fields, at) => fields.map((field) => [field, at + 1])));
 const lengthDelimited = 2;
 
 export const commandVersions: CommandVersions<Uint8Array> = {
-  latest: 2,
+  latest: addedFields.length,
   automatic: 1,
   of: versionOf,
 };
@@ -27,7 +27,7 @@ function versionOf(command: Uint8Array): number {
   if (command.length < 2 || command[0]! < 0x80) return 0;
   const tag = (command[0]! & 0x7f) | (command[1]! << 7);
   if (tag % 8 !== lengthDelimited) return 0;
-  return version1Fields.has(tag >> 3) ? 1 : version2Fields.has(tag >> 3) ? 2 : 0;
+  return versionByField.get(tag >> 3) ?? 0;
 }
 
 /** Never throws for invalid input. Every replica returns the same result instead, so they stay consistent. */
@@ -75,6 +75,11 @@ function isExpected(current: Stored | undefined, command: CommandSpans, bytes: U
 }
 
 function applyVersioned(store: KvStore, bytes: Uint8Array, index: LogIndex): StoreResult {
+  const set = parseTtlSet(bytes);
+  if (set !== undefined) {
+    store.putWithTtl(store.map.find(bytes, set.keyStart, set.keyEnd), set, index, set.ttlMs);
+    return { type: 'transaction', succeeded: true, revision: index, results: [{ type: 'set' }] };
+  }
   let command: kvV1.Command;
   try {
     command = decodeMessage(kvV1.Command, bytes, 'command');
@@ -97,6 +102,8 @@ function applyVersioned(store: KvStore, bytes: Uint8Array, index: LogIndex): Sto
       const { revision } = command.etcdCompact as kvV1.EtcdCompaction;
       return store.version < 2 ? { type: 'malformed' } : compactEtcd(store, revision);
     }
+    case 'setTtl':
+      return store.version < 3 ? { type: 'malformed' } : setTtl(store, command.setTtl as kvV1.SetTtlRequest, index);
     case 'renewLeases':
       return renewLeases(store, command.renewLeases as kvV1.RenewLeasesRequest, index);
     case 'revokeLease':
@@ -111,6 +118,17 @@ function applyVersioned(store: KvStore, bytes: Uint8Array, index: LogIndex): Sto
     default:
       return { type: 'malformed' };
   }
+}
+
+/** Writes the value again, because watches and mirrors learn from a put that the key can now expire. */
+function setTtl(store: KvStore, { key, ttlMs }: kvV1.SetTtlRequest, index: LogIndex): StoreResult {
+  if (ttlMs === 0) return invalid('invalid TTL 0: must be at least 1 millisecond');
+  const current = store.map.find(key, 0, key.length);
+  if (current === undefined) return { type: 'setTtl', existed: false, revision: index };
+  if (current.lease > 0)
+    return invalid(`cannot set a TTL: the key is attached to lease ${current.lease}; use set with ttlMs to detach it`);
+  store.putWithTtl(current, pairOf(current.key, current.value), index, ttlMs);
+  return { type: 'setTtl', existed: true, revision: index };
 }
 
 function grantLease(

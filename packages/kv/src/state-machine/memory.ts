@@ -1,6 +1,7 @@
 import { InvalidArgumentError, type Logger, OverloadedError } from '@raft/core';
 import { checkObject, checkOptional, fromDecimal, guardLogger, requireSync, wrongNumber } from '@raft/core/internal';
 import { nodeModule } from '../node-module.js';
+import type { KvStore } from './store.js';
 
 export interface KvMemoryOptions {
   /**
@@ -37,9 +38,13 @@ const MiB = 1024 * 1024;
 
 /**
  * The order in which commands are rejected as memory fills up. Leases and runs of `once` outlive the calls that create
- * them, so an application can pile them up. They must not take the space that locks and cron jobs need.
+ * them, so an application can pile them up. They must not take the space that locks and cron jobs need. Overwrites
+ * share their priority: they add no keys, but the history and a running snapshot keep the previous values.
  */
 export const priorities = { data: 0, accumulating: 1, coordination: 2 } as const;
+
+/** The store that reports to each instance. A service looks up keys in it, because admission cannot await a read. */
+export const trackedStores: WeakMap<KvMemory, KvStore> = new WeakMap();
 
 /**
  * By priority: the usable fraction of the limit, the fraction of V8's heap for leases and TTLs, and the bytes that those
@@ -140,7 +145,7 @@ export class KvMemory {
   /**
    * Reserves memory for a command of `bytes` and returns a function that releases it. Throws {@link OverloadedError}
    * `RAFT_MEMORY_FULL` if it does not fit on this node or another member. A command with `priority` 0 may fill 85% of the
-   * limit. The services use 1 (92%) and 2 (97%) for leases, locks and jobs.
+   * limit. The services use 1 (92%) and 2 (97%) for overwrites, leases, locks and jobs.
    */
   admit(bytes: number, priority: number = priorities.data): () => void {
     const ceiling = ceilings[priority];

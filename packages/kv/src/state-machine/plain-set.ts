@@ -1,9 +1,14 @@
 import { BodyTag } from '../wire/command.js';
 import type { Pair } from './arena/record.js';
 
-/** The tags of SetRequest's fields. */
+/** The tags of the fields of SetRequest and Operation.Set. */
 const keyTag = 0x0a;
 const valueTag = 0x12;
+const ttlTag = 0x18;
+/** The tags of TransactionRequest.success, Operation.set and Operation.Set.key. Each is the first field of its message. */
+const pathToKey = [0x12, 0x12, keyTag];
+/** A longer varint may not be a safe integer. */
+const maxTtlBytes = 7;
 
 /**
  * Locates the key and the value of a set that is laid out as every encoder writes it: a key, then a value, and nothing
@@ -19,6 +24,28 @@ export function parsePlainSet(bytes: Uint8Array): Pair | undefined {
   const valueStart = contentStart(bytes, keyEnd);
   const valueEnd = valueStart + contentLength(bytes, keyEnd, valueStart);
   return valueEnd === bytes.length ? { bytes, keyStart, keyEnd, valueStart, valueEnd } : undefined;
+}
+
+/** Likewise for a transaction that only sets one key with a TTL, which is how a client sends `set` with `ttlMs`. */
+export function parseTtlSet(bytes: Uint8Array): (Pair & { readonly ttlMs: number }) | undefined {
+  // The tag of a transaction takes two bytes.
+  if (bytes[0] !== BodyTag.transaction || bytes[1] !== 1) return undefined;
+  let tagAt = 1;
+  for (const nextTag of pathToKey) {
+    const start = contentStart(bytes, tagAt);
+    if (start + contentLength(bytes, tagAt, start) !== bytes.length || bytes[start] !== nextTag) return undefined;
+    tagAt = start;
+  }
+  const keyStart = contentStart(bytes, tagAt);
+  const keyEnd = keyStart + contentLength(bytes, tagAt, keyStart);
+  if (keyEnd <= keyStart || bytes[keyEnd] !== valueTag) return undefined;
+  const valueStart = contentStart(bytes, keyEnd);
+  const valueEnd = valueStart + contentLength(bytes, keyEnd, valueStart);
+  if (bytes[valueEnd] !== ttlTag || contentStart(bytes, valueEnd) !== bytes.length) return undefined;
+  if (bytes.length - valueEnd - 1 > maxTtlBytes) return undefined;
+  let ttlMs = 0;
+  for (let at = bytes.length - 1; at > valueEnd; at--) ttlMs = ttlMs * 128 + (bytes[at]! & 0x7f);
+  return ttlMs === 0 ? undefined : { bytes, keyStart, keyEnd, valueStart, valueEnd, ttlMs };
 }
 
 /** Returns the position after the tag at `tagAt` and the varint that follows it. */

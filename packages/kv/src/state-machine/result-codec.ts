@@ -32,6 +32,7 @@ function decode(bytes: Uint8Array): StoreResult {
   switch (response.type) {
     case 'set':
     case 'delete':
+    case 'setTtl':
     case 'grantLease':
     case 'renewLeases':
     case 'revokeLease':

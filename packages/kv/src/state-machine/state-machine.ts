@@ -17,7 +17,7 @@ import type { MapView } from './arena/view.js';
 import { applyCommand, commandVersions } from './commands.js';
 import type { Expirations } from './expirations.js';
 import { defaultHistoryLimits } from './history.js';
-import type { KvMemory } from './memory.js';
+import { type KvMemory, trackedStores } from './memory.js';
 import { attachPurger } from './purger.js';
 import { runQuery } from './queries.js';
 import { resultCodec } from './result-codec.js';
@@ -45,7 +45,10 @@ export let expirationsOf: (machine: KvStateMachine) => Expirations;
  */
 export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuery, KvAnswer> {
   readonly resultCodec: Codec<KvResult> = resultCodec as Codec<KvResult>;
-  /** Transactions, leases and locks have version 1. Semaphores and etcd requests have version 2, which is enabled on first use. */
+  /**
+   * Transactions, leases and locks have version 1, semaphores and etcd requests version 2, and `expire` version 3.
+   * Versions 2 and 3 are enabled on first use.
+   */
   readonly commandVersions: CommandVersions<Uint8Array> = commandVersions;
   readonly #store: KvStore;
   readonly #memory: KvMemory | undefined;
@@ -64,6 +67,7 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
         Math.min(defaultHistoryLimits.maxBytes, (options.memory?.limitBytes ?? Infinity) / 16),
     });
     this.#memory = options.memory;
+    if (options.memory) trackedStores.set(options.memory, this.#store);
     this.#store.onFreed = () => this.#reportFreed();
   }
 
@@ -91,7 +95,7 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
     return runQuery(this.#store, query) as KvAnswer;
   }
 
-  /** Enables the commands of a version, and its snapshot format: 3 for version 1, and 4 for version 2. */
+  /** Enables the commands of a version, and its snapshot format, which is the version plus 2. */
   upgraded(version: number): void {
     if (version >= 1) this.#store.upgrade(Math.min(version, commandVersions.latest));
   }

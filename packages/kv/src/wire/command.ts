@@ -29,6 +29,7 @@ export const BodyTag = {
   waitForLock: 0xf2,
   grantPermit: 0x112,
   listLocks: 0x11a,
+  setTtl: 0x132,
 } as const;
 
 const Tag = {

@@ -65,6 +65,8 @@ export function resultBody(result: AppliedResult): Body {
       return { set: { revision: result.revision } };
     case 'delete':
       return { delete: { existed: result.existed, revision: result.revision } };
+    case 'setTtl':
+      return { setTtl: { existed: result.existed, revision: result.revision } };
     case 'compareAndSet':
       return { compareAndSet: { swapped: result.swapped, current: currentBody(result) } };
     case 'transaction': {
@@ -163,6 +165,7 @@ function changeBody(change: KvChange): kvV1.Change.$Properties {
  */
 export function encodeResult(result: StoreResult): Uint8Array {
   if (result.type === 'set') return encodeSetResult(result.revision);
+  if (result.type === 'transaction' && isOneSet(result)) return encodeOneSetResult(result.revision);
   if (result.type === 'malformed') throw new InvalidArgumentError('malformed command; nothing was changed');
   if (result.type === 'done' || result.type === 'etcd' || result.type === 'etcdFailure') {
     throw new Error(`cannot encode a result of type ${result.type} as a response`);
@@ -272,6 +275,24 @@ function encodeSetResult(revision: number): Uint8Array {
   return out;
 }
 
+function isOneSet({ succeeded, results }: StoreResult & { type: 'transaction' }): boolean {
+  return succeeded && results.length === 1 && results[0]!.type === 'set';
+}
+
+const TransactionTag = { succeeded: 0x08, revision: 0x10, results: 0x1a, set: 0x10 } as const;
+
+/** Likewise for a set with a TTL. The session table holds these bytes, so they must match the generated encoder's. */
+function encodeOneSetResult(revision: number): Uint8Array {
+  const bodyBytes = 6 + varintFieldBytes(revision);
+  const out = new Uint8Array(3 + bodyBytes);
+  let at = writeVarint(out, writeVarint(out, 0, BodyTag.transaction), bodyBytes);
+  at = writeVarintField(out, at, TransactionTag.succeeded, 1);
+  at = writeVarintField(out, at, TransactionTag.revision, revision);
+  at = writeVarintField(out, at, TransactionTag.results, 2);
+  writeVarintField(out, at, TransactionTag.set, 1);
+  return out;
+}
+
 /** Decodes a response. Its byte fields are views of `bytes`. Throws {@link DecodeError}. */
 export function decodeResponse(bytes: Uint8Array): KvResponse {
   if (bytes[0] === BodyTag.set) return decodeSetResult(bytes);
@@ -291,6 +312,9 @@ export function decodeResponse(bytes: Uint8Array): KvResponse {
   if (response.set) return { type: 'set', revision: response.set.revision ?? 0 };
   if (response.delete) {
     return { type: 'delete', existed: response.delete.existed ?? false, revision: response.delete.revision ?? 0 };
+  }
+  if (response.setTtl) {
+    return { type: 'setTtl', existed: response.setTtl.existed ?? false, revision: response.setTtl.revision ?? 0 };
   }
   if (response.compareAndSet) return { type: 'compareAndSet', ...compareAndSetFrom(response.compareAndSet) };
   if (response.list) {

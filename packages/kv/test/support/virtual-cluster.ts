@@ -5,6 +5,7 @@ import { memoryNetwork, type MemoryNetwork } from '@raft/transport-memory';
 import { onTestFinished } from 'vitest';
 import { type VirtualClock, virtualClock } from '../../../../tests/support/virtual-clock.js';
 import { KvClient, type KvClientOptions, kvService, KvStateMachine, type LeaseInfo } from '../../src/index.js';
+import { commandVersions } from '../../src/state-machine/commands.js';
 import { watch } from './outcome.js';
 
 export interface TestClient {
@@ -40,7 +41,10 @@ export interface VirtualCluster {
 const members = { 1: '1', 2: '2', 3: '3' };
 
 /** Starts three real nodes in virtual time. Everything is stopped when the test ends. */
-export async function virtualCluster(time: VirtualClock = virtualClock()): Promise<VirtualCluster> {
+export async function virtualCluster(
+  time: VirtualClock = virtualClock(),
+  commandVersion = commandVersions.latest,
+): Promise<VirtualCluster> {
   const clock: Clock = {
     now: () => time.now(),
     wallNow: () => time.now() + cluster.wallOffsetMs,
@@ -71,6 +75,7 @@ export async function virtualCluster(time: VirtualClock = virtualClock()): Promi
             storage: memoryStorage(),
             transport: network.transport({ nodeId: id, address: id }),
             stateMachine: new KvStateMachine(),
+            commandVersions: { ...commandVersions, latest: commandVersion },
             service: kvService,
             bootstrap: members,
             heartbeatIntervalMs: 50,

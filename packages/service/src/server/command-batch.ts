@@ -19,6 +19,8 @@ export interface CommandTarget<Command, Result, Reply> {
     proposeMany?(commands: readonly Command[], options: ProposeOptions): Promise<Result[]>;
   };
   readonly memory?: Memory | undefined;
+  /** The priority to pass to `memory.admit`. Called only when memory is nearly full. */
+  priorityOf?(command: Command): number;
   /** Returns a command that is safe to keep in the log, if `command` may be a view of a receive buffer. */
   detach?(command: Command): Command;
   /** Converts results as soon as they are known, before the state machine can modify them. */
@@ -38,8 +40,6 @@ export class CommandBatch<Command, Result, Reply> {
   readonly #target: CommandTarget<Command, Result, Reply>;
   readonly #commands: Command[] = [];
   readonly #growthBytes: number[] = [];
-  /** By position, for the few commands whose priority is not 0. */
-  #priorities: Map<number, number> | undefined;
   /** By position. Undefined as long as no command has failed, which is the common case. */
   #errors: Map<number, RaftError | DecodeError> | undefined;
   #release: (() => void) | undefined;
@@ -58,8 +58,7 @@ export class CommandBatch<Command, Result, Reply> {
   }
 
   /** `growthBytes` is the memory that the command may add. With 0, it is accepted even when memory is full. */
-  add(command: Command, growthBytes: number, priority = 0): void {
-    if (priority > 0) (this.#priorities ??= new Map()).set(this.size, priority);
+  add(command: Command, growthBytes: number): void {
     this.#commands.push(command);
     this.#growthBytes.push(growthBytes);
   }
@@ -138,7 +137,7 @@ export class CommandBatch<Command, Result, Reply> {
     const smallestRejected = new Map([[0, { bytes: totalBytes, error: totalError }]]);
     for (const [position, bytes] of this.#growthBytes.entries()) {
       if (bytes === 0) continue;
-      const priority = this.#priorities?.get(position) ?? 0;
+      const priority = this.#target.priorityOf?.(this.#commands[position]!) ?? 0;
       const rejected = smallestRejected.get(priority);
       if (rejected !== undefined && bytes >= rejected.bytes) {
         this.#fail(position, rejected.error);

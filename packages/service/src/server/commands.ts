@@ -15,11 +15,7 @@ export interface CommandType<Command> extends Pick<Route, 'tag' | 'isUrgent'> {
    * Validates a request and adds its command to `batch`. `request` is the body with its tag and length, and the body
    * begins at `bodyStart`. Throws {@link RaftError} and {@link DecodeError}.
    */
-  check(
-    request: Uint8Array,
-    bodyStart: number,
-    batch: { add(command: Command, growthBytes: number, priority?: number): void },
-  ): void;
+  check(request: Uint8Array, bodyStart: number, batch: { add(command: Command, growthBytes: number): void }): void;
 }
 
 /** The commands of one state machine, and the encoding of their replies. */

@@ -175,7 +175,8 @@ export class RetryStage {
       if (hasLostSession) state.failures = 0;
       return this.#links.respond(call, response);
     }
-    if (request.needsUpgrade === true && isRefusedCall(error) && ++state.refusals > this.#servers.count) {
+    const maxRefusals = request.hasFallback === true ? 0 : this.#servers.count;
+    if (request.needsUpgrade === true && isRefusedCall(error) && ++state.refusals > maxRefusals) {
       const message = `the cluster refused a ${request.type} request; upgrade all servers to a version that supports it (${error.message})`;
       return this.#fail(call, new RaftError('RAFT_CHANNEL_REFUSED', message, { cause: error }));
     }
