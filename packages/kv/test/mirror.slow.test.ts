@@ -102,6 +102,8 @@ describe('a mirror', () => {
       await mirror.waitFor((await writer.set('p/k', `${n}`)).revision);
       expect(contents(mirror)).toEqual([`p/k=${n}`]);
     }
+    // The next mirror would share the poll in flight.
+    mirror.close();
     // This mirror's watch never responds, so it cannot depend on the server's periodic progress reports.
     isHeld = true;
     const held = await reader.mirror('p/');

@@ -1,10 +1,11 @@
 import { type CallOptions, CommandVersionError, RaftError, TimeoutError } from '@raft/core';
-import { type Dispatcher, protoRequest } from '@raft/service/internal';
+import { type Dispatcher, type PreparedRequest, protoRequest } from '@raft/service/internal';
 import type { KeyValueResponse } from '../wire/response.js';
 import { LockBatcher } from './lock-batcher.js';
 import { attemptMsFor, maxOutageMs } from './lease-requests.js';
 import type { HeldLease } from './lease.js';
 import type { GrantOptions, Leases } from './leases.js';
+import { LongPolls } from './long-polls.js';
 import type { Shutdown } from './shutdown.js';
 import { abortedError, LinkedController } from './signals.js';
 
@@ -183,15 +184,17 @@ export class LockQueue {
     // The server responds as soon as the lock is free. The poll is limited only to notice a server that has hung.
     const waitMs = Math.floor(Math.min(lease.ttlMs / 2, maxPollMs));
     const attemptMs = waitMs + Math.max(100, attemptMsFor(lease.ttlMs));
-    const encode = protoRequest({ waitForLock: { lease: lease.id, waitMs } });
-    const request = { type: 'waitForLock', encode, kind: 'read', history: lease.history, attemptMs } as const;
+    const request = (waitMs: number): PreparedRequest<'waitForLock'> => {
+      const encode = protoRequest({ waitForLock: { lease: lease.id, waitMs } });
+      return { type: 'waitForLock', encode, kind: 'read', history: lease.history, attemptMs };
+    };
     const polling = new LinkedController(signal, lease.signal);
     try {
       for (;;) {
         try {
           // Waiters are exempt from `maxInFlight`, or they could starve the holder that they are waiting for.
-          const options = { timeoutMs: 4 * attemptMs, signal: polling.signal };
-          if ((await this.#dispatcher.call(request, options, 'own')).holdsLock) return;
+          const poll = { request, waitMs, timeoutMs: 4 * attemptMs, signal: polling.signal };
+          if ((await LongPolls.of(this.#dispatcher).send(poll)).holdsLock) return;
         } catch (error) {
           // The waiter keeps its position for as long as its lease is renewed.
           if (!(error instanceof TimeoutError)) throw error;

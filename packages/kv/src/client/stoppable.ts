@@ -1,4 +1,4 @@
-import { LinkedController } from './signals.js';
+import { onAbort } from '@raft/core';
 
 /**
  * Makes a call that is canceled when `signal` aborts or the iteration is stopped. In the second case it resolves with
@@ -18,10 +18,14 @@ export function stoppable<Item>(
   onStop?: () => void,
 ): AsyncGenerator<Item, void, void> {
   let isStopped = false;
-  let current: LinkedController | undefined;
+  // Creating a signal is slow, so the calls share one. An aborted call ends the generator.
+  const controller = new AbortController();
+  let isCalling = false;
   const generator = generate(async (signal, call) => {
     if (isStopped) return undefined;
-    const controller = (current = new LinkedController(signal));
+    if (signal?.aborted === true) controller.abort(signal.reason);
+    const unlink = signal && onAbort(signal, () => controller.abort(signal.reason));
+    isCalling = true;
     try {
       const value = await call(controller.signal);
       return isStopped ? undefined : value;
@@ -29,14 +33,14 @@ export function stoppable<Item>(
       if (isStopped) return undefined;
       throw error;
     } finally {
-      controller.unlink();
-      current = undefined;
+      unlink?.();
+      isCalling = false;
     }
   });
   const stop = (): void => {
     if (isStopped) return;
     isStopped = true;
-    current?.abort(undefined);
+    if (isCalling) controller.abort();
     onStop?.();
   };
   const [end, fail] = [generator.return.bind(generator), generator.throw.bind(generator)];

@@ -1,16 +1,19 @@
 import { type CallOptions, type LogIndex, RaftError } from '@raft/core';
 import { checkInteger, checkTimeout, fromDecimal } from '@raft/core/internal';
+import { allocatePooled } from '@raft/proto/wire';
 import {
-  detached,
   type Dispatcher,
   type History,
   HistoryChangedError,
   type PreparedRequest,
   protoRequest,
 } from '@raft/service/internal';
+import { toBinary } from '../bytes.js';
 import { HistoryGoneError } from '../errors.js';
 import type { KvChange, KvChanges, KvSelection } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';
+import { LongPolls } from './long-polls.js';
+import { sharePoll } from './watch-polls.js';
 
 /**
  * How long a server waits for a change before sending an empty response, in milliseconds. Reduced for short timeouts.
@@ -26,6 +29,7 @@ export class WatchCursor {
   readonly timeoutMs: number;
   readonly #dispatcher: Dispatcher<KeyValueResponse>;
   readonly #select: KvSelection;
+  readonly #selectionKey: string;
   /**
    * Identifies the cluster history that `next` refers to. Restoring a backup starts a new history, in which earlier
    * revisions are meaningless. Undefined until the watch has a revision.
@@ -40,7 +44,9 @@ export class WatchCursor {
   ) {
     checkTimeout(timeoutMs);
     this.#dispatcher = dispatcher;
-    this.#select = select;
+    // The caller may reuse its buffer, which must not change a poll that other watches share.
+    this.#select = 'key' in select ? { key: new Uint8Array(select.key) } : { prefix: new Uint8Array(select.prefix) };
+    this.#selectionKey = 'key' in select ? `key ${toBinary(select.key)}` : `prefix ${toBinary(select.prefix)}`;
     this.timeoutMs = timeoutMs;
     // A revision often arrives as a string, such as in a Last-Event-ID header.
     this.next = checkInteger('from', fromDecimal(from ?? 0), 0);
@@ -52,38 +58,47 @@ export class WatchCursor {
   }
 
   /** Fetches the available changes without waiting for new ones. It counts toward `maxInFlight`. */
-  fetch(options: CallOptions): Promise<KvChanges> {
-    return this.#poll(0, options, 'user');
+  async fetch(options: CallOptions): Promise<KvChanges> {
+    const send = (): Promise<KvChanges> => this.#dispatcher.call(this.#request(0), options);
+    const { changes, next } = await this.#receive(send, options);
+    return { changes: changes.map(copyChange), next };
   }
 
   /**
    * Waits for the next changes, which are whole revisions. There may be none. Polls are exempt from `maxInFlight`:
    * otherwise a burst of calls would end a running watch, and idle watches would block other calls.
+   * Other cursors may get the same changes, so pass them to the application through {@link copyChange}.
    */
   poll(signal: AbortSignal, maxWaitMs: number = waitMs): Promise<KvChanges> {
     // Reads fail over to another server after half their timeout, so the long poll must end before then.
     const waitMs = Math.floor(Math.min(maxWaitMs, this.timeoutMs / 4));
-    return this.#poll(waitMs, { timeoutMs: this.timeoutMs, signal }, 'own');
+    const { next, timeoutMs } = this;
+    const poll = { request: (waitMs: number) => this.#request(waitMs, next), waitMs, timeoutMs, signal };
+    // A request for the current state must not get the response to an earlier request.
+    const mayShare = next > 0 && waitMs > 0 && this.#history?.isCurrent === true;
+    const send = (): Promise<KvChanges> =>
+      mayShare
+        ? sharePoll(this.#dispatcher, `${next} ${waitMs} ${timeoutMs} ${this.#selectionKey}`, poll)
+        : LongPolls.of(this.#dispatcher).send(poll);
+    return this.#receive(send, { timeoutMs, signal });
   }
 
-  /** Like {@link poll}, and moves `next` past the changes. */
+  /** Like {@link poll}, but copies the changes and moves `next` past them. */
   async advance(signal: AbortSignal, maxWaitMs?: number): Promise<readonly KvChange[]> {
     const { changes, next } = await this.poll(signal, maxWaitMs);
     this.next = Math.max(this.next, next);
-    return changes;
+    return changes.map(copyChange);
   }
 
-  async #poll(waitMs: number, options: CallOptions, origin: 'user' | 'own'): Promise<KvChanges> {
-    const request = this.#request(waitMs);
+  async #receive(send: () => Promise<KvChanges>, options: CallOptions): Promise<KvChanges> {
     const asked = this.#dispatcher.servers.target;
     try {
-      const found = await this.#dispatcher.call(request, options, origin);
+      const found = await send();
       this.#history ??= this.#dispatcher.history.current;
-      return detachedChanges(found);
+      return found;
     } catch (error) {
       if (error instanceof HistoryChangedError) throw await this.#goneWithHistory(options);
-      if (error instanceof HistoryGoneError)
-        return detachedChanges(await this.#pollElsewhere(asked, error, options.signal));
+      if (error instanceof HistoryGoneError) return this.#pollElsewhere(asked, error, options.signal);
       throw error;
     }
   }
@@ -116,17 +131,20 @@ export class WatchCursor {
     throw best;
   }
 
-  #request(waitMs: number): PreparedRequest<'watch'> {
-    const watch = { ...this.#select, fromRevision: this.next, waitMs };
+  #request(waitMs: number, fromRevision: LogIndex = this.next): PreparedRequest<'watch'> {
+    const watch = { ...this.#select, fromRevision, waitMs };
     return { ...watchRequest, encode: protoRequest({ watch }), history: this.#history };
   }
 }
 
-function detachedChanges({ changes, next }: KvChanges): KvChanges {
-  return { changes: changes.map(detachedChange), next };
+/** The copy can be modified, and does not keep the whole response in memory. */
+export function copyChange(change: KvChange): KvChange {
+  const key = copyBytes(change.key);
+  return change.type === 'delete' ? { ...change, key } : { ...change, key, value: copyBytes(change.value) };
 }
 
-function detachedChange(change: KvChange): KvChange {
-  const key = detached(change.key);
-  return change.type === 'delete' ? { ...change, key } : { ...change, key, value: detached(change.value) };
+function copyBytes(bytes: Uint8Array): Uint8Array {
+  const copy = allocatePooled(bytes.length);
+  copy.set(bytes);
+  return copy;
 }

@@ -4,7 +4,7 @@ import type { KvChange, KvSelection } from '../types.js';
 import type { KvDispatcher } from './kv-dispatcher.js';
 import { LinkedController, unlessAborted } from './signals.js';
 import { stoppable, type UnlessStopped } from './stoppable.js';
-import { WatchCursor } from './watch-cursor.js';
+import { copyChange, WatchCursor } from './watch-cursor.js';
 
 /** Selects one key, or all keys with a prefix; an empty prefix selects every key. Strings are taken as UTF-8. */
 export type WatchSelection = { readonly key: Bytes } | { readonly prefix: Bytes };
@@ -71,7 +71,7 @@ export class Watch implements KvWatch {
       for (const [at, change] of changes.entries()) {
         // Another watch that starts at `next` must see a whole revision, so `next` moves on only after its last change.
         cursor.next = changes[at + 1]?.revision === change.revision ? change.revision : change.revision + 1;
-        yield change;
+        yield copyChange(change);
       }
       cursor.next = Math.max(cursor.next, next);
     }
