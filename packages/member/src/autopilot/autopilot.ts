@@ -52,7 +52,7 @@ class Pilot implements Autopilot, MembershipManager {
     const survey = new Survey(context, contacts, lookups, members);
     const seeker = new Seeker(context, contacts, survey, restart);
     const standing = new Standing(context, members, (last) => new Leader(this.#parts, fence, last));
-    const handover = new Handover(context, contacts, lookups, members, seeker);
+    const handover = new Handover(context, contacts, lookups, members, seeker, () => this.status().members);
     const alarms = new Alarms(context);
     this.#parts = { context, alarms, contacts, fence, handover, lookups, members, occupants, seeker, standing, survey };
     this.#exchange = new Exchange(this.#parts);

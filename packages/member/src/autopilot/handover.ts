@@ -1,4 +1,4 @@
-import type { Address } from '@raft/core';
+import type { Address, MemberStatus } from '@raft/core';
 import type { HandoverOptions } from './api.js';
 import type { Contacts } from './contacts.js';
 import type { Context } from './context.js';
@@ -23,18 +23,27 @@ export class Handover {
   readonly #lookups: Lookups;
   readonly #members: Members;
   readonly #seeker: Seeker;
+  readonly #statuses: () => readonly MemberStatus[];
   #leaves: boolean;
   #mayReturn: boolean;
   #urgentAt = Number.POSITIVE_INFINITY;
   #ending: Ending | undefined;
   #mayStop = false;
 
-  constructor(context: Context, contacts: Contacts, lookups: Lookups, members: Members, seeker: Seeker) {
+  constructor(
+    context: Context,
+    contacts: Contacts,
+    lookups: Lookups,
+    members: Members,
+    seeker: Seeker,
+    statuses: () => readonly MemberStatus[],
+  ) {
     this.#context = context;
     this.#contacts = contacts;
     this.#lookups = lookups;
     this.#members = members;
     this.#seeker = seeker;
+    this.#statuses = statuses;
     this.#leaves = context.ephemeral;
     this.#mayReturn = context.scratch !== undefined;
   }
@@ -116,6 +125,16 @@ export class Handover {
     return this.#lookups.latest?.some((address) => address !== own && !responses.has(address)) ? 'possible' : undefined;
   }
 
+  /** Whether other members keep running, but lack a majority without this one. */
+  #strandsOthers(): boolean {
+    const { control, id: self, timing } = this.#context;
+    const { voters } = control.raft.configuration;
+    const running = this.#statuses().filter(
+      ({ id, stopping, lastContactMs = Infinity }) => id !== self && !stopping && lastContactMs < timing.deadMs,
+    );
+    return running.length > 0 && 2 * running.filter(({ id }) => voters.includes(id)).length <= voters.length;
+  }
+
   #log(isVoter: boolean, hasLeader: boolean, obstacle: string | undefined): void {
     const { control, ephemeral, id, log, scratch } = this.#context;
     const { voters, learners } = control.raft.configuration;
@@ -131,7 +150,7 @@ export class Handover {
       );
     else if (ephemeral && obstacle !== undefined && !hasLeader && this.#seeker.hasLog)
       log('error', 'handover_failed', `stopping while there is no leader; unless another member is running, ${lost}`);
-    else if (obstacle !== undefined && leaves && isVoter)
+    else if (obstacle !== undefined && isVoter && (leaves || (this.#mayReturn && this.#strandsOthers())))
       log('warn', 'handover_failed', `stopping without having handed over this node's vote: ${obstacle}`);
     else if (leaves) log('info', 'handover_done', 'leaving the cluster');
     else log('info', 'handover_done', `stopping, and remaining a member as a ${isVoter ? 'voter' : 'learner'}`);
