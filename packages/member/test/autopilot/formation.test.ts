@@ -39,6 +39,16 @@ describe('viewOf', () => {
     });
   });
 
+  it('advises a restart only if a permanent instance waits for an address that has left discovery', () => {
+    const self = report('a', { hasDirectory: true });
+    const obstacle = 'a response from d:1, which may have a cluster';
+    expect(view({ self, suspects: ['d:1'] })).toEqual({
+      obstacle: `${obstacle}; if that cluster was deleted, restart this instance`,
+    });
+    expect(view({ self, suspects: ['d:1'], discovered: ['a:1', 'b:1', 'c:1', 'd:1'] })).toEqual({ obstacle });
+    expect(view({ suspects: ['d:1'] })).toEqual({ obstacle });
+  });
+
   it('heals without the instances that the best survivor knows to be removed', () => {
     const removed = ['d:1', 'e:1', 'f:1'];
     const best = survivor('b', 'old', { removed });
