@@ -10,7 +10,7 @@ const program = fileURLToPath(new URL('../../packages/testkit/dist/simulator/mai
 test.for([
   { level: 'core', seeds: isLong ? 300 : 20 },
   { level: 'node', seeds: isLong ? 60 : 4 },
-  // In the gate, deployment.slow.test.ts plays each scenario of these levels.
+  // In the gate, deployment.slow.test.ts plays scenarios of these levels.
   ...Object.entries(isLong ? { membership: 200, recovery: 40, scratch: 40 } : {}).map(([level, seeds]) => ({
     level,
     seeds,

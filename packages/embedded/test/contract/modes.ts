@@ -61,7 +61,7 @@ const { commit } = releases.at(-1)!;
 export const previous: typeof current | undefined = knowsCommit(commit) ? await importRelease() : undefined;
 if (previous === undefined) console.log(`skipping the clusters with ${commit}: this clone does not have that commit`);
 
-export const modes: readonly Mode[] = (previous ? [false, true] : [false]).flatMap((isMixed) =>
+const allModes: readonly Mode[] = (previous ? [false, true] : [false]).flatMap((isMixed) =>
   Object.entries(setups).map(([name, setup]) => ({
     ...setup,
     isMixed,
@@ -69,6 +69,17 @@ export const modes: readonly Mode[] = (previous ? [false, true] : [false]).flatM
     start: (options = {}) => startCluster({ ...setup, isMixed }, options),
   })),
 );
+
+/** `CONTRACT_MODES` selects modes by name, separated by semicolons. */
+export const modes: readonly Mode[] = process.env['CONTRACT_MODES']
+  ? process.env['CONTRACT_MODES'].split(';').map(modeOf)
+  : allModes;
+
+function modeOf(name: string): Mode {
+  const mode = allModes.find((one) => one.name === name);
+  if (mode === undefined) throw new Error(`unknown mode "${name}" in CONTRACT_MODES`);
+  return mode;
+}
 
 /** The last leader waits an election timeout for a successor, so clusters close while the next cases run. */
 const closings: Promise<void>[] = [];

@@ -1,9 +1,31 @@
 import { describe, expect, test } from 'vitest';
+import { isLong } from '../../../../tests/support/tier.js';
 import { outages } from '../../src/simulator/deployment/scenarios/outages.js';
 import { simulateDeployment } from '../../src/simulator/deployment/simulation.js';
 import { failureOf, scenarioNames } from './deployment-cases.js';
 
 const withDirectories = new Set(['switchesToDiscovery', 'leavesAfterSwitch', 'rollingRestarts', 'fullRestarts']);
+
+/** Expensive scenarios that resemble a cheaper one, or that also run with the fixed choices below. */
+const longOnly = new Set([
+  'addressesRotate',
+  'crashes',
+  'crashesInARow',
+  'crashLoops',
+  'competingFormations',
+  'deadMachines',
+  'fixesRollOut',
+  'followersKilled',
+  'followersPartitioned',
+  'majoritiesRefuse',
+  'majoritiesReplaced',
+  'refusingAddresses',
+  'resetsOfOne',
+  'rollingRestarts',
+  'simultaneousStops',
+  'stalls',
+  'firewalls',
+]);
 
 describe('a deployment keeps its guarantees', () => {
   test.each([
@@ -17,7 +39,7 @@ describe('a deployment keeps its guarantees', () => {
     expect(await failureOf(name, 3, fixed)).toBeUndefined();
   });
 
-  test.each(scenarioNames)('in %s', async (name) => {
+  test.each(scenarioNames.filter((name) => isLong || !longOnly.has(name)))('in %s', async (name) => {
     const storage = withDirectories.has(name) ? 'directory' : 'memory';
     const fixed = name in outages ? { gapMs: 50 } : ({ storage } as const);
     expect(await failureOf(name, 1, { instances: 3, voters: 3, ...fixed })).toBeUndefined();
