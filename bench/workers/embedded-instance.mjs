@@ -1,4 +1,4 @@
-// An application instance for `pnpm bench embedded`, `members` and `recovery`:
+// An application instance for `pnpm bench embedded`, `members`, `recovery` and `restart`:
 //   node embedded-instance.mjs OPTIONS-JSON
 const importStartedAt = performance.now();
 /** @type {typeof import('@raft/embedded')} */
@@ -34,6 +34,7 @@ const operations = {
 
 const commands = {
   importMs: () => importMs,
+  cpuMs: () => (process.cpuUsage().user + process.cpuUsage().system) / 1000,
 
   /**
    * Returns the milliseconds until the first write is acknowledged.
@@ -83,6 +84,16 @@ const commands = {
   async warmUp({ names, ...load }) {
     const share = { ...load, calls: load.calls / names.length, seconds: load.seconds / names.length };
     for (const name of names) await runClosedLoop(share, (_, caller) => operations[name](`${own}-${caller}`));
+  },
+
+  /** @param {{ keys: number, ttlMs: number | undefined }} load */
+  async fill({ keys, ttlMs }) {
+    const session = new Uint8Array(256);
+    let left = keys;
+    const write = async () => {
+      while (left-- > 0) await cluster.kv.set(`session/${crypto.randomUUID()}`, session, { ttlMs, timeoutMs: 60_000 });
+    };
+    await Promise.all(Array.from({ length: 512 }, write));
   },
 
   /** @param {number} writesPerSecond */
