@@ -75,12 +75,12 @@ class Replicas {
 
   async compareAfterRestart(): Promise<void> {
     const [first, second] = this.stores;
-    assert.deepEqual(contentsOf(second), contentsOf(first), 'the replicas diverged');
+    assert.deepEqual(second.contents(), first.contents(), 'the replicas diverged');
     const list = { type: 'list', prefix: new Uint8Array(0) } as const;
     assert.deepEqual(readable(runQuery(this.#lazy, list)), readable(first.query(list)), 'tombstones are visible');
     this.#lazy.purge(3, Infinity);
     await second.restart();
-    assert.deepEqual(contentsOf(second), contentsOf(first), 'a snapshot changed the state');
+    assert.deepEqual(second.contents(), first.contents(), 'a snapshot changed the state');
   }
 }
 
@@ -156,13 +156,6 @@ test(
     expect(Object.entries(seen).filter(([, times]) => times < count / 100)).toEqual([]);
   },
 );
-
-/** Omits the expiration record of a deleted key, which lasts until the replica purges the key's tombstone. */
-function contentsOf(store: Store): object {
-  const contents = store.contents() as { lifetimes: { id: string | number }[] };
-  const keys = new Set(store.keys());
-  return { ...contents, lifetimes: contents.lifetimes.filter(({ id }) => typeof id === 'number' || keys.has(id)) };
-}
 
 /** Returns valid JSON in which some values have a wrong type or an extreme size. */
 function withOddValue(request: Message, rng: Rng): Buffer {

@@ -89,12 +89,15 @@ describe('the memory limit', () => {
     memory.admit(10_000)();
   });
 
-  it('is reached earlier by keys with a TTL, which also use the heap', () => {
-    const memory = new KvMemory({ limitBytes: MiB });
-    const store = new Store({ memory });
-    for (let n = 0; n < 2000; n++) store.run({ set: { key: `k${n}`, value: '', ttlMs: 1 } });
-    expect(() => memory.admit(1)).toThrow('too many leases and keys with a TTL');
-    for (const priority of [1, 2]) memory.admit(1, priority)();
+  it('counts TTLs, but not toward the heap', () => {
+    const [plain, timed] = [0, 1].map((ttlMs) => {
+      const memory = new KvMemory({ limitBytes: MiB });
+      const store = new Store({ memory, maxHistoryChanges: 0 });
+      for (let n = 0; n < 2000; n++) store.run({ set: { key: `k${n}`, value: '', ttlMs } });
+      memory.admit(1)();
+      return memory.usedBytes;
+    });
+    expect((timed! - plain!) / 2000).toBeCloseTo(51, 0);
   });
 
   it("keeps leases within V8's heap and within half of the lowest limit", () => {

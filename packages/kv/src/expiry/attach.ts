@@ -2,59 +2,83 @@ import type { AttachContext } from '@raft/core';
 import type { Expirations } from '../state-machine/expirations.js';
 import { Deadlines } from './deadlines.js';
 import { Expirer } from './expirer.js';
+import { TickRequest, TickRequests } from './tick-requests.js';
 import { Ticker } from './ticker.js';
 
-/** Records to reconcile per event-loop iteration. */
-const SLICE_RECORDS = 2000;
+/** Pages of lifetimes to reconcile per event-loop iteration. */
+const SLICE_PAGES = 200;
+
+/** The work of one term as leader. */
+interface Leadership {
+  readonly controller: AbortController;
+  expirer?: Expirer;
+  ticker?: Ticker;
+}
 
 /** Tracks deadlines on this node, and expires leases and keys while it leads. Returns a function that stops both. */
 export function attachExpiry(expirations: Expirations, context: AttachContext): () => void {
-  const { node } = context;
-  const deadlines = new Deadlines(expirations, context.clock);
-  let leadership: AbortController | undefined;
-  expirations.listener = deadlines;
+  const { node, clock } = context;
+  const attached = new AbortController();
+  const deadlines = new Deadlines(expirations, clock);
+  const requests = new TickRequests(expirations, context, attached.signal);
+  let leadership: Leadership | undefined;
+  /** A new leader waits for the entries of earlier terms, which may hold renewals and ticks. */
+  let leadFromIndex = 0;
 
-  const unsubscribe = node.on('role', ({ role }) => {
-    leadership?.abort();
-    leadership = undefined;
-    if (role !== 'leader') return;
-    const { signal } = (leadership = new AbortController());
-    // Wait for the entries of earlier terms, which may hold renewals and ticks.
-    const { lastIndex } = node.status();
-    const stopWaiting = node.on('applied', ({ index }) => {
-      if (index < lastIndex || signal.aborted) return;
-      stopWaiting();
-      lead(expirations, deadlines, context, signal);
-    });
-    signal.addEventListener('abort', stopWaiting);
-  });
+  expirations.listener = deadlines;
+  deadlines.onRestored = () => requests.restored();
+  deadlines.onRenewal = (now, dueAt) => {
+    leadership?.expirer?.wakeBy(dueAt);
+    leadership?.ticker?.tickSoon(now);
+  };
+  deadlines.onTick = (gainedMs) => {
+    requests.ticked(gainedMs, leadership?.expirer !== undefined);
+    // Only a follower's tick can tell the leader something new.
+    if (gainedMs >= 1 && leadership?.expirer !== undefined) reconcile(leadership);
+  };
+  deadlines.onIgnoredTick = (previousIndex) => {
+    if (previousIndex === TickRequest.toFollowers) requests.respondToLeader(deadlines.sinceTickMs);
+    // A leader that is waiting for a follower's tick must not preempt it.
+    if (previousIndex === TickRequest.toLeader && requests.isCurrent) leadership?.ticker?.tickBy(clock.now());
+  };
+
+  function reconcile({ controller, expirer }: Leadership): void {
+    const pages = expirations.reschedule((lifetime) => deadlines.reconciled(lifetime));
+    const reconcileSlice = (): void => {
+      if (controller.signal.aborted) return;
+      let count = 0;
+      while (count < SLICE_PAGES && pages.next().done !== true) count++;
+      expirer?.wakeBy(expirations.nextDueAt);
+      if (count === SLICE_PAGES) clock.defer(reconcileSlice);
+    };
+    reconcileSlice();
+  }
+
+  async function lead(term: Leadership): Promise<void> {
+    const { signal } = term.controller;
+    term.expirer = new Expirer(expirations, context, signal);
+    reconcile(term);
+    await requests.askFollowers();
+    term.ticker = new Ticker(expirations, deadlines, context, signal);
+  }
+
+  const subscriptions = [
+    node.on('role', ({ role }) => {
+      leadership?.controller.abort();
+      leadership = role === 'leader' ? { controller: new AbortController() } : undefined;
+      if (leadership !== undefined) leadFromIndex = node.status().lastIndex;
+      else if (role === 'follower' || role === 'learner') requests.askLeader();
+    }),
+    node.on('applied', ({ index }) => {
+      if (leadership === undefined) requests.askLeader();
+      else if (leadership.expirer === undefined && index >= leadFromIndex) void lead(leadership);
+    }),
+  ];
 
   return () => {
-    unsubscribe();
-    leadership?.abort();
+    for (const unsubscribe of subscriptions) unsubscribe();
+    leadership?.controller.abort();
+    attached.abort();
     expirations.listener = undefined;
   };
-}
-
-function lead(expirations: Expirations, deadlines: Deadlines, context: AttachContext, signal: AbortSignal): void {
-  const expirer = new Expirer(deadlines, context, signal);
-  const ticker = new Ticker(expirations, deadlines, context, signal);
-  deadlines.onQueued = (at) => {
-    expirer.wakeBy(at);
-    ticker.wake();
-  };
-  signal.addEventListener('abort', () => (deadlines.onQueued = undefined));
-
-  // One pass per term is enough, because the ticks that this node proposes tell it nothing new.
-  const records = expirations.view().records.entries(undefined, []);
-  const reconcileSlice = (): void => {
-    if (signal.aborted) return;
-    for (let count = 0; count < SLICE_RECORDS; count++) {
-      const next = records.next();
-      if (next.done === true) return;
-      deadlines.reconcile(next.value[1]);
-    }
-    context.clock.defer(reconcileSlice);
-  };
-  reconcileSlice();
 }

@@ -1,21 +1,31 @@
-import type { Clock } from '@raft/core';
-import type { Deadline, Expiration, ExpirationListener, Expirations } from '../state-machine/expirations.js';
-import { DueQueue } from '../due-queue.js';
+import type { Clock, LogIndex } from '@raft/core';
+import type { ExpirationListener, Expirations } from '../state-machine/expirations.js';
+import type { Lifetime } from '../state-machine/lifetime-table.js';
 
 /**
- * When each lease and TTL may be expired, on this node's monotonic clock. Deadlines are not replicated. Every replica
- * keeps its own, so an election resets nothing.
+ * How long before a tick entered the log its time may have been taken. A renewal that overtakes the tick meanwhile looks
+ * this much older than it is, so this must stay below the expirer's minimum grace period, which all releases have.
+ */
+const MAX_BACKDATE_MS = 30;
+
+/**
+ * Computes when each lease and TTL may be expired, on this node's monotonic clock. Deadlines are not replicated. Every
+ * replica keeps its own, so an election resets nothing.
  *
  * A deadline is never early, because it counts from when this node applied the renewal, which is after the holder sent
  * it. It can be much too late if the node applied the renewal long afterward, by replaying its log or restoring a
- * snapshot. `reconcile` corrects that with the replicated clock.
+ * snapshot. `reconciled` corrects that with the replicated clock.
  */
 export class Deadlines implements ExpirationListener {
-  /** Called when a deadline is queued. */
-  onQueued: ((at: number) => void) | undefined;
+  onRenewal: ((now: number, dueAt: number) => void) | undefined;
+  /** `gainedMs` is the time that the tick recorded, minus the time that this node measured since the previous one. */
+  onTick: ((gainedMs: number) => void) | undefined;
+  onIgnoredTick: ((previousIndex: LogIndex) => void) | undefined;
+  onRestored: (() => void) | undefined;
+  /** Set while this node leads and waits for its tick: at the time `at`, the log had the entries up to `lastIndex`. */
+  appended: { readonly lastIndex: LogIndex; readonly at: number } | undefined;
   readonly #expirations: Expirations;
   readonly #clock: Clock;
-  #heap = new DueQueue<Deadline>();
   #restoredAt: number;
   #tickedAt: number;
 
@@ -25,72 +35,55 @@ export class Deadlines implements ExpirationListener {
     this.#restoredAt = this.#tickedAt = clock.now();
   }
 
-  /** The earliest deadline, or Infinity if there is none. */
-  get next(): number {
-    return this.#heap.first?.dueAt ?? Number.POSITIVE_INFINITY;
+  /** The whole milliseconds that the next tick may record. */
+  get sinceTickMs(): number {
+    return Math.floor(this.#clock.now() - this.#tickedAt);
   }
 
-  /** When this node applied the latest tick, or restored the state that contains it. */
-  get tickedAt(): number {
-    return this.#tickedAt;
+  renewing(ttlMs: number): number {
+    const now = this.#clock.now();
+    const dueAt = now + ttlMs;
+    this.onRenewal?.(now, dueAt);
+    return dueAt;
   }
 
-  renewed(record: Expiration): void {
-    this.#set(record, this.#clock.now() + record.ttlMs);
+  /**
+   * A follower counts from now. A leader that did so would lose the commit latency with every tick, which adds up to
+   * minutes per day, so it continues from where its tick ended.
+   */
+  ticked(elapsedMs: number): void {
+    const { appended } = this;
+    const endedAt = this.#tickedAt + elapsedMs;
+    let at = this.#clock.now();
+    if (appended !== undefined) {
+      const appendedBy = appended.lastIndex >= this.#expirations.tickIndex ? appended.at : at;
+      at = Math.min(at, Math.max(endedAt, appendedBy - MAX_BACKDATE_MS));
+    }
+    this.#tickedAt = at;
+    this.onTick?.(endedAt - at);
   }
 
-  removed({ deadline }: Expiration): void {
-    if (deadline !== undefined) this.#heap.remove(deadline);
-  }
-
-  ticked(): void {
-    this.#tickedAt = this.#clock.now();
+  ignoredTick(previousIndex: LogIndex): void {
+    this.onIgnoredTick?.(previousIndex);
   }
 
   restored(): void {
-    this.#heap = new DueQueue<Deadline>();
     this.#restoredAt = this.#tickedAt = this.#clock.now();
+    this.onRestored?.();
   }
 
-  /** Subtracts the time that ticks prove to have passed since the renewal. Ignores a record that has been replaced. */
-  reconcile(record: Expiration): void {
-    if (this.#expirations.get(record.id) === record) this.#set(record, this.#reconciled(record));
-  }
-
-  remainingMs(record: Expiration): number {
-    return Math.max(0, this.#reconciled(record) - this.#clock.now());
+  remainingMs(lifetime: Lifetime): number {
+    return Math.max(0, this.reconciled(lifetime) - this.#clock.now());
   }
 
   elapsedMs(): number {
     return this.#expirations.clock + this.#clock.now() - this.#tickedAt;
   }
 
-  #reconciled(record: Expiration): number {
-    const { stamp, ttlMs } = record;
-    const local = record.deadline?.dueAt ?? this.#restoredAt + ttlMs;
+  /** Returns the deadline after subtracting the time that ticks prove to have passed since the renewal. */
+  reconciled({ stamp, ttlMs, dueAt }: Lifetime): number {
+    const local = dueAt === Infinity ? this.#restoredAt + ttlMs : dueAt;
     const replicated = stamp === undefined ? local : this.#tickedAt + (ttlMs - (this.#expirations.clock - stamp));
     return Math.min(local, replicated);
-  }
-
-  /** Dequeues the earliest record if its deadline is at most `cutoff`. Pass it to `putBack` afterward. */
-  take(cutoff: number): Expiration | undefined {
-    const { first } = this.#heap;
-    if (first === undefined || first.dueAt > cutoff) return undefined;
-    this.#heap.remove(first);
-    return first.record;
-  }
-
-  /** Requeues a record from `take`, unless it has been removed or renewed since. Returns whether it did. */
-  putBack(record: Expiration): boolean {
-    if (this.#expirations.get(record.id) !== record) return false;
-    this.#set(record, record.deadline!.dueAt);
-    return true;
-  }
-
-  #set(record: Expiration, at: number): void {
-    const deadline = (record.deadline ??= { record, dueAt: at, position: -1 });
-    deadline.record = record;
-    this.#heap.schedule(deadline, at);
-    this.onQueued?.(at);
   }
 }

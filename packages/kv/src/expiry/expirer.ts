@@ -1,13 +1,15 @@
 import type { AttachContext, Timer } from '@raft/core';
-import type { Expiration } from '../state-machine/expirations.js';
+import type { Expiration, Expirations } from '../state-machine/expirations.js';
 import { encodeExpire } from './commands.js';
-import type { Deadlines } from './deadlines.js';
 
 /** One batch is in flight at a time, so a renewal never waits behind more than this many expiries. */
 const MAX_BATCH_ITEMS = 1000;
 /** A batch ends with the key that reaches this many bytes. */
 const MAX_BATCH_KEY_BYTES = 64 * 1024;
-/** The wait between noticing a deadline and acting on it. A key expires at most twice this late, plus a commit. */
+/**
+ * The wait between noticing a deadline and acting on it. A key expires at most twice this late, plus a commit. It must
+ * exceed `MAX_BACKDATE_MS` in deadlines.ts.
+ */
 const MIN_GRACE_MS = 40;
 /** The wait grows with the length of a stall, up to this limit. */
 const MAX_GRACE_MS = 500;
@@ -27,7 +29,7 @@ const MAX_RETRY_MS = 1000;
  * was already due at the noted time.
  */
 export class Expirer {
-  readonly #deadlines: Deadlines;
+  readonly #expirations: Expirations;
   readonly #context: AttachContext;
   readonly #signal: AbortSignal;
   #timer: Timer | undefined;
@@ -38,13 +40,13 @@ export class Expirer {
   #failures = 0;
 
   /** Runs until `signal` aborts. */
-  constructor(deadlines: Deadlines, context: AttachContext, signal: AbortSignal) {
-    this.#deadlines = deadlines;
+  constructor(expirations: Expirations, context: AttachContext, signal: AbortSignal) {
+    this.#expirations = expirations;
     this.#context = context;
     this.#signal = signal;
     this.#notBefore = context.clock.now() + ELECTION_GRACE_MS;
     signal.addEventListener('abort', () => this.#timer?.cancel());
-    this.wakeBy(deadlines.next);
+    this.wakeBy(expirations.nextDueAt);
   }
 
   /** Makes sure that a round starts at `deadline` or earlier. */
@@ -59,7 +61,7 @@ export class Expirer {
   #startRound(scheduledAt: number): void {
     const { clock } = this.#context;
     const now = clock.now();
-    if (this.#deadlines.next > now) return this.#endRound();
+    if (this.#expirations.nextDueAt > now) return this.#endRound();
     this.#roundAt = Number.NEGATIVE_INFINITY;
     const graceMs = Math.min(Math.max(now - scheduledAt, MIN_GRACE_MS), MAX_GRACE_MS);
     // `defer` lets pending I/O run first, even if another stall has used up the whole grace period.
@@ -68,35 +70,27 @@ export class Expirer {
 
   #endRound(): void {
     this.#roundAt = Number.POSITIVE_INFINITY;
-    this.wakeBy(this.#deadlines.next);
+    this.wakeBy(this.#expirations.nextDueAt);
   }
 
   #expire(cutoff: number): void {
     if (this.#signal.aborted) return;
-    const batch = this.#takeBatch(cutoff);
-    if (batch.length === 0) return this.#endRound();
+    const batch = this.#expirations.due(cutoff, this.#batchItems, MAX_BATCH_KEY_BYTES);
+    if (this.#expirations.nextDueAt > cutoff) return this.#endRound();
+    if (batch.length === 0) return this.#context.clock.defer(() => this.#expire(cutoff));
     this.#context.node.propose(encodeExpire(batch), { signal: this.#signal }).then(
       () => this.#settled(batch, cutoff, undefined),
       (error: unknown) => this.#settled(batch, cutoff, error),
     );
   }
 
-  #takeBatch(cutoff: number): Expiration[] {
-    const batch: Expiration[] = [];
-    for (let bytes = 0; batch.length < this.#batchItems && bytes < MAX_BATCH_KEY_BYTES;) {
-      const record = this.#deadlines.take(cutoff);
-      if (record === undefined) break;
-      batch.push(record);
-      if (typeof record.id === 'string') bytes += record.id.length;
-    }
-    return batch;
-  }
-
   /** The state decides what to retry, because a proposal that failed may still have been applied. */
   #settled(batch: readonly Expiration[], cutoff: number, error: unknown): void {
     const { clock, logger } = this.#context;
-    const left = batch.filter((record) => this.#deadlines.putBack(record)).length;
     if (this.#signal.aborted) return;
+    const left = batch.filter(
+      ({ id, renewedIndex }) => this.#expirations.get(id)?.renewedIndex === renewedIndex,
+    ).length;
     if (left === 0) {
       this.#failures = 0;
       this.#batchItems = Math.min(this.#batchItems + Math.ceil(this.#batchItems / 8), MAX_BATCH_ITEMS);

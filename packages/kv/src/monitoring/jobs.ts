@@ -1,7 +1,8 @@
-import { fromBinary, toBytes } from '../bytes.js';
+import { fromBinary, toBinary, toBytes } from '../bytes.js';
 import { cronPrefix, decodeCronRecord, decodeOnceRecord, failedSuffix, oncePrefix } from '../jobs/records.js';
 import type { CronRecord, OnceRecord } from '../jobs/records.js';
-import type { Stored } from '../state-machine/arena/record.js';
+import type { Pair, Stored } from '../state-machine/arena/record.js';
+import { compareSpans } from '../state-machine/arena/spans.js';
 import type { KvStore } from '../state-machine/store.js';
 
 /** These bound the work of one scan, since any client can write to the keys of jobs. */
@@ -9,6 +10,8 @@ const maxJobs = 1000;
 const maxDecodedBytes = 8 * 1024 * 1024;
 const maxOnceRecordBytes = 4096;
 const maxOnceFailures = 5;
+
+const onceBytes = toBytes(oncePrefix);
 
 export interface CronJob {
   /** A binary string. */
@@ -58,8 +61,10 @@ export class JobRecords {
   }
 
   /** Must be called for each write of a key with a TTL. */
-  written(key: string): void {
-    if (!key.startsWith(oncePrefix)) return;
+  written({ bytes, keyStart, keyEnd }: Pair): void {
+    const prefixEnd = Math.min(keyStart + onceBytes.length, keyEnd);
+    if (compareSpans(bytes, keyStart, prefixEnd, onceBytes, 0, onceBytes.length) !== 0) return;
+    const key = toBinary(bytes, keyStart, keyEnd);
     const isFailure = this.#onceRecord(key)?.outcome === 'failed';
     const others = this.#failedKeys.filter((each) => each !== key && each !== key + failedSuffix);
     this.#failedKeys = isFailure ? [key, ...others].slice(0, maxOnceFailures) : others;

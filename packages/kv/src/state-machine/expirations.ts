@@ -1,87 +1,66 @@
 import type { LogIndex } from '@raft/core';
-import type { Due } from '../due-queue.js';
+import { fromBinary } from '../bytes.js';
+import { type Handle, ownTtl } from './arena/record.js';
 import { BTree } from './btree.js';
+import { type Lifetime, LifetimeTable, rowBytes, type TickInterval } from './lifetime-table.js';
+import type { KvMap } from './map.js';
 
 /** The id of a lease, or a key with a TTL as a binary string. */
-export type ExpirationId = LogIndex | string;
+type ExpirationId = LogIndex | string;
 
-/** The interval between two ticks. All records renewed in it share this object, so a tick stamps them in one step. */
-export interface TickInterval {
-  /** The replicated clock at the tick that ended the interval; undefined until that tick. */
-  stamp: number | undefined;
-}
-
-/** When this node may expire a record. It is not replicated. */
-export interface Deadline extends Due {
-  record: Expiration;
-}
-
-/** The lifetime of a lease or of a key with a TTL. A renewal replaces the record, so that snapshots can share it. */
-export class Expiration {
+/** A lease or key that is due. */
+export interface Expiration {
   readonly id: ExpirationId;
-  readonly ttlMs: number;
-  /** The log index of the grant, the latest renewal, or the write that set the TTL. */
   readonly renewedIndex: LogIndex;
-  /**
-   * Set by `Deadlines`, and inherited by a renewal. A restored record has none until it is renewed or reconciled. A Map
-   * by id would block the event loop whenever it rehashes a million entries.
-   */
-  deadline: Deadline | undefined;
-  readonly #interval: TickInterval;
-
-  constructor(id: ExpirationId, ttlMs: number, renewedIndex: LogIndex, interval: TickInterval) {
-    this.id = id;
-    this.ttlMs = ttlMs;
-    this.renewedIndex = renewedIndex;
-    this.#interval = interval;
-  }
-
-  /**
-   * The replicated clock at the first tick after the renewal, or undefined if there has been none. At least
-   * `clock - stamp` milliseconds have passed since the renewal.
-   */
-  get stamp(): number | undefined {
-    return this.#interval.stamp;
-  }
+  readonly dueAt: number;
 }
 
 /** Called synchronously while commands are applied. The methods must not throw or change the state. */
 export interface ExpirationListener {
-  /** The record is new, or replaces the one with the same id. */
-  renewed(record: Expiration): void;
-  removed(record: Expiration): void;
+  /** A lifetime is about to start or restart. Returns its deadline. */
+  renewing(ttlMs: number): number;
   /** A tick advanced `clock` and `tickIndex`. */
-  ticked(): void;
-  /** All records and the clock were replaced, without calls to the other methods. */
+  ticked(elapsedMs: number): void;
+  /** A tick had no effect, because it did not follow the latest one. */
+  ignoredTick(previousIndex: LogIndex): void;
+  /** All lifetimes and the clock were replaced, without calls to the other methods. */
   restored(): void;
-  /** The time until the record may be expired. It differs between nodes, so only reads may use it. */
-  remainingMs?(record: Expiration): number;
+  /** The time until the lifetime may be ended. It differs between nodes, so only reads may use it. */
+  remainingMs(lifetime: Lifetime): number;
   /** The replicated clock, plus the time since this node saw it advance. Only reads may use it. */
-  elapsedMs?(): number;
+  elapsedMs(): number;
 }
 
-/** The records and the clock at one point in the log. Leases come first, by id, and then keys in byte order. */
+/** The lifetimes and the clock at one point in the log. */
 export interface ExpirationsView {
-  readonly records: BTree<ExpirationId, Expiration>;
+  ofLease(id: LogIndex): Omit<Lifetime, 'dueAt'>;
+  ofKey(handle: Handle): Omit<Lifetime, 'dueAt'>;
   readonly clock: number;
   readonly tickIndex: LogIndex;
 }
 
-/** Heap bytes per record: the object, a tree slot, the key's string header, and the local deadline that the expirer keeps for it. */
-const recordBytes = 264;
+/** Heap bytes per lease: a tree slot and an array element. */
+const leaseBytes = 64;
 
-/** The replicated state that expiry depends on. It holds no local time, so it is the same on every replica. */
+/** The state that expiry depends on. Except for the deadlines, it is the same on every replica. */
 export class Expirations {
   /** There is at most one listener. It stays in place when a snapshot is restored. */
   listener: ExpirationListener | undefined;
-  #records = new BTree<ExpirationId, Expiration>(undefined, compareIds);
+  #map: KvMap;
+  /** A key's row is its handle. A key with a tombstone keeps the row until it is purged. */
+  #keys = new LifetimeTable();
+  #leases = new LifetimeTable();
+  #leaseRows = {
+    byId: new BTree<LogIndex, number>(undefined, (a, b) => a - b),
+    ids: [] as LogIndex[],
+    free: [] as number[],
+  };
   #interval: TickInterval = { stamp: undefined };
   #clock: number;
   #tickIndex: LogIndex;
-  /** The total length of the keys that have a TTL. */
-  #keyBytes = 0;
 
-  constructor(clock: number = 0, tickIndex: LogIndex = 0) {
+  constructor(map: KvMap, clock: number = 0, tickIndex: LogIndex = 0) {
+    this.#map = map;
     this.#clock = clock;
     this.#tickIndex = tickIndex;
   }
@@ -97,67 +76,129 @@ export class Expirations {
   }
 
   get size(): number {
-    return this.#records.size;
+    return this.#keys.size + this.#leases.size;
   }
 
-  /** Approximate memory use in bytes. */
+  /** Approximate memory use in bytes, without {@link gapBytes}. */
   get bytes(): number {
-    return this.#records.size * recordBytes + this.#keyBytes;
+    return this.size * rowBytes + this.objectBytes;
   }
 
-  get(id: ExpirationId): Expiration | undefined {
-    return this.#records.get(id);
+  /** The part of {@link bytes} that is on the JavaScript heap. */
+  get objectBytes(): number {
+    return this.#leases.size * leaseBytes;
   }
 
-  /** The records must not change during the iteration. */
-  *[Symbol.iterator](): Generator<Expiration, void, void> {
-    for (const [, record] of this.#records.entries(undefined, [])) yield record;
+  /** Allocated bytes that the current lifetimes do not need. */
+  get gapBytes(): number {
+    const viewBytes = this.#map.hasView ? this.#keys.viewBytes + this.#leases.viewBytes : 0;
+    return this.#keys.gapBytes + this.#leases.gapBytes + viewBytes;
   }
 
-  /** Starts or restarts a lifetime. Only a record from a snapshot has a `stamp`. */
-  renew(id: ExpirationId, ttlMs: number, index: LogIndex, stamp?: number): void {
-    const record = new Expiration(id, ttlMs, index, stamp === undefined ? this.#interval : { stamp });
-    record.deadline = this.#records.get(id)?.deadline;
-    const isNew = this.#records.set(id, record);
-    if (isNew && typeof id === 'string') this.#keyBytes += id.length;
-    this.listener?.renewed(record);
+  /** Nothing is due before this time. */
+  get nextDueAt(): number {
+    return Math.min(this.#keys.nextDueAt, this.#leases.nextDueAt);
   }
 
-  remove(id: ExpirationId): void {
-    const record = this.#records.get(id);
-    if (record === undefined) return;
-    this.#records.delete(id);
-    if (typeof id === 'string') this.#keyBytes -= id.length;
-    this.listener?.removed(record);
+  get(id: ExpirationId): Lifetime | undefined {
+    if (typeof id === 'number') {
+      const row = this.#leaseRows.byId.get(id);
+      return row === undefined ? undefined : this.#leases.get(row);
+    }
+    const key = fromBinary(id);
+    const stored = this.#map.find(key, 0, key.length) ?? this.#map.findDeleted(key, 0, key.length);
+    return stored?.lease === ownTtl ? this.ofKey(stored.handle) : undefined;
+  }
+
+  /** The key must have a TTL. */
+  ofKey(handle: Handle): Lifetime {
+    return this.#keys.get(handle);
+  }
+
+  /** Starts or restarts a lifetime. Only one from a snapshot has a `stamp`. */
+  renewKey(handle: Handle, ttlMs: number, index: LogIndex, stamp?: number): void {
+    this.#renew(this.#keys, handle, ttlMs, index, stamp);
+  }
+
+  renewLease(id: LogIndex, ttlMs: number, index: LogIndex, stamp?: number): void {
+    const { byId, ids, free } = this.#leaseRows;
+    let row = byId.get(id);
+    if (row === undefined) {
+      row = free.pop() ?? ids.length;
+      ids[row] = id;
+      byId.set(id, row);
+    }
+    this.#renew(this.#leases, row, ttlMs, index, stamp);
+  }
+
+  #renew(table: LifetimeTable, row: number, ttlMs: number, renewedIndex: LogIndex, stamp: number | undefined): void {
+    table.set(row, { ttlMs, renewedIndex, stamp, dueAt: this.listener?.renewing(ttlMs) ?? Infinity }, this.#interval);
+  }
+
+  removeKey(handle: Handle): void {
+    this.#keys.remove(handle);
+  }
+
+  removeLease(id: LogIndex): void {
+    const { byId, free } = this.#leaseRows;
+    const row = byId.get(id)!;
+    byId.delete(id);
+    free.push(row);
+    this.#leases.remove(row);
+  }
+
+  /** Returns some of what is due at `cutoff`, earliest first. The list ends with the key that reaches `maxKeyBytes`. */
+  due(cutoff: number, limit: number, maxKeyBytes: number): Expiration[] {
+    const due: Expiration[] = [];
+    const add = (id: ExpirationId, { renewedIndex, dueAt }: Lifetime): void =>
+      void due.push({ id, renewedIndex, dueAt });
+    for (const row of this.#leases.due(cutoff, limit)) add(this.#leaseRows.ids[row]!, this.#leases.get(row));
+    let keyBytes = 0;
+    for (const handle of this.#keys.due(cutoff, limit - due.length)) {
+      const { key } = this.#map.at(handle);
+      add(key, this.#keys.get(handle));
+      keyBytes += key.length;
+      if (keyBytes >= maxKeyBytes) break;
+    }
+    return due.toSorted((a, b) => a.dueAt - b.dueAt);
+  }
+
+  /** Replaces every deadline, a page at a time. */
+  *reschedule(deadlineOf: (lifetime: Lifetime) => number): Generator<void, void, void> {
+    yield* this.#leases.reschedule(deadlineOf);
+    yield* this.#keys.reschedule(deadlineOf);
   }
 
   /** Ignores a tick that does not follow the latest one, because its time would be counted twice. */
   tick(previousIndex: LogIndex, elapsedMs: number, index: LogIndex): void {
-    if (previousIndex !== this.#tickIndex) return;
+    if (previousIndex !== this.#tickIndex) return this.listener?.ignoredTick(previousIndex);
     this.#clock = Math.min(this.#clock + elapsedMs, Number.MAX_SAFE_INTEGER);
     this.#tickIndex = index;
     this.#interval.stamp = this.#clock;
     this.#interval = { stamp: undefined };
-    this.listener?.ticked();
+    this.listener?.ticked(elapsedMs);
   }
 
-  /** Returns a copy-on-write view. A later tick still stamps the records that were renewed after `tickIndex`. */
+  /** Returns a copy-on-write view. A later tick still stamps the lifetimes that were renewed after `tickIndex`. */
   view(): ExpirationsView {
-    return { records: this.#records.clone(), clock: this.#clock, tickIndex: this.#tickIndex };
+    const [rows, leaseAt] = [this.#leaseRows.byId.clone(), this.#leases.view()];
+    return {
+      ofLease: (id) => leaseAt(rows.get(id)!),
+      ofKey: this.#keys.view(),
+      clock: this.#clock,
+      tickIndex: this.#tickIndex,
+    };
   }
 
   /** Takes over the contents of `other`, which must not be used afterward. */
   replaceWith(other: Expirations): void {
-    this.#records = other.#records;
-    this.#keyBytes = other.#keyBytes;
+    this.#map = other.#map;
+    this.#keys = other.#keys;
+    this.#leases = other.#leases;
+    this.#leaseRows = other.#leaseRows;
     this.#interval = other.#interval;
     this.#clock = other.#clock;
     this.#tickIndex = other.#tickIndex;
     this.listener?.restored();
   }
-}
-
-export function compareIds(a: ExpirationId, b: ExpirationId): number {
-  if (typeof a !== typeof b) return typeof a === 'number' ? -1 : 1;
-  return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -9,7 +9,7 @@ export function leaseTime(store: KvStore, { id, withKeys }: StoreQuery & { type:
   const lease = leases.usable(id);
   if (lease === undefined) return { type: 'leaseTime', lease: undefined };
   const record = expirations.get(id)!;
-  const remainingMs = expirations.listener?.remainingMs?.(record) ?? record.ttlMs;
+  const remainingMs = expirations.listener?.remainingMs(record) ?? record.ttlMs;
   const keys = Array.from(withKeys ? map.keepLive(leases.handlesOf(lease)) : [], (handle) => {
     const { bytes, keyStart, keyEnd } = map.at(handle);
     return cloneSpan(bytes, keyStart, keyEnd);
@@ -22,8 +22,8 @@ export function keyTime({ expirations, map }: KvStore, { key }: StoreQuery & { t
   const stored = map.find(key, 0, key.length);
   if (stored === undefined) return { type: 'keyTime', remainingMs: 0, isAbsent: true };
   if (stored.lease === noLease) return { type: 'keyTime', remainingMs: Infinity };
-  const record = expirations.get(stored.lease === ownTtl ? stored.key : stored.lease)!;
-  const remainingMs = Math.ceil(expirations.listener?.remainingMs?.(record) ?? record.ttlMs);
+  const record = stored.lease === ownTtl ? expirations.ofKey(stored.handle) : expirations.get(stored.lease)!;
+  const remainingMs = Math.ceil(expirations.listener?.remainingMs(record) ?? record.ttlMs);
   // Rounding must not exceed the TTL, which may be the largest integer that a response can hold.
   return { type: 'keyTime', remainingMs: Math.min(remainingMs, record.ttlMs) };
 }

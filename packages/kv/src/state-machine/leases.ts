@@ -1,7 +1,6 @@
 import type { LogIndex } from '@raft/core';
 import type { Handle } from './arena/record.js';
 import { BTree, copyValues } from './btree.js';
-import { compareIds } from './expirations.js';
 
 export interface Lease {
   /** The log index of the grant. */
@@ -42,6 +41,8 @@ const lockBytes = 32;
 const queuedBytes = 48;
 const attachmentBytes = 96;
 
+const compareNames = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+
 /**
  * The leases, their keys and the lock queues. Their lifetimes are in `Expirations`. Everything is stored in B-trees,
  * which iterate in the same order on every replica and never block the event loop to resize.
@@ -51,19 +52,19 @@ export class LeaseTable implements RecoveryState {
   longestLockTtlMs = 0;
   readonly #byId = new BTree<LogIndex, Lease>(undefined, (a, b) => a - b);
   /** All lock queues in one tree. Ids are log indexes, so each lock's leases are sorted in the order of arrival. */
-  readonly #queues = new BTree<Lease, undefined>(undefined, (a, b) => compareIds(a.lock, b.lock) || a.id - b.id);
+  readonly #queues = new BTree<Lease, undefined>(undefined, (a, b) => compareNames(a.lock, b.lock) || a.id - b.id);
   readonly #attachments = new BTree<Attachment, Handle>(
     undefined,
-    (a, b) => a.lease - b.lease || compareIds(a.key, b.key),
+    (a, b) => a.lease - b.lease || compareNames(a.key, b.key),
     // Large nodes, because the time to list a lease's keys is mostly spent moving from one leaf to the next.
     256,
   );
   /** The total length of lock names and attached keys. */
   #nameBytes = 0;
   /** The length of each lock's queue. */
-  readonly #locks = new BTree<string, number>(undefined, compareIds);
+  readonly #locks = new BTree<string, number>(undefined, compareNames);
   /** The part of `#locks` that has waiters. */
-  readonly #contended = new BTree<string, number>(undefined, compareIds);
+  readonly #contended = new BTree<string, number>(undefined, compareNames);
   #admitted = 0;
 
   get size(): number {

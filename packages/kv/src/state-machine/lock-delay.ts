@@ -15,7 +15,7 @@ export function lockDelay(store: KvStore, { id, hasPredecessor }: StoreQuery & {
   const ttlOf = (lease: LogIndex): number => expirations.get(lease)!.ttlMs;
   const remainingOf = (lease: LogIndex): number => {
     const record = expirations.get(lease);
-    return record === undefined ? 0 : (expirations.listener?.remainingMs?.(record) ?? record.ttlMs);
+    return record === undefined ? 0 : (expirations.listener?.remainingMs(record) ?? record.ttlMs);
   };
   const isRecovered = leases.recoveredIndex > 0;
   const marker = leases.queueOf(markerLock);
@@ -23,7 +23,7 @@ export function lockDelay(store: KvStore, { id, hasPredecessor }: StoreQuery & {
   let ageMs: number | undefined;
   if (markerId !== undefined) ageMs = Math.max(ttlOf(markerId), maxDelayMs) - remainingOf(markerId);
   // A recovery has already arranged its own delay, which an operator may have ended.
-  else if (hasPredecessor && !isRecovered) ageMs = expirations.listener?.elapsedMs?.() ?? 0;
+  else if (hasPredecessor && !isRecovered) ageMs = expirations.listener?.elapsedMs() ?? 0;
   const markerTtlMs = markerId === undefined ? Math.max(0, Math.ceil(maxDelayMs - (ageMs ?? Infinity))) : 0;
 
   if (id <= leases.recoveredIndex) return { type: 'lockDelay', delayMs: undefined, markerTtlMs };

@@ -83,6 +83,11 @@ export class KvMap {
     return bytes;
   }
 
+  /** Whether a result of {@link view} is open. */
+  get hasView(): boolean {
+    return this.#views.some((view) => view instanceof MapView);
+  }
+
   /** Looks up the key in `bytes[start, end)`. */
   find(bytes: Uint8Array, start: number, end: number): Stored | undefined {
     const stored = this.#byHash.find(bytes, start, end);

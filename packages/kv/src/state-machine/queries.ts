@@ -160,7 +160,7 @@ function list({ map, history, expirations }: KvStore, query: StoreQuery & { type
     const item = { key: cloneSpan(stored.bytes, stored.keyStart, stored.keyEnd), ...valueOf(stored) };
     if (stored.lease === noLease) items.push(item);
     else if (stored.lease !== ownTtl) items.push({ ...item, ephemeral: true });
-    else items.push({ ...item, ephemeral: true, ttlMs: expirations.get(stored.key)!.ttlMs });
+    else items.push({ ...item, ephemeral: true, ttlMs: expirations.ofKey(stored.handle).ttlMs });
   }
   return { items, more: false, revision };
 }

@@ -2,13 +2,14 @@ import type { LogIndex } from '@raft/core';
 import { nextIteration } from '@raft/service/internal';
 import { toBinary, toBytes } from '../bytes.js';
 import { maxPermits } from '../limits.js';
-import { noLease, ownTtl, type Stored } from './arena/record.js';
+import { type Handle, noLease, ownTtl, type Stored } from './arena/record.js';
 import type { MapView } from './arena/view.js';
 import { changeHeaderBytes, summaryAt } from './change-record.js';
-import { type Expiration, type ExpirationId, Expirations, type ExpirationsView } from './expirations.js';
+import { Expirations, type ExpirationsView } from './expirations.js';
 import { defaultHistoryLimits, History, type HistoryLimits, type HistoryView } from './history.js';
 import { type Label, type LabelRecords, newLabelRecords, unlabeled } from './lease-labels.js';
 import { type LeasesView, LeaseTable } from './leases.js';
+import type { Lifetime } from './lifetime-table.js';
 import { KvMap } from './map.js';
 import { BlockReader, BlockWriter, BodyReader, corrupt } from './snapshot-blocks.js';
 
@@ -70,7 +71,8 @@ export interface Contents extends Summary {
 }
 
 export function emptyContents(): Contents {
-  const tables = { map: new KvMap(), leases: new LeaseTable(), expirations: new Expirations() };
+  const map = new KvMap();
+  const tables = { map, leases: new LeaseTable(), expirations: new Expirations(map) };
   return {
     version: 0,
     latest: 0,
@@ -119,7 +121,7 @@ function* blocksOf(view: ContentsView): Generator<Uint8Array | undefined> {
     const full = out.begin(Kind.leases, 12 + lifetimeBytes + lock.length + addedBytes);
     if (full !== undefined) yield full;
     out.uint64(id);
-    writeLifetime(out, expirations, id);
+    writeLifetime(out, expirations, expirations.ofLease(id));
     out.uint32(lock.length);
     out.binary(lock);
     if (version < 2) continue;
@@ -133,13 +135,13 @@ function* blocksOf(view: ContentsView): Generator<Uint8Array | undefined> {
 
   while (!keys.isDone) {
     let full: Uint8Array | undefined;
-    keys.read((stored) => {
+    keys.read((stored, handle) => {
       const { bytes, keyStart, keyEnd, valueEnd } = stored;
       full = out.begin(Kind.records, 16 + (isUpgraded ? metadataBytes(stored) : 0) + valueEnd - keyStart);
       out.uint32(keyEnd - keyStart);
       out.uint32(valueEnd - keyEnd);
       out.uint64(stored.revision);
-      if (isUpgraded) writeMetadata(out, expirations, stored);
+      if (isUpgraded) writeMetadata(out, expirations, stored, handle);
       // A record's value follows its key.
       out.span(bytes, keyStart, valueEnd);
       return full === undefined;
@@ -170,7 +172,7 @@ function metadataBytes({ version, lease }: Stored): number {
   return 1 + (version > 1 ? 16 : 0) + (lease === ownTtl ? lifetimeBytes : lease === noLease ? 0 : 8);
 }
 
-function writeMetadata(out: BlockWriter, expirations: ExpirationsView, stored: Stored): void {
+function writeMetadata(out: BlockWriter, expirations: ExpirationsView, stored: Stored, handle: Handle): void {
   const { version, lease } = stored;
   out.uint8((version > 1 ? Flag.rewritten : 0) | (lease > 0 ? Flag.lease : 0) | (lease === ownTtl ? Flag.ttl : 0));
   if (version > 1) {
@@ -178,11 +180,11 @@ function writeMetadata(out: BlockWriter, expirations: ExpirationsView, stored: S
     out.uint64(version);
   }
   if (lease > 0) out.uint64(lease);
-  if (lease === ownTtl) writeLifetime(out, expirations, stored.key);
+  if (lease === ownTtl) writeLifetime(out, expirations, expirations.ofKey(handle));
 }
 
-function writeLifetime(out: BlockWriter, { records, tickIndex }: ExpirationsView, id: ExpirationId): void {
-  const { ttlMs, renewedIndex, stamp } = records.get(id)!;
+function writeLifetime(out: BlockWriter, { tickIndex }: ExpirationsView, lifetime: Omit<Lifetime, 'dueAt'>): void {
+  const { ttlMs, renewedIndex, stamp } = lifetime;
   out.uint64(ttlMs);
   out.uint64(renewedIndex);
   // A tick may have stamped the record after the view was taken.
@@ -212,8 +214,6 @@ export async function readSnapshot(
   if (!reader.isComplete || blocks.partialBytes > 0) throw corrupt('truncated data');
   return reader.contents;
 }
-
-type Lifetime = Pick<Expiration, 'ttlMs' | 'renewedIndex'> & { readonly stamp: number };
 
 /** Reads the bodies of blocks, and checks their order. */
 class ContentsReader {
@@ -256,7 +256,7 @@ class ContentsReader {
   #readGlobals(kind: number, body: BodyReader): void {
     if (kind !== Kind.globals) throw corrupt('the block after the header is missing');
     const { contents } = this;
-    contents.expirations = new Expirations(body.uint64(), body.uint64());
+    contents.expirations = new Expirations(contents.map, body.uint64(), body.uint64());
     contents.leases.recoveredIndex = body.uint64();
     contents.leases.longestLockTtlMs = body.uint64();
     contents.latestDeletion = body.uint64();
@@ -283,8 +283,9 @@ class ContentsReader {
     const id = body.uint64();
     if (id <= this.#lastLease) throw corrupt('leases are out of order');
     this.#lastLease = id;
-    this.#addLifetime(id, readLifetime(body));
-    const { version, leases, labels } = this.contents;
+    const { version, leases, labels, expirations } = this.contents;
+    const { ttlMs, renewedIndex, stamp } = readLifetime(body, expirations.tickIndex);
+    expirations.renewLease(id, ttlMs, renewedIndex, stamp);
     const lock = body.binary(body.uint32());
     const permits = version >= 2 ? body.uint32() : 1;
     if (permits < 1 || permits > maxPermits) throw corrupt(`invalid permits ${permits}`);
@@ -295,7 +296,7 @@ class ContentsReader {
   }
 
   #readRecord(body: BodyReader): void {
-    const { map, leases } = this.contents;
+    const { map, leases, expirations } = this.contents;
     const keyBytes = body.uint32();
     const valueBytes = body.uint32();
     const revision = body.uint64();
@@ -304,7 +305,7 @@ class ContentsReader {
     const createRevision = flags & Flag.rewritten ? body.uint64() : revision;
     const version = flags & Flag.rewritten ? body.uint64() : 1;
     const lease = flags & Flag.lease ? body.uint64() : flags & Flag.ttl ? ownTtl : noLease;
-    const lifetime = flags & Flag.ttl ? readLifetime(body) : undefined;
+    const lifetime = flags & Flag.ttl ? readLifetime(body, expirations.tickIndex) : undefined;
     const { bytes } = body;
     const keyStart = body.take(keyBytes + valueBytes);
     const keyEnd = keyStart + keyBytes;
@@ -312,15 +313,10 @@ class ContentsReader {
     if (flags & Flag.lease && leases.get(lease) === undefined) {
       throw corrupt(`a key is attached to the unknown lease ${lease}`);
     }
-    if (lifetime !== undefined) this.#addLifetime(toBinary(bytes, keyStart, keyEnd), lifetime);
     const pair = { bytes, keyStart, keyEnd, valueStart: keyEnd, valueEnd: keyEnd + valueBytes };
     const handle = map.add(pair, { revision, createRevision, version, lease });
     if (flags & Flag.lease) leases.attach(lease, toBinary(bytes, keyStart, keyEnd), handle);
-  }
-
-  #addLifetime(id: ExpirationId, { ttlMs, renewedIndex, stamp }: Lifetime): void {
-    const { expirations } = this.contents;
-    expirations.renew(id, ttlMs, renewedIndex, renewedIndex < expirations.tickIndex ? stamp : undefined);
+    if (lifetime !== undefined) expirations.renewKey(handle, lifetime.ttlMs, lifetime.renewedIndex, lifetime.stamp);
   }
 
   #readEnd(body: BodyReader): void {
@@ -340,6 +336,9 @@ function readLabel(body: BodyReader): Label {
   return { owner, ageMs, heldMs: isHeld === 0 ? undefined : heldMs };
 }
 
-function readLifetime(body: BodyReader): Lifetime {
-  return { ttlMs: body.uint64(), renewedIndex: body.uint64(), stamp: body.uint64() };
+function readLifetime(body: BodyReader, tickIndex: LogIndex): Omit<Lifetime, 'dueAt'> {
+  const ttlMs = body.uint64();
+  const renewedIndex = body.uint64();
+  const stamp = body.uint64();
+  return { ttlMs, renewedIndex, stamp: renewedIndex < tickIndex ? stamp : undefined };
 }

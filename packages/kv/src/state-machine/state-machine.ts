@@ -180,8 +180,8 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
 
   #hold({ map, leases, expirations, history }: Pick<Contents, 'map' | 'leases' | 'expirations' | 'history'>): void {
     if (this.#memory === undefined) return;
-    const { allocatedBytes, gapBytes } = map;
-    const objectBytes = leases.bytes + expirations.bytes;
-    this.#memory.hold(allocatedBytes - gapBytes + objectBytes + (history?.bytes ?? 0), { objectBytes, gapBytes });
+    const bytes = map.allocatedBytes - map.gapBytes + leases.bytes + expirations.bytes + (history?.bytes ?? 0);
+    const objectBytes = leases.bytes + expirations.objectBytes;
+    this.#memory.hold(bytes, { objectBytes, gapBytes: map.gapBytes + expirations.gapBytes });
   }
 }

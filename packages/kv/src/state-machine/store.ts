@@ -24,12 +24,12 @@ export interface LockObserver {
 
 /** Keeps the keys, the leases, their lifetimes and the history consistent with each other. */
 export class KvStore {
-  readonly expirations: Expirations = new Expirations();
+  map: KvMap = new KvMap();
+  readonly expirations: Expirations = new Expirations(this.map);
   readonly lockChanges: LockChanges = new LockChanges();
   readonly labels: LeaseLabels = new LeaseLabels();
   /** The expirations that this replica has applied, for metrics. Not replicated state. */
   readonly expired: { leases: number; keys: number } = { leases: 0, keys: 0 };
-  map: KvMap = new KvMap();
   leases: LeaseTable = new LeaseTable();
   history: History;
   /** The revision of etcd's latest Compact request. It is replicated, and does not shorten the history. */
@@ -42,8 +42,8 @@ export class KvStore {
   onTombstones: (() => void) | undefined;
   /** Called when a large read has released its copies of records. */
   onFreed: (() => void) | undefined;
-  /** Called after a key with a TTL is written, with the key as a binary string. Must not throw. */
-  onTtlWrite: ((key: string) => void) | undefined;
+  /** Called after a key with a TTL is written. Must not throw. */
+  onTtlWrite: ((pair: Pair) => void) | undefined;
   lockObserver: LockObserver | undefined;
   readonly historyLimits: HistoryLimits;
   readonly #maxImmediateKeys: number;
@@ -106,10 +106,9 @@ export class KvStore {
   }
 
   putWithTtl(current: Stored | undefined, pair: Pair, index: LogIndex, ttlMs: number): void {
-    this.put(current, pair, index, ownTtl);
-    const key = keyOf(pair);
-    this.expirations.renew(key, ttlMs, index);
-    this.onTtlWrite?.(key);
+    if (current !== undefined && current.lease > 0) this.#detach(current);
+    this.expirations.renewKey(this.#write(current, pair, index, ownTtl), ttlMs, index);
+    this.onTtlWrite?.(pair);
   }
 
   /** Changes a value. The key keeps its lease, or the rest of its TTL. */
@@ -159,7 +158,7 @@ export class KvStore {
   grant(index: LogIndex, ttlMs: number, lock: string, permits: number = 1, owner: string = ''): Lease {
     const lease = this.leases.add(index, lock, permits);
     if (lock !== '') this.leases.longestLockTtlMs = Math.max(this.leases.longestLockTtlMs, ttlMs);
-    this.expirations.renew(index, ttlMs, index);
+    this.expirations.renewLease(index, ttlMs, index);
     this.#label(lease, { ...unlabeled, owner }, true);
     if (this.leases.holds(lease)) this.lockObserver?.acquired(lock, 0, index);
     return lease;
@@ -168,7 +167,7 @@ export class KvStore {
   /** Without a `label`, the lease keeps its previous one. */
   renew(lease: Lease, index: LogIndex, label?: Label): void {
     const { id } = lease;
-    this.expirations.renew(id, this.expirations.get(id)!.ttlMs, index);
+    this.expirations.renewLease(id, this.expirations.get(id)!.ttlMs, index);
     if (label !== undefined) this.#label(lease, label, false);
   }
 
@@ -194,7 +193,7 @@ export class KvStore {
     if (lease.keys > 0) this.#deleteAll(this.#handlesOf(lease), index);
     if (this.leases.holds(lease)) this.lockObserver?.released(lease.lock, this.describe(lease).heldMs, index);
     const newHolders = this.leases.delete(lease);
-    this.expirations.remove(lease.id);
+    this.expirations.removeLease(lease.id);
     this.labels.delete(lease.id);
     if (lease.id === this.leases.recoveredIndex) {
       this.lockChanges.forget();
@@ -259,7 +258,7 @@ export class KvStore {
     if (blockMs > 0 && leases.get(index - 1) === undefined) this.grant(index - 1, blockMs, '');
     // Unlike `grant`, this does not count as a use of a lock.
     leases.add(index, markerLock, 1);
-    expirations.renew(index, markerTtlMs, renewedIndex);
+    expirations.renewLease(index, markerTtlMs, renewedIndex);
     // The first tick stamps the renewals, and the second one ages them.
     if (stoppedForMs > 0) for (const elapsedMs of [0, stoppedForMs]) this.tick(expirations.tickIndex, elapsedMs, index);
   }
@@ -355,9 +354,9 @@ export class KvStore {
     return handle;
   }
 
-  #detach({ key, lease }: Stored): void {
-    if (lease === ownTtl) this.expirations.remove(key);
-    else this.leases.detach(lease, key);
+  #detach(stored: Stored): void {
+    if (stored.lease === ownTtl) this.expirations.removeKey(stored.handle);
+    else this.leases.detach(stored.lease, stored.key);
   }
 }
 

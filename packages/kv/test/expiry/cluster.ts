@@ -82,7 +82,7 @@ export class ExpiryCluster {
   }
 
   /** Starts or restarts a node. As in a new process, its monotonic clock has a new origin. */
-  async start(id: string): Promise<Member> {
+  async start(id: string, options: Options = {}): Promise<Member> {
     const before = this.#members.get(id);
     await before?.node.stop();
     await before?.transport.close();
@@ -106,6 +106,7 @@ export class ExpiryCluster {
       random: seededRandom(this.#starts),
       logger: (level, message) => void (level === 'warn' && warnings.push(message)),
       ...this.#options,
+      ...options,
     });
     const member = { id, node, machine, storage, transport, applied, warnings };
     this.#members.set(id, member);

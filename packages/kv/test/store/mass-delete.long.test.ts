@@ -62,7 +62,8 @@ it.each([firstSeed, firstSeed + 1])('tombstones are indistinguishable from remov
       apply({ revokeLease: { id: lease() } });
     } else if (choice < 9) {
       // A leader also proposes the expiry of keys that it has deleted but not purged.
-      const records = [...store.expirations].filter(() => below(4) === 0);
+      Array.from(store.expirations.reschedule(() => 0));
+      const records = store.expirations.due(0, Infinity, Infinity).filter(() => below(4) === 0);
       const leases = records.flatMap(({ id, renewedIndex }) => (typeof id === 'number' ? [{ id, renewedIndex }] : []));
       const keys = records.flatMap(({ id, renewedIndex: ttlIndex }) =>
         typeof id === 'string' ? [{ key: id, ttlIndex }] : [],

@@ -68,10 +68,15 @@ export class Store {
 
   contents(): unknown {
     const expirations = expirationsOf(this.machine);
+    const { items } = this.query({ type: 'list', prefix: new Uint8Array(0) });
+    const { leases } = this.query({ type: 'listLeases', after: 0 });
     return readable({
-      items: this.query({ type: 'list', prefix: new Uint8Array(0) }).items,
-      leases: this.query({ type: 'listLeases', after: 0 }).leases,
-      lifetimes: [...expirations].map(({ id, ttlMs, renewedIndex, stamp }) => ({ id, ttlMs, renewedIndex, stamp })),
+      items,
+      leases,
+      lifetimes: [...leases.map(({ id }) => id), ...this.keys()].flatMap((id) => {
+        const found = expirations.get(id);
+        return found ? { id, ttlMs: found.ttlMs, renewedIndex: found.renewedIndex, stamp: found.stamp } : [];
+      }),
       clock: expirations.clock,
       tickIndex: expirations.tickIndex,
     });

@@ -1,7 +1,8 @@
 import type { LogIndex } from '@raft/core';
 import { Arena } from './arena.js';
 import { type Cursor, OrderedIndex } from './ordered-index.js';
-import type { Stored } from './record.js';
+import { PagedArray } from './paged-array.js';
+import type { Handle, Stored } from './record.js';
 
 /** Bounds the work of one `read`, even if it only skips keys that were added after the view was taken. */
 const maxStepsPerRead = 4096;
@@ -29,6 +30,8 @@ export class MapView {
   readonly #source: ViewSource;
   readonly #saved = new Arena();
   readonly #savedOrder = new OrderedIndex(this.#saved);
+  /** For each saved copy, the handle that the record had in the map. */
+  readonly #handles = new PagedArray();
   /** Every key below this one has been read. */
   #position: Uint8Array = new Uint8Array(0);
   #remaining: number;
@@ -45,21 +48,24 @@ export class MapView {
   }
 
   get allocatedBytes(): number {
-    return this.#saved.allocatedBytes + this.#savedOrder.allocatedBytes;
+    return this.#saved.allocatedBytes + this.#savedOrder.allocatedBytes + this.#handles.allocatedBytes;
   }
 
   /** Called by the map before it overwrites or deletes a record. */
   preserve(stored: Stored): void {
     if (stored.revision > this.#revision || stored.compareKey(this.#position, 0, this.#position.length) < 0) return;
     if (this.#source.wasDeleted(stored)) return;
-    this.#savedOrder.add(this.#saved.add(stored, stored), stored);
+    const copy = this.#saved.add(stored, stored);
+    this.#savedOrder.add(copy, stored);
+    this.#handles.reserve(copy + 1);
+    this.#handles.set(copy, stored.handle);
   }
 
   /**
    * Passes the next records to `visit`, which must not change the map. Stops when `visit` returns false, or earlier to
-   * bound the time taken. Call it until {@link isDone}.
+   * bound the time taken. Call it until {@link isDone}. `handle` is as of when the view was taken.
    */
-  read(visit: (stored: Stored) => boolean): void {
+  read(visit: (stored: Stored, handle: Handle) => boolean): void {
     const cursor = this.#source.seek(this.#position);
     let live = cursor.next();
     let wantsMore = true;
@@ -75,7 +81,7 @@ export class MapView {
       }
       if (stored.revision <= this.#revision && (isSaved || !this.#source.wasDeleted(stored))) {
         this.#remaining--;
-        wantsMore = visit(stored);
+        wantsMore = visit(stored, isSaved ? this.#handles.get(stored.handle) : stored.handle);
       }
       if (isSaved) {
         this.#savedOrder.remove(stored);
