@@ -47,8 +47,8 @@ export const priorities = { data: 0, accumulating: 1, coordination: 2 } as const
 export const trackedStores: WeakMap<KvMemory, KvStore> = new WeakMap();
 
 /**
- * By priority: the usable fraction of the limit, the fraction of V8's heap for leases and TTLs, and the bytes that those
- * may take beyond half of the limit. Pending TTLs are not counted, so the last must exceed what a burst of writes adds.
+ * By priority: the usable fraction of the limit, the fraction of V8's heap for leases, and the bytes that those
+ * may take beyond half of the limit. Pending leases are not counted, so the last must exceed what a burst of writes adds.
  */
 const ceilings = [
   { share: rejectAt, heapShare: 1 / 3, extraObjectBytes: 0 },
@@ -129,7 +129,7 @@ export class KvMemory {
     }
     if (this.#objectBytes > (2 / 3) * this.#heapLimitBytes) {
       const usage = describeUsage(this.#objectBytes, this.#heapLimitBytes);
-      throw full(`the leases and TTLs do not fit in this node's heap ${usage}; raise node --max-old-space-size`);
+      throw full(`the leases do not fit in this node's heap ${usage}; raise node --max-old-space-size`);
     }
     // The warning repeats only after a clear drop, since usage may fluctuate around the threshold.
     const share = (this.#otherBytes + bytes) / this.limitBytes;
@@ -162,7 +162,7 @@ export class KvMemory {
     if (this.#objectBytes > maxObjectBytes) {
       const usage = describeUsage(this.#objectBytes, maxObjectBytes);
       const remedy = maxObjectBytes === heapBytes ? 'node --max-old-space-size=MiB' : this.#remedy;
-      throw full(`too many leases and keys with a TTL ${usage}; remove some, or raise the limit: ${remedy}`);
+      throw full(`too many leases and leased keys ${usage}; remove some, or raise the limit: ${remedy}`);
     }
     this.#pendingBytes += bytes;
     return () => {
