@@ -202,7 +202,8 @@ export class ServiceContext {
       storeId,
       role,
       term,
-      leaderId,
+      // A learner never campaigns, so its node keeps naming a leader that is long gone.
+      leaderId: leaderId !== undefined && this.role.hearsLeader ? leaderId : undefined,
       membership,
       peers,
       version: this.options.version ?? '',
