@@ -28,10 +28,11 @@ import { failure, type Links, type Outcome } from './stage.js';
 const minAttemptMs = 100;
 
 /**
- * Maximum attempt timeout of a command in a session, in milliseconds. Later commands wait for it, so a long timeout must
- * not keep them from failing over. A slower response is still accepted.
+ * Maximum attempt timeout of a `get` or a command in a session, in milliseconds. A long timeout must not keep them from
+ * failing over: a `get` takes a server little work, and later commands wait for a command. A slower
+ * response is still accepted.
  */
-const maxCommandAttemptMs = 2500;
+const maxAttemptMs = 2500;
 
 /**
  * A server that fails an attempt after this share of its time has timed out. The error code does not tell, because a lost
@@ -282,6 +283,7 @@ function bestError({ lastError, serverTimeout }: Readonly<RetryState>): RaftErro
 /** An idempotent request gets only part of the remaining time, to allow for failover. */
 function attemptMs({ isRetrySafe, request, session }: ClientCall, leftMs: number): number {
   if (!isRetrySafe) return leftMs;
-  const halfMs = session.slot === undefined ? leftMs / 2 : Math.min(leftMs / 2, maxCommandAttemptMs);
+  const isCapped = session.slot !== undefined || request.type === 'get';
+  const halfMs = isCapped ? Math.min(leftMs / 2, maxAttemptMs) : leftMs / 2;
   return Math.min(leftMs, Math.max(minAttemptMs, request.attemptMs ?? halfMs));
 }
