@@ -24,6 +24,7 @@ const benchmarks = {
   restart: 'restart and join time with a million keys, with and without TTLs',
   healing: 'outages and lost writes of an ephemeral cluster after a lost majority or a bad deploy',
   coordination: 'lock handoffs, compared with etcd and Redis',
+  web: 'requests per second of Express with sessions and a rate limit, compared with Redis',
   etcd: 'writes and reads through --etcd-listen, compared with etcd under the same load generator',
   embedded: 'startup of joinCluster, and its latency on the leader and on a follower by round-trip time',
   cron: 'memory, log entries and start delay of up to 10,000 cron jobs',

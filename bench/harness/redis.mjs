@@ -22,14 +22,14 @@ export function requireRedis() {
 }
 
 /**
- * Starts the `redis-server` on the PATH with its default settings, so it has no replica and does not wait for the disk.
+ * Starts the `redis-server` on the PATH, and connects to it.
  * @param {string} directory
- * @returns {Promise<LockTarget>}
+ * @param {string[]} flags
  */
-export async function startRedis(directory) {
+export async function startRedisServer(directory, flags = []) {
   mkdirSync(directory, { recursive: true });
   const [host, port] = (await freeAddresses(1))[0].split(':');
-  const server = start('redis-server', ['--bind', host, '--port', port, '--dir', directory]);
+  const server = start('redis-server', ['--bind', host, '--port', port, '--dir', directory, ...flags]);
   const socket = await waitFor('Redis to listen', () => {
     const attempt = connect({ host, port: Number(port), noDelay: true });
     return once(attempt, 'connect').then(
@@ -37,6 +37,16 @@ export async function startRedis(directory) {
       () => undefined,
     );
   });
+  return { server, socket, address: `${host}:${port}` };
+}
+
+/**
+ * Starts Redis with its default settings, so it has no replica and does not wait for the disk.
+ * @param {string} directory
+ * @returns {Promise<LockTarget>}
+ */
+export async function startRedis(directory) {
+  const { server, socket } = await startRedisServer(directory);
   // The responses to these commands are one line each, and arrive in the order of the requests.
   const responses = createInterface(socket)[Symbol.asyncIterator]();
 
