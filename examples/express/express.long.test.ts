@@ -1,19 +1,21 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, test } from 'vitest';
+import { KvClient } from '@raft/kv';
+import { tcpConnector } from '@raft/transport-tcp';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { prepareExample } from '../../tests/support/examples.js';
 
-/** A busy machine can delay any call beyond the example's timeout, so only the `impatient` instance keeps that timeout. */
-async function startSite({ impatient = 0 } = {}) {
+const slowPages = { NODE_OPTIONS: `--import ${new URL('../../tests/support/slow-pages.mjs', import.meta.url).href}` };
+
+async function startSite(settings: Record<string, string> = {}) {
   const { port, launch } = await prepareExample('express/server.ts');
   async function start(id: number) {
     const env = { SESSION_SECRET: 'test', REQUESTS_PER_MINUTE: '1000000', DATA_DIR: `data-${id}` };
-    const program = launch('server', [`${id}`], id === impatient ? env : { ...env, SESSION_TIMEOUT_MS: '30000' });
+    const program = launch('server', [`${id}`], { ...env, ...settings });
     await program.says(/serving http/);
     return program;
   }
   async function call(id: number, path: string, cookie = '') {
     const method = path.startsWith('/log') ? 'POST' : 'GET';
-    const startedAt = performance.now();
     const response = await fetch(`http://127.0.0.1:${port + 100 + id}${path}`, {
       method,
       headers: { cookie, connection: 'close' },
@@ -23,10 +25,17 @@ async function startSite({ impatient = 0 } = {}) {
       status: response.status,
       body,
       cookie: response.headers.get('set-cookie')?.split(';')[0],
-      elapsedMs: performance.now() - startedAt,
     };
   }
-  return { start, call, instances: await Promise.all([start(1), start(2), start(3)]) };
+  const peers = [1, 2, 3].map((id) => `127.0.0.1:${port + id}`);
+  const client = new KvClient({ peers, connector: tcpConnector() });
+  onTestFinished(() => client.close());
+  const leader = () =>
+    vi.waitUntil(async () => {
+      const statuses = await Promise.all(peers.map((peer) => client.status(peer)));
+      return statuses.findIndex(({ role }) => role === 'leader') + 1;
+    }, 60_000);
+  return { start, call, leader, instances: await Promise.all([start(1), start(2), start(3)]) };
 }
 
 test('rolling deploys fail no request and lose no session', async () => {
@@ -60,24 +69,42 @@ test('rolling deploys fail no request and lose no session', async () => {
   await Promise.any(all.slice(-3).map((instance) => instance.says(/sending the report/)));
 });
 
-test('responds within a second without a quorum, and keeps its sessions', async () => {
-  const { start, call, instances } = await startSite({ impatient: 1 });
+test.each([
+  ['every instance stays up', undefined],
+  ['the leader is stopped', 'SIGTERM'],
+  ['the leader crashes', 'SIGKILL'],
+] as const)('under overload, no request fails and the limit is exact if %s', async (_, signal) => {
+  const { call, leader, instances } = await startSite({ ...slowPages, REQUESTS_PER_MINUTE: '301' });
+  const { cookie } = await call(1, '/login/ada');
+  const victim = await leader();
+  const live = [1, 2, 3].filter((id) => signal === undefined || id !== victim);
+  const counts: Record<number, number> = {};
+  let responses = 0;
+  await Promise.all(
+    Array.from({ length: 150 }, async (_unused, connection) => {
+      for (let request = 0; request < 4; request++) {
+        const { status } = await call(live[connection % live.length] ?? 0, '/me', cookie);
+        counts[status] = (counts[status] ?? 0) + 1;
+        if (++responses === 20 && signal !== undefined) instances[victim - 1]?.kill(signal);
+      }
+    }),
+  );
+  expect(counts).toEqual({ 200: 300, 429: 300 });
+});
+
+test('limits requests per instance without a quorum, and keeps its sessions', async () => {
+  const { start, call, instances } = await startSite({ REQUESTS_PER_MINUTE: '20' });
   const { cookie } = await call(2, '/login/ada');
   for (const instance of instances.slice(1)) instance.kill('SIGKILL');
   await Promise.all(instances.slice(1).map(({ ended }) => ended));
 
-  const slowestMs = [];
-  for (let round = 0; round < 5; round++) {
-    const responses = await Promise.all([call(1, '/', cookie), call(1, '/me', cookie), call(1, '/login/bob')]);
-    expect(responses.map(({ status }) => status)).toEqual([200, 503, 503]);
-    slowestMs.push(Math.round(Math.max(...responses.map(({ elapsedMs }) => elapsedMs))));
-  }
-  // Elapsed time depends on the machine, so count the timeouts instead: at most one of 200 ms and one of 400 ms per request.
-  // Indented lines repeat the message as a cause.
-  const timeouts = (ms: number) => instances[0].output().match(new RegExp(`^(?! ).*after ${ms} ms`, 'gm'))?.length;
-  await expect.poll(() => [timeouts(200), timeouts(400)]).toEqual([15, 10]);
-  console.log(`slowest response in each round: ${slowestMs.join(', ')} ms`);
+  const responses = await Promise.all([call(1, '/', cookie), call(1, '/me', cookie), call(1, '/login/bob')]);
+  expect(responses.map(({ status }) => status)).toEqual([200, 503, 503]);
+  const burst = await Promise.all(Array.from({ length: 30 }, () => call(1, '/')));
+  expect(burst.filter(({ status }) => status === 200)).toHaveLength(17);
+  await instances[0].says(/no leader has been reachable/);
+  expect(instances[0].output()).not.toContain('timed out after 30000 ms');
 
   await Promise.all([start(2), start(3)]);
-  await expect.poll(() => call(2, '/me', cookie)).toMatchObject({ status: 200, body: '{"user":"ada"}' });
+  expect(await call(2, '/me', cookie)).toMatchObject({ status: 200, body: '{"user":"ada"}' });
 });

@@ -33,9 +33,8 @@ const app = express();
 app.get('/ready', (_request, response) => void response.sendStatus(hasStarted ? 200 : 503));
 app.use(
   rateLimit({
-    store: rateLimitStore(cluster.kv, { timeoutMs: 200 }),
+    store: rateLimitStore(cluster.kv, { localFallback: true }), // count per instance during an outage
     limit: Number(process.env['REQUESTS_PER_MINUTE'] ?? 100),
-    passOnStoreError: true, // allow requests during an outage
   }),
 );
 // This route comes before the session middleware, so it works without a quorum.
@@ -43,7 +42,7 @@ app.get('/', (_request, response) => void response.send('hello'));
 
 app.use(
   session({
-    store: sessionStore(cluster.kv, { timeoutMs: Number(process.env['SESSION_TIMEOUT_MS'] ?? 400) }),
+    store: sessionStore(cluster.kv),
     secret,
     resave: false,
     saveUninitialized: false,
@@ -70,7 +69,7 @@ app.post('/logout', (request, response, next) => {
 app.use((error: unknown, request: Request, response: Response, next: NextFunction) => {
   if (!(error instanceof RaftError)) return next(error);
   console.warn(error.message);
-  // Otherwise express-session would try to save the session, and wait for another timeout.
+  // Otherwise express-session would try to save the session, and fail again.
   Reflect.deleteProperty(request, 'session');
   if (!response.headersSent) response.sendStatus(503);
 });

@@ -8,14 +8,9 @@ import { installFromBuild } from './install.js';
 it('the getting-started application keeps its sessions, its job and its dashboard through a crash', async () => {
   const cwd = temporaryDirectory();
   await installFromBuild(cwd, ['express', 'express-session']);
-  let code = blocksOf('docs/getting-started.md').find(({ text }) => text.includes('joinCluster'))!.text;
-  for (const [from, to] of Object.entries({
-    'env.PORT ?? 3000': "env.PORT, '127.0.0.1'",
-    'sessionStore(cluster.kv)': 'sessionStore(cluster.kv, { timeoutMs: 30_000 })',
-  })) {
-    expect(code).toContain(from);
-    code = code.replace(from, to);
-  }
+  const { text: printed } = blocksOf('docs/getting-started.md').find(({ text }) => text.includes('joinCluster'))!;
+  expect(printed).toContain('env.PORT ?? 3000');
+  const code = printed.replace('env.PORT ?? 3000', "env.PORT, '127.0.0.1'");
   const port = await freeBasePort();
   const address = (offset: number) => `127.0.0.1:${port + offset}`;
   const get = (offset: number, cookie = '') => fetch(`http://${address(offset)}`, { headers: { cookie } });

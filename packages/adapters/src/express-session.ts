@@ -1,7 +1,7 @@
 import session, { type Store } from 'express-session';
 import { sessionStore as plainStore, type SessionStore } from './fastify-session.js';
 import type { AdapterKv } from './options.js';
-import type { SessionStoreOptions } from './sessions.js';
+import { noteCopy, type SessionStoreOptions } from './sessions.js';
 
 export type { SessionStore, SessionStoreOptions };
 
@@ -9,5 +9,7 @@ export type { SessionStore, SessionStoreOptions };
 export function sessionStore(kv: AdapterKv, options: SessionStoreOptions = {}): SessionStore & Store {
   // The middleware needs the methods of its base class, which is abstract only in the type declarations.
   const base = Reflect.construct(session.Store, []) as Store;
+  base.createSession = (request, data) =>
+    noteCopy(data, session.Store.prototype.createSession.call(base, request, data));
   return Object.assign(base, plainStore(kv, options));
 }

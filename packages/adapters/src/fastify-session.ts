@@ -12,9 +12,13 @@ export interface SessionStore {
   set(id: string, session: object, callback?: SessionCallback): void;
   /** Fails with the code `ENOENT` if the session has ended or has another generation. */
   compareAndSet(id: string, generation: string, session: object, callback?: SessionCallback): void;
-  /** Restarts the lifetime of the stored session. It never changes its data or restores a session that has ended. */
+  /** Renews the stored session, and saves a changed `maxAge`. It never changes the data or restores a session that has ended. */
   touch(id: string, session: object, callback?: SessionCallback): void;
   destroy(id: string, callback?: SessionCallback): void;
+  /** Returns an array of all sessions, each with its `id`. */
+  all(callback: SessionCallback): void;
+  /** Counts the sessions, which takes reading all of them. */
+  length(callback: SessionCallback): void;
   /** Destroys all sessions. */
   clear(callback?: SessionCallback): void;
 }
@@ -27,8 +31,10 @@ export function sessionStore(kv: AdapterKv, options: SessionStoreOptions = {}): 
     set: (id, session, callback) => settle(sessions.set(id, session), callback),
     compareAndSet: (id, generation, session, callback) =>
       settle(sessions.compareAndSet(id, generation, session), callback),
-    touch: (id, _session, callback) => settle(sessions.touch(id), callback),
+    touch: (id, session, callback) => settle(sessions.touch(id, session), callback),
     destroy: (id, callback) => settle(sessions.destroy(id), callback),
+    all: (callback) => settle(sessions.all(), callback),
+    length: (callback) => settle(sessions.length(), callback),
     clear: (callback) => settle(sessions.clear(), callback),
   };
 }

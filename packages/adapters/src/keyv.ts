@@ -1,4 +1,4 @@
-import { type AdapterKv, type AdapterOptions, resolveOptions } from './options.js';
+import { type AdapterKv, type AdapterOptions, listItems, resolveOptions } from './options.js';
 
 export type { AdapterOptions };
 
@@ -18,35 +18,63 @@ export interface KeyvStore {
 
 /** Creates a store for one Keyv instance. Nothing is evicted, so give cached values a TTL. */
 export function keyvStore(kv: AdapterKv, options: AdapterOptions = {}): KeyvStore {
-  const { prefix, timeoutMs } = resolveOptions(kv, options, { name: 'keyvStore', defaultPrefix: 'keyv/' });
+  const { prefix, call } = resolveOptions(kv, options, { name: 'keyvStore', defaultPrefix: 'keyv/' });
   const decoder = new TextDecoder();
   // Escape the namespace, so that clearing `a` does not clear `a/b`.
   const scope = (): string => `${prefix}${encodeURIComponent(store.namespace ?? '')}/`;
-  // Without a `has` method, Keyv checks the deadline in the value, which holds even after the cluster was down.
   const store: KeyvStore = {
     // Keyv 5 enables iteration only for a fixed list of dialects, and 5.0 requires a URL.
     opts: { dialect: 'etcd', url: '' },
     async get<Value>(key: string) {
-      const found = await kv.get(scope() + key, { timeoutMs });
+      const found = await call((limits) => kv.get(scope() + key, limits));
       return found && (decoder.decode(found.value) as Value);
     },
     async set(key, value, ttl) {
       const ttlMs = typeof ttl === 'number' && ttl !== Infinity ? Math.max(1, Math.ceil(ttl)) : undefined;
-      await kv.set(scope() + key, value, { ttlMs, timeoutMs });
+      await call((limits) => kv.set(scope() + key, value, { ...limits, ttlMs }));
       return true;
     },
     async delete(key) {
-      return (await kv.delete(scope() + key, { timeoutMs })).existed;
+      return (await call((limits) => kv.delete(scope() + key, limits))).existed;
     },
     async clear() {
-      await kv.deletePrefix(scope(), { timeoutMs });
+      await call((limits) => kv.deletePrefix(scope(), limits));
     },
     async *iterator() {
       const start = scope();
-      for await (const { key, value } of kv.list(start, { timeoutMs }))
+      for await (const { key, value } of listItems(kv, start, call))
         yield [decoder.decode(key).slice(start.length), decoder.decode(value)];
     },
     on: () => store,
   };
-  return store;
+  // Only Keyv 6 reads `capabilities`, and does so before it looks for methods.
+  return Object.defineProperty(store, 'capabilities', { get: () => void Object.assign(store, keyv6Members(store)) });
+}
+
+/**
+ * Unless a store has all of these, Keyv 6 runs batches key by key and does not pass on its namespace. Keyv 5 must not see
+ * them: it expects another result from `deleteMany`, and with `has`, it would not check the deadline in the value, which
+ * holds even after the cluster was down.
+ */
+function keyv6Members(store: KeyvStore): object {
+  const has = async (key: string): Promise<boolean> => (await store.get(key)) !== undefined;
+  return {
+    namespace: store.namespace,
+    has,
+    hasMany: (keys: string[]) => mapConcurrently(keys, has),
+    getMany: (keys: string[]) => mapConcurrently(keys, (key) => store.get(key)),
+    deleteMany: (keys: string[]) => mapConcurrently(keys, (key) => store.delete(key)),
+    setMany: (entries: { key: string; value: string; ttl?: number }[]) =>
+      mapConcurrently(entries, ({ key, value, ttl }) => store.set(key, value, ttl)),
+  };
+}
+
+/** Keeps a large batch well below the client's `maxInFlight`. */
+const maxConcurrent = 500;
+
+async function mapConcurrently<Item, Result>(items: Item[], run: (item: Item) => Promise<Result>): Promise<Result[]> {
+  const results: Result[] = [];
+  for (let at = 0; at < items.length; at += maxConcurrent)
+    results.push(...(await Promise.all(items.slice(at, at + maxConcurrent).map(run))));
+  return results;
 }

@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from '@raft/core';
 import { checkInteger, checkOptions, checkType, MAX_TIMER_MS, wrongType } from '@raft/core/internal';
-import type { KvClient } from '@raft/kv';
+import type { KvClient, KvItem } from '@raft/kv';
+import { type Call, callUnlessDown } from './outage.js';
 
 /** The `kv` of a cluster, or a `KvClient`. */
 export type AdapterKv = Pick<
@@ -11,7 +12,10 @@ export type AdapterKv = Pick<
 export interface AdapterOptions {
   /** The prefix of the store's keys, which nothing else may use. Default: `session/`, `rate/` or `keyv/`. */
   readonly prefix?: string | undefined;
-  /** The timeout of each call to the cluster. It is short because a request is waiting. Default: 400. */
+  /**
+   * A fixed timeout for each call to the cluster. By default, a call waits up to 30 seconds through load and elections,
+   * and fails quickly once the cluster has had no leader for 5 seconds.
+   */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -26,12 +30,29 @@ export function resolveOptions(
   kv: AdapterKv,
   options: AdapterOptions,
   adapter: Adapter,
-): { prefix: string; timeoutMs: number } {
+): { prefix: string; call: Call } {
   if (typeof (kv as Partial<AdapterKv> | undefined)?.transaction !== 'function')
     throw wrongType('kv', 'cluster.kv or a KvClient', kv);
   checkOptions(adapter.name, options, ['prefix', 'timeoutMs', ...(adapter.extraOptions ?? [])]);
-  const { prefix = adapter.defaultPrefix, timeoutMs = 400 } = options;
+  const { prefix = adapter.defaultPrefix, timeoutMs } = options;
   checkType('prefix', prefix, 'string');
   if (prefix === '') throw new InvalidArgumentError('invalid prefix: must not be empty');
-  return { prefix, timeoutMs: checkInteger('timeoutMs', timeoutMs, 1, MAX_TIMER_MS) };
+  if (timeoutMs === undefined) return { prefix, call: callUnlessDown(kv) };
+  const limits = { timeoutMs: checkInteger('timeoutMs', timeoutMs, 1, MAX_TIMER_MS) };
+  return { prefix, call: (send) => send(limits) };
+}
+
+const pageSize = 128;
+
+/** Lists keys with one call per page, so that a slow consumer does not count as a waiting call. */
+export async function* listItems(kv: AdapterKv, prefix: string, call: Call): AsyncGenerator<KvItem, void> {
+  let after: Uint8Array | undefined;
+  do {
+    const page: KvItem[] = [];
+    await call(async (limits) => {
+      for await (const item of kv.list(prefix, { ...limits, after, limit: pageSize })) page.push(item);
+    });
+    yield* page;
+    after = page[pageSize - 1]?.key;
+  } while (after !== undefined);
 }

@@ -1,106 +1,151 @@
-import { OverloadedError } from '@raft/core';
 import { checkInteger } from '@raft/core/internal';
-import type { JsonStore } from '@raft/kv';
 import { type AdapterKv, type AdapterOptions, resolveOptions } from './options.js';
+import { type SessionRecord, SessionRecords, type WebSession } from './session-records.js';
 
 export interface SessionStoreOptions extends AdapterOptions {
   /** How long an idle session lasts if its cookie has no expiration time. Default: one day. */
   readonly ttlMs?: number | undefined;
 }
 
-/** The fields of a session that the store reads. */
-export interface WebSession {
-  readonly cookie?: {
-    readonly expires?: Date | string | null | undefined;
-    readonly originalMaxAge?: number | null | undefined;
-  };
-  readonly __fastifySessionMetadata?: { readonly generation?: string };
-}
+/** A record outlives its cookie by a margin, so the requests that follow within that time need not renew it. */
+const marginShare = 0.01;
+const maxMarginMs = 60_000;
 
-interface SessionRecord {
-  /** In Unix milliseconds. The key's TTL only frees the memory, because a TTL pauses while the cluster is down. */
-  readonly expiresAt: number;
-  readonly session: WebSession;
-}
+/** What the store held when a request loaded or saved its copy of a session. */
+const baselines = new WeakMap<object, { readonly expiresAt: number; readonly maxAge: number | undefined }>();
 
-/** Each round of concurrent writes has one winner, so this is also how many requests can save a session at a time. */
-const maxAttempts = 100;
+/** Lets `touch` recognize the object that a framework has made from the result of `get`. */
+export function noteCopy<Copy extends object>(loaded: object, copy: Copy): Copy {
+  const baseline = baselines.get(loaded);
+  if (baseline !== undefined) baselines.set(copy, baseline);
+  return copy;
+}
 
 /** Stores web sessions, independently of the framework. */
 export class WebSessions {
-  readonly #kv: AdapterKv;
-  readonly #prefix: string;
-  readonly #records: JsonStore<SessionRecord>;
-  readonly #call: { readonly timeoutMs: number };
+  readonly #records: SessionRecords;
   readonly #ttlMs: number;
 
   constructor(kv: AdapterKv, options: SessionStoreOptions) {
-    const { prefix, timeoutMs } = resolveOptions(kv, options, {
+    const { prefix, call } = resolveOptions(kv, options, {
       name: 'sessionStore',
       defaultPrefix: 'session/',
       extraOptions: ['ttlMs'],
     });
-    this.#kv = kv;
-    this.#prefix = prefix;
-    this.#records = kv.json(prefix);
-    this.#call = { timeoutMs };
+    this.#records = new SessionRecords(kv, prefix, call);
     this.#ttlMs = checkInteger('ttlMs', options.ttlMs ?? 86_400_000, 1);
   }
 
   async get(id: string): Promise<WebSession | null> {
-    return (await this.#read(id))?.session ?? null;
+    const record = await this.#records.get(id);
+    if (record === undefined) return null;
+    baselines.set(record.session, { expiresAt: record.expiresAt, maxAge: maxAgeOf(record.session) });
+    return record.session;
   }
 
   async set(id: string, session: WebSession): Promise<void> {
-    await this.#write(id, session);
+    const record = this.#recordOf(plainCopy(session));
+    await this.#records.set(id, record);
+    baselines.set(session, { expiresAt: record.expiresAt, maxAge: maxAgeOf(record.session) });
   }
 
-  /** Renews the stored session. The request's copy plays no part, because another request may have outdated it. */
-  async touch(id: string): Promise<void> {
-    const found = await this.#read(id);
-    if (found === undefined) return;
-    const { session, revision } = found;
-    const maxAge = session.cookie?.originalMaxAge;
-    const cookie = { ...session.cookie, ...(typeof maxAge === 'number' && { expires: new Date(Date.now() + maxAge) }) };
-    // A conflict needs no retry: the other write has either renewed or destroyed the session.
-    await this.#write(id, { ...session, cookie }, revision);
+  /**
+   * Renews the stored session if it would end before its cookie. Another request may have outdated this request's copy, so
+   * nothing is taken from the copy except a `maxAge` that this request has changed.
+   */
+  async touch(id: string, copy: WebSession = {}): Promise<void> {
+    const baseline = baselines.get(copy);
+    const maxAge = maxAgeOf(copy);
+    // express-session recomputes `originalMaxAge` from the clock, so an unchanged value can drift by milliseconds.
+    const differsFrom = (other: number | undefined): boolean =>
+      maxAge === undefined || other === undefined ? maxAge !== other : Math.abs(maxAge - other) > this.#marginMs(copy);
+    if (baseline !== undefined && !differsFrom(baseline.maxAge) && this.#endOf(renewed(copy)) <= baseline.expiresAt)
+      return;
+    await this.#records.update(id, (current) => {
+      if (current === undefined) return undefined;
+      const { session } = current;
+      if (copy.cookie !== undefined && differsFrom(baseline === undefined ? maxAgeOf(session) : baseline.maxAge))
+        return this.#recordOf(
+          renewed(withCookie(session, { originalMaxAge: maxAge ?? null, expires: copy.cookie.expires })),
+        );
+      return this.#endOf(renewed(session)) <= current.expiresAt ? current : this.#recordOf(renewed(session));
+    });
   }
 
   /** Replaces a session unless it has ended or was regenerated. @fastify/session defines the generation and the error code. */
   async compareAndSet(id: string, generation: string, session: WebSession): Promise<void> {
-    for (let attempt = 0; attempt < maxAttempts; attempt++) {
-      const found = await this.#read(id);
-      if (found === undefined || (found.session['__fastifySessionMetadata']?.generation ?? id) !== generation)
-        throw Object.assign(new Error('cannot save the session: it has ended or was regenerated'), { code: 'ENOENT' });
-      if (await this.#write(id, session, found.revision)) return;
-    }
-    throw new OverloadedError(`cannot save the session: ${maxAttempts} conflicts with concurrent requests`);
+    const next = this.#recordOf(plainCopy(session));
+    let isSaved = false;
+    await this.#records.update(id, (current) => {
+      isSaved = current !== undefined && (current.session['__fastifySessionMetadata']?.generation ?? id) === generation;
+      if (current === undefined || !isSaved) return current;
+      // Fastify saves on every request, even if only the cookie's expiration time has moved.
+      const isCovered = Math.abs(next.expiresAt - current.expiresAt) <= this.#marginMs(next.session);
+      return isCovered && contentOf(next) === contentOf(current) ? current : next;
+    });
+    if (!isSaved)
+      throw Object.assign(new Error('cannot save the session: it has ended or was regenerated'), { code: 'ENOENT' });
   }
 
-  async destroy(id: string): Promise<void> {
-    await this.#records.delete(id, this.#call);
+  destroy(id: string): Promise<void> {
+    return this.#records.delete(id);
   }
 
-  async clear(): Promise<void> {
-    await this.#kv.deletePrefix(this.#prefix, this.#call);
+  clear(): Promise<void> {
+    return this.#records.clear();
   }
 
-  async #read(id: string): Promise<{ session: WebSession; revision: number } | undefined> {
-    const found = await this.#records.get(id, this.#call);
-    return found !== undefined && found.value.expiresAt > Date.now()
-      ? { session: found.value.session, revision: found.revision }
-      : undefined;
+  async all(): Promise<(WebSession & { id: string })[]> {
+    const sessions = [];
+    for await (const [id, { session }] of this.#records.entries()) sessions.push({ ...session, id });
+    return sessions;
   }
 
-  /** Resolves with false if the key no longer has `revision`. */
-  async #write(id: string, session: WebSession, revision?: number): Promise<boolean> {
-    const now = Date.now();
-    const expiresAt = new Date(session.cookie?.expires || now + this.#ttlMs).getTime();
-    const key = this.#prefix + id;
-    // Unlike kv.json, the frameworks expect dates and class instances to be converted silently.
-    const value = JSON.stringify({ expiresAt, session } satisfies SessionRecord);
-    const write = expiresAt <= now ? { delete: key } : { set: key, value, ttlMs: expiresAt - now };
-    const compare = revision === undefined ? [] : [{ key, revision }];
-    return (await this.#kv.transaction({ compare, success: [write] }, this.#call)).succeeded;
+  async length(): Promise<number> {
+    let count = 0;
+    for await (const _ of this.#records.entries()) count++;
+    return count;
   }
+
+  #recordOf(session: WebSession): SessionRecord {
+    const end = this.#endOf(session);
+    const expiresAt = end + this.#marginMs(session);
+    if (session['__fastifySessionMetadata'] === undefined || !session.cookie?.expires) return { expiresAt, session };
+    if (end <= Date.now()) return { expiresAt: end, session };
+    // Fastify ends a session at the stored cookie's time, so that needs the margin too. It derives `originalExpires` on
+    // loading. Storing that field would make the first renewal grow the record, which a full store rejects.
+    return { expiresAt, session: withCookie(session, { expires: new Date(expiresAt), originalExpires: undefined }) };
+  }
+
+  #endOf({ cookie }: WebSession): number {
+    return new Date(cookie?.expires || Date.now() + this.#ttlMs).getTime();
+  }
+
+  /** A session with a fixed expiration time is never renewed, so it has no margin. */
+  #marginMs(session: WebSession): number {
+    const lifetimeMs = maxAgeOf(session) ?? (session.cookie?.expires ? 0 : this.#ttlMs);
+    return Math.max(0, Math.min(Math.floor(lifetimeMs * marginShare), maxMarginMs));
+  }
+}
+
+/** Unlike kv.json, the frameworks expect dates and class instances to be converted silently. */
+function plainCopy(session: WebSession): WebSession {
+  return JSON.parse(JSON.stringify(session)) as WebSession;
+}
+
+function maxAgeOf({ cookie }: WebSession): number | undefined {
+  return typeof cookie?.originalMaxAge === 'number' ? cookie.originalMaxAge : undefined;
+}
+
+function withCookie(session: WebSession, fields: object): WebSession {
+  return { ...session, cookie: { ...session.cookie, ...fields } };
+}
+
+function renewed(session: WebSession): WebSession {
+  const maxAge = maxAgeOf(session);
+  return maxAge === undefined ? session : withCookie(session, { expires: new Date(Date.now() + maxAge) });
+}
+
+function contentOf({ session }: SessionRecord): string {
+  return JSON.stringify(withCookie(session, { expires: undefined }));
 }

@@ -1,12 +1,13 @@
 import keyvTestSuite, { keyvIteratorTests } from '@keyv/test-suite';
 import { Keyv } from 'keyv';
+import { Keyv as Keyv6 } from 'keyv-6';
 import * as vitest from 'vitest';
 import { expect, test } from 'vitest';
 import { keyvStore } from '../src/keyv.js';
-import { longTimeout, startKv } from './support.js';
+import { startKv } from './support.js';
 
 const kv = await startKv();
-const store = () => keyvStore(kv, longTimeout);
+const store = () => keyvStore(kv);
 
 vitest.describe('the published suite', () => {
   keyvTestSuite(vitest, Keyv, store);
@@ -23,4 +24,26 @@ test.each([true, false])('clears only its own namespace, with useKeyPrefix %s', 
 test('passes the TTL to the cluster, so that unread values are freed', async () => {
   await store().set('key', 'value', 600_000.5);
   expect(await kv.ttl('keyv//key')).toBeLessThanOrEqual(600_001);
+});
+
+test('Keyv 6 clears only its own namespace', async () => {
+  const caches = [new Keyv6(store()), new Keyv6(store(), { namespace: 'a' })];
+  for (const cache of caches) await cache.set('key', 1);
+  await caches[0]?.clear();
+  expect(await Promise.all(caches.map((cache) => cache.get('key')))).toEqual([undefined, 1]);
+});
+
+test('Keyv 6 sends a batch without waiting for each key', async () => {
+  const cache = new Keyv6(store(), { namespace: 'batch' });
+  const keys = Array.from({ length: 501 }, (_, at) => `${at}`);
+  using set = vitest.vi.spyOn(kv, 'set');
+  const sentTogether = new Promise((resolve) => {
+    set.mockImplementationOnce((...args) => kv.set(...args).finally(() => resolve(set.mock.calls.length - 1)));
+  });
+  await cache.setMany(keys.map((key) => ({ key, value: key, ttl: 600_000 })));
+  expect(await sentTogether).toBe(500);
+  expect(await kv.ttl('keyv/batch/500')).toBeLessThanOrEqual(600_000);
+  expect(await cache.getMany(keys)).toEqual(keys);
+  expect(await cache.deleteMany(['0', 'absent'])).toEqual([true, false]);
+  expect(await cache.hasMany(['0', '1'])).toEqual([false, true]);
 });

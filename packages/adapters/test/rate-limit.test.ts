@@ -1,16 +1,17 @@
 import express from 'express';
 import { rateLimit } from 'express-rate-limit';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { virtualCluster } from '../../kv/test/support/virtual-cluster.js';
 import { rateLimitStore } from '../src/express-rate-limit.js';
-import { longTimeout, serve, startKv } from './support.js';
+import { serve, startKv } from './support.js';
 
 const kv = await startKv();
-const store = rateLimitStore(kv, longTimeout);
+const store = rateLimitStore(kv);
 
 test('two servers share a limit', async () => {
   const responses = [];
   for (let server = 0; server < 2; server++) {
-    const limiter = rateLimit({ limit: 1, windowMs: 3_600_000, store: rateLimitStore(kv, longTimeout) });
+    const limiter = rateLimit({ limit: 1, windowMs: 3_600_000, store: rateLimitStore(kv) });
     responses.push(await fetch(await serve(express().use(limiter, (_request, response) => void response.end()))));
   }
   expect(responses.map(({ status }) => status)).toEqual([200, 429]);
@@ -45,4 +46,33 @@ test.each([{ prefix: '' }, { timeoutMs: 0 }, { timeout: 1 }])('rejects the optio
 
 test('rejects a cluster in place of its kv', () => {
   expect(() => rateLimitStore({ kv } as never)).toThrow('cluster.kv');
+});
+
+test.each([
+  ['has ended', 0],
+  ['has ended only on another replica', 20],
+])('hits in a window that %s share one new window', async (client, remainingMs) => {
+  await kv.increment(`rate/${client}`, 1000, { ttlMs: 3_600_000 });
+  const increment = kv.increment.bind(kv);
+  let delay: Promise<unknown> | undefined;
+  using _ = vi.spyOn(kv, 'increment').mockImplementation(async (...args) => {
+    const [hit] = await Promise.all([increment(...args), delay]);
+    return hit.value > 1000 ? { ...hit, remainingMs } : hit;
+  });
+  const early = Promise.all([1, 2, 3].map(() => rateLimitStore(kv).increment(client)));
+  // This hit lands in the old window, but gets its response after the others have started the new one.
+  delay = early;
+  const late = store.increment(client);
+  delay = undefined;
+  expect(new Set([...(await early), await late].map(({ totalHits }) => totalHits))).toEqual(new Set([1, 2, 3, 4]));
+});
+
+test('a window ends with its TTL, although the key is deleted later', async () => {
+  const { connect, run, advance } = await virtualCluster();
+  const limits = rateLimitStore(connect().client);
+  limits.init({ windowMs: 1000, limit: 1 });
+  await run(limits.increment('a'));
+  await advance(1000);
+  expect(await run(limits.get('a'))).toBeUndefined();
+  expect(await run(limits.increment('a'))).toMatchObject({ totalHits: 1 });
 });

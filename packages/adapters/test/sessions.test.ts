@@ -1,17 +1,19 @@
+import { promisify } from 'node:util';
 import { fastifyCookie } from '@fastify/cookie';
 import { fastifySession } from '@fastify/session';
 import express from 'express';
 import session from 'express-session';
 import { fastify } from 'fastify';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { virtualCluster } from '../../kv/test/support/virtual-cluster.js';
 import { sessionStore } from '../src/express-session.js';
 import { sessionStore as fastifyStore, type SessionStore } from '../src/fastify-session.js';
 import { WebSessions } from '../src/sessions.js';
-import { longTimeout, serve, startKv } from './support.js';
+import { serve, startKv } from './support.js';
 
 const kv = await startKv();
 const hour = 3_600_000;
-const sessions = new WebSessions(kv, { ...longTimeout, ttlMs: hour });
+const sessions = new WebSessions(kv, { ttlMs: hour });
 const options = { secret: 's'.repeat(32), saveUninitialized: false, cookie: { maxAge: hour, secure: false } };
 
 afterEach(async () => {
@@ -21,6 +23,7 @@ afterEach(async () => {
 
 /** Advances the date but not the TTLs, as downtime does. */
 const advance = (ms: number) => vi.setSystemTime(Date.now() + ms);
+const firstRecord = async () => (await kv.listPage('session/')).items[0];
 const sessionOf = (user: string) => ({ user, cookie: {} });
 
 async function handle(path: string, current: { user?: string; destroy(done: () => void): unknown }): Promise<string> {
@@ -30,7 +33,7 @@ async function handle(path: string, current: { user?: string; destroy(done: () =
 }
 
 function startExpress(): Promise<string> {
-  const app = express().use(session({ ...options, resave: false, store: sessionStore(kv, longTimeout) }));
+  const app = express().use(session({ ...options, resave: false, store: sessionStore(kv) }));
   return serve(
     app.use((request, response) => handle(request.url, request.session).then((text) => response.send(text))),
   );
@@ -45,8 +48,8 @@ async function startFastify(store: SessionStore): Promise<string> {
 
 describe.each([
   { name: 'Express', start: startExpress },
-  { name: 'Fastify', start: () => startFastify(fastifyStore(kv, longTimeout)) },
-  { name: 'Fastify with the store for Express', start: () => startFastify(sessionStore(kv, longTimeout)) },
+  { name: 'Fastify', start: () => startFastify(fastifyStore(kv)) },
+  { name: 'Fastify with the store for Express', start: () => startFastify(sessionStore(kv)) },
 ])('$name', ({ start }) => {
   /** Logs in on one server, and returns a function that calls another. */
   async function logIn() {
@@ -64,6 +67,19 @@ describe.each([
     expect(await get('/')).toBe('anonymous');
   });
 
+  test('does not rewrite an unchanged session, which still lasts as long as its cookie', async () => {
+    advance(0);
+    const get = await logIn();
+    const saved = await firstRecord();
+    advance(0.009 * hour);
+    await get('/');
+    expect(await firstRecord()).toEqual(saved);
+    advance(hour - 1);
+    expect(await get('/')).toBe('ada');
+    // A full store would reject a renewal that needs more space.
+    expect((await firstRecord())?.value.length).toBe(saved?.value.length);
+  });
+
   test('renews an active session, and ends an idle one', async () => {
     const get = await logIn();
     for (const idleHours of [0.6, 0.6, 1.1]) {
@@ -75,10 +91,10 @@ describe.each([
 
 test('a session expires even if its key remains, and a touch does not restore it', async () => {
   await sessions.set('id', sessionOf('ada'));
-  advance(hour);
+  advance(1.01 * hour);
   await sessions.touch('id');
   expect(await sessions.get('id')).toBeNull();
-  expect(await kv.ttl('session/id')).toBeLessThanOrEqual(hour);
+  expect(await kv.ttl('session/id')).toBeLessThanOrEqual(1.01 * hour);
 });
 
 test('saving an expired session deletes it', async () => {
@@ -87,22 +103,74 @@ test('saving an expired session deletes it', async () => {
   expect(await kv.get('session/id')).toBeUndefined();
 });
 
-// Calls keep their order, so the second call lands between the read and the write of the first.
+/** Lets another instance write between the next read and the write that depends on it. */
+function interleave(write: (other: WebSessions) => Promise<void>): void {
+  advance(hour / 2);
+  const spy = vi.spyOn(kv, 'transaction').mockImplementation(async (...args) => {
+    spy.mockRestore();
+    await write(new WebSessions(kv, {}));
+    return kv.transaction(...args);
+  });
+}
+
 test('a touch does not undo a concurrent logout', async () => {
   await sessions.set('id', sessionOf('ada'));
-  await Promise.all([sessions.touch('id'), sessions.destroy('id')]);
+  interleave((other) => other.destroy('id'));
+  await sessions.touch('id');
   expect(await sessions.get('id')).toBeNull();
 });
 
 test('a touch does not overwrite a concurrent save', async () => {
   await sessions.set('id', sessionOf('ada'));
-  await Promise.all([sessions.touch('id'), sessions.set('id', sessionOf('bob'))]);
+  interleave((other) => other.set('id', sessionOf('bob')));
+  await sessions.touch('id');
   expect(await sessions.get('id')).toEqual(sessionOf('bob'));
 });
 
 test('compareAndSet rejects another generation and a concurrent logout', async () => {
   await sessions.set('id', { __fastifySessionMetadata: { generation: 'new' } });
   await expect(sessions.compareAndSet('id', 'old', {})).rejects.toMatchObject({ code: 'ENOENT' });
-  const calls = [sessions.compareAndSet('id', 'new', {}), sessions.destroy('id')];
-  await expect(Promise.all(calls)).rejects.toMatchObject({ code: 'ENOENT' });
+  interleave((other) => other.destroy('id'));
+  await expect(sessions.compareAndSet('id', 'new', {})).rejects.toMatchObject({ code: 'ENOENT' });
+});
+
+test('a read sees an earlier save or logout that is still in flight', async () => {
+  const { connect, run } = await virtualCluster();
+  const store = new WebSessions(connect().client, {});
+  const readAfter = async (write: Promise<void>) => (await run(Promise.all([write, store.get('id')])))[1];
+  expect(await readAfter(store.set('id', sessionOf('ada')))).toEqual(sessionOf('ada'));
+  expect(await readAfter(store.compareAndSet('id', 'id', sessionOf('bob')))).toEqual(sessionOf('bob'));
+  expect(await readAfter(store.destroy('id'))).toBeNull();
+});
+
+test('parallel saves of one session share a write, and the last one wins', async () => {
+  await sessions.set('id', sessionOf('ada'));
+  using transaction = vi.spyOn(kv, 'transaction');
+  await Promise.all(Array.from({ length: 150 }, (_, at) => sessions.compareAndSet('id', 'id', sessionOf(`${at}`))));
+  expect(transaction).toHaveBeenCalledOnce();
+  expect(await sessions.get('id')).toEqual(sessionOf('149'));
+});
+
+test.each([0.1, 10])('a touch saves a maxAge of %d hours, and an older request does not undo that', async (hours) => {
+  const store = sessionStore(kv);
+  await sessions.set('id', { cookie: { originalMaxAge: hour, expires: new Date(Date.now() + hour) } });
+  const load = promisify(store.load.bind(store));
+  const [changed, older] = [(await load('id'))!, (await load('id'))!];
+  changed.cookie.maxAge = hours * hour;
+  await sessions.touch('id', changed);
+  advance(0.05 * hour);
+  await sessions.touch('id', older);
+  advance(0.9 * hours * hour);
+  expect(await sessions.get('id')).not.toBeNull();
+  advance(0.2 * hours * hour);
+  expect(await sessions.get('id')).toBeNull();
+});
+
+test('all and length cover every page, and leave out expired sessions', async () => {
+  await sessions.set('old', sessionOf('bob'));
+  advance(2 * hour);
+  await Promise.all(Array.from({ length: 130 }, (_, at) => sessions.set(`${at}`, sessionOf('ada'))));
+  const store = fastifyStore(kv);
+  expect(await promisify(store.length.bind(store))()).toBe(130);
+  expect(await promisify(store.all.bind(store))()).toContainEqual({ ...sessionOf('ada'), id: '99' });
 });

@@ -4,9 +4,6 @@ import { type Cluster, joinCluster } from '@raft/embedded';
 import type { Express } from 'express';
 import { afterAll, onTestFinished } from 'vitest';
 
-/** Adapter options for a busy machine. */
-export const longTimeout = { timeoutMs: 60_000 };
-
 /** Starts a cluster of one for all tests in the file. */
 export async function startKv(): Promise<Cluster['kv']> {
   const cluster = await joinCluster({ ephemeral: true, logger() {} });

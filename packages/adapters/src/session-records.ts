@@ -1,0 +1,131 @@
+import { OverloadedError } from '@raft/core';
+import { type AdapterKv, listItems } from './options.js';
+import type { Call } from './outage.js';
+
+/** The fields of a session that the store reads. */
+export interface WebSession {
+  readonly cookie?: {
+    readonly expires?: Date | string | null | undefined;
+    readonly originalMaxAge?: number | null | undefined;
+  };
+  readonly __fastifySessionMetadata?: { readonly generation?: string };
+}
+
+export interface SessionRecord {
+  /** In Unix milliseconds. The key's TTL only frees the memory, because a TTL pauses while the cluster is down. */
+  readonly expiresAt: number;
+  readonly session: WebSession;
+}
+
+/** Returns its argument if nothing needs to be written. It is called again after a conflict. */
+type SessionChange = (current: SessionRecord | undefined) => SessionRecord | undefined;
+
+/** Each round of concurrent updates has one winner among the instances. */
+const maxAttempts = 100;
+const maxQueuedChanges = 10_000;
+
+const decoder = new TextDecoder();
+
+/**
+ * Reads and writes session records. A read waits for this store's earlier writes of its session, because express-session
+ * sends a redirect while it is still saving, and the client lets reads overtake writes.
+ */
+export class SessionRecords {
+  readonly #kv: AdapterKv;
+  readonly #prefix: string;
+  readonly #call: Call;
+  /** By id, the end of the unconditional writes and of the updates that are in flight. */
+  readonly #writes = new Map<string, Promise<void>>();
+  readonly #updates = new Map<string, Promise<void>>();
+  /** By id, the update that has not started yet. */
+  readonly #queued = new Map<string, { readonly changes: SessionChange[]; readonly done: Promise<void> }>();
+
+  constructor(kv: AdapterKv, prefix: string, call: Call) {
+    this.#kv = kv;
+    this.#prefix = prefix;
+    this.#call = call;
+  }
+
+  async get(id: string): Promise<SessionRecord | undefined> {
+    if (this.#writes.has(id) || this.#updates.has(id)) await Promise.all([this.#writes.get(id), this.#updates.get(id)]);
+    const found = await this.#call((limits) => this.#kv.get(this.#prefix + id, limits));
+    return found && decodeLive(found.value);
+  }
+
+  async *entries(): AsyncGenerator<[id: string, record: SessionRecord], void> {
+    await Promise.all([...this.#writes.values(), ...this.#updates.values()]);
+    for await (const { key, value } of listItems(this.#kv, this.#prefix, this.#call)) {
+      const record = decodeLive(value);
+      if (record !== undefined) yield [decoder.decode(key).slice(this.#prefix.length), record];
+    }
+  }
+
+  async set(id: string, record: SessionRecord): Promise<void> {
+    const ttlMs = record.expiresAt - Date.now();
+    if (ttlMs <= 0) return this.delete(id);
+    const value = JSON.stringify(record);
+    await track(
+      this.#writes,
+      id,
+      this.#call((limits) => this.#kv.set(this.#prefix + id, value, { ...limits, ttlMs })),
+    );
+  }
+
+  async delete(id: string): Promise<void> {
+    await track(
+      this.#writes,
+      id,
+      this.#call((limits) => this.#kv.delete(this.#prefix + id, limits)),
+    );
+  }
+
+  async clear(): Promise<void> {
+    await this.#call((limits) => this.#kv.deletePrefix(this.#prefix, limits));
+  }
+
+  /** Changes a record atomically. Parallel requests share a read and a write, so that they do not conflict with each other. */
+  async update(id: string, change: SessionChange): Promise<void> {
+    let queued = this.#queued.get(id);
+    if (queued === undefined) {
+      const changes: SessionChange[] = [];
+      queued = { changes, done: track(this.#updates, id, this.#apply(id, changes)) };
+      this.#queued.set(id, queued);
+    }
+    if (queued.changes.length >= maxQueuedChanges)
+      throw new OverloadedError(`cannot save the session: ${maxQueuedChanges} requests are waiting to save it`);
+    queued.changes.push(change);
+    await queued.done;
+  }
+
+  async #apply(id: string, changes: readonly SessionChange[]): Promise<void> {
+    await this.#updates.get(id);
+    this.#queued.delete(id);
+    await this.#writes.get(id);
+    const key = this.#prefix + id;
+    for (let attempt = 0; attempt < maxAttempts; attempt++) {
+      const found = await this.#call((limits) => this.#kv.get(key, limits));
+      const current = found && decodeLive(found.value);
+      const next = changes.reduce((record, change) => change(record), current);
+      if (next === current) return;
+      const ttlMs = (next?.expiresAt ?? 0) - Date.now();
+      const compare = [{ key, revision: found?.revision ?? 0 }];
+      const success = [ttlMs <= 0 ? { delete: key } : { set: key, value: JSON.stringify(next), ttlMs }];
+      if ((await this.#call((limits) => this.#kv.transaction({ compare, success }, limits))).succeeded) return;
+    }
+    throw new OverloadedError(`cannot save the session: ${maxAttempts} conflicts with concurrent requests`);
+  }
+}
+
+function decodeLive(value: Uint8Array): SessionRecord | undefined {
+  const record = JSON.parse(decoder.decode(value)) as SessionRecord;
+  return record.expiresAt > Date.now() ? record : undefined;
+}
+
+/** Keeps an entry in `pending` until all writes of the session have ended. Only the caller sees a write's failure. */
+function track<Result>(pending: Map<string, Promise<void>>, id: string, write: Promise<Result>): Promise<Result> {
+  const ended: Promise<void> = Promise.allSettled([pending.get(id), write]).then(() => {
+    if (pending.get(id) === ended) pending.delete(id);
+  });
+  pending.set(id, ended);
+  return write;
+}
