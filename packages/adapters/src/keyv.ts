@@ -16,12 +16,22 @@ export interface KeyvStore {
   on(): KeyvStore;
 }
 
+/** Follows the namespace in the keys of Keyv 6. */
+const separator = '::';
+
 /** Creates a store for one Keyv instance. Nothing is evicted, so give cached values a TTL. */
 export function keyvStore(kv: AdapterKv, options: AdapterOptions = {}): KeyvStore {
   const { prefix, call } = resolveOptions(kv, options, { name: 'keyvStore', defaultPrefix: 'keyv/' });
   const decoder = new TextDecoder();
-  // Escape the namespace, so that clearing `a` does not clear `a/b`.
-  const scope = (): string => `${prefix}${encodeURIComponent(store.namespace ?? '')}/`;
+  let isKeyv6 = false;
+  const scope = (): string => {
+    const namespace = store.namespace ?? '';
+    // Earlier releases let Keyv 6 put the namespace into the key, and their values must stay readable.
+    if (isKeyv6) return namespace ? `${prefix}/${namespace}${separator}` : `${prefix}/`;
+    // Escape the namespace, so that clearing `a` does not clear `a/b`.
+    return `${prefix}${encodeURIComponent(namespace)}/`;
+  };
+  const includesNamespaces = (): boolean => isKeyv6 && !store.namespace;
   const store: KeyvStore = {
     // Keyv 5 enables iteration only for a fixed list of dialects, and 5.0 requires a URL.
     opts: { dialect: 'etcd', url: '' },
@@ -38,17 +48,33 @@ export function keyvStore(kv: AdapterKv, options: AdapterOptions = {}): KeyvStor
       return (await call((limits) => kv.delete(scope() + key, limits))).existed;
     },
     async clear() {
-      await call((limits) => kv.deletePrefix(scope(), limits));
+      if (includesNamespaces()) await deleteEach(store);
+      else await call((limits) => kv.deletePrefix(scope(), limits));
     },
     async *iterator() {
       const start = scope();
-      for await (const { key, value } of listItems(kv, start, call))
-        yield [decoder.decode(key).slice(start.length), decoder.decode(value)];
+      for await (const { key, value } of listItems(kv, start, call)) {
+        const name = decoder.decode(key).slice(start.length);
+        if (!includesNamespaces() || !name.includes(separator)) yield [name, decoder.decode(value)];
+      }
     },
     on: () => store,
   };
   // Only Keyv 6 reads `capabilities`, and does so before it looks for methods.
-  return Object.defineProperty(store, 'capabilities', { get: () => void Object.assign(store, keyv6Members(store)) });
+  return Object.defineProperty(store, 'capabilities', {
+    get(): undefined {
+      isKeyv6 = true;
+      Object.assign(store, keyv6Members(store));
+      return undefined;
+    },
+  });
+}
+
+async function deleteEach(store: KeyvStore): Promise<void> {
+  const keys: string[] = [];
+  const flush = (): Promise<unknown> => Promise.all(keys.splice(0).map((key) => store.delete(key)));
+  for await (const [key] of store.iterator()) if (keys.push(key) === maxConcurrent) await flush();
+  await flush();
 }
 
 /**

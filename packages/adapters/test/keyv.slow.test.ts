@@ -42,7 +42,7 @@ test('Keyv 6 sends a batch without waiting for each key', async () => {
   });
   await cache.setMany(keys.map((key) => ({ key, value: key, ttl: 600_000 })));
   expect(await sentTogether).toBe(500);
-  expect(await kv.ttl('keyv/batch/500')).toBeLessThanOrEqual(600_000);
+  expect(await kv.ttl('keyv//batch::500')).toBeLessThanOrEqual(600_000);
   expect(await cache.getMany(keys)).toEqual(keys);
   expect(await cache.deleteMany(['0', 'absent'])).toEqual([true, false]);
   expect(await cache.hasMany(['0', '1'])).toEqual([false, true]);
