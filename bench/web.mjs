@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { Agent, get } from 'node:http';
 import { join } from 'node:path';
 import { againstFlag, checkoutsOf, pairedRatios, rotated } from './harness/compare.mjs';
@@ -18,8 +18,9 @@ export const flags = {
   redis: toggle('compare with connect-redis and rate-limit-redis on one redis-server, with and without fsync'),
   connections: count(60, 'concurrent requests'),
   users: count(300, 'logged-in users, each with its own address'),
-  seconds: positive(20, 'duration of a measurement, which follows a warm-up of half that time'),
-  rounds: count(3, 'measurements of each store'),
+  'warm-up': count(60_000, 'requests before the first measurement, so that the JIT compiler has finished'),
+  seconds: positive(4, 'duration of a measurement'),
+  rounds: count(5, 'measurements of each store'),
 };
 
 /** @type {(options: Options, directory: string) => Promise<import('./harness/report.mjs').Report>} */
@@ -32,14 +33,16 @@ export async function run(options, directory) {
       { name: 'Redis with fsync', redisFlags: ['--appendonly', 'yes', '--appendfsync', 'always'] },
       { name: 'Redis', redisFlags: [] },
     );
-  /** @type {Awaited<ReturnType<typeof measure>>[]} */
-  const results = [];
-  for (let round = 0; round < options.rounds; round++) {
-    for (const subject of rotated(subjects, round)) {
-      console.error(`round ${round + 1}: ${subject.name}`);
-      results.push(await measure(subject, options, mkdtempSync(join(directory, 'web-'))));
-    }
+  const running = [];
+  for (const subject of subjects) {
+    console.error(`warming up: ${subject.name}`);
+    running.push(await start(subject, options, mkdtempSync(join(directory, 'web-'))));
   }
+  /** @type {Awaited<ReturnType<Awaited<ReturnType<typeof start>>['measure']>>[]} */
+  const results = [];
+  for (let round = 0; round < options.rounds; round++)
+    for (const { measure } of rotated(running, round)) results.push(await measure());
+  for (const { stop } of running) await stop();
   /** @type {(name: string, figure: Exclude<keyof (typeof results)[0], 'store'>) => number[]} */
   const samples = (name, figure) => results.filter(({ store }) => store === name).map((result) => result[figure]);
   const table = subjects.map(({ name }) => ({
@@ -59,7 +62,7 @@ export async function run(options, directory) {
  * @param {Options} options
  * @param {string} directory
  */
-async function measure({ name, checkout, redisFlags }, { connections, users, seconds }, directory) {
+async function start({ name, checkout, redisFlags }, { connections, users, seconds, 'warm-up': warmUp }, directory) {
   const redis = redisFlags && (await startRedisServer(directory, redisFlags));
   redis?.socket.destroy();
   const discover = await freeAddresses(3);
@@ -98,8 +101,7 @@ async function measure({ name, checkout, redisFlags }, { connections, users, sec
       ).on('error', () => resolve(undefined));
     });
 
-  /** @param {number} durationMs */
-  async function load(durationMs) {
+  async function load({ durationMs = Infinity, requests = Infinity }) {
     /** @type {number[]} */
     const latencies = [];
     let sent = 0;
@@ -107,11 +109,13 @@ async function measure({ name, checkout, redisFlags }, { connections, users, sec
     const startedAt = performance.now();
     await Promise.all(
       Array.from({ length: connections }, async (_, connection) => {
-        for (let at = startedAt; at < startedAt + durationMs; at = performance.now())
+        for (let at = startedAt; at < startedAt + durationMs && sent < requests; at = performance.now())
           if (await request(connection, '/me', sent++ % users)) latencies.push(performance.now() - at);
       }),
     );
     const perSecond = (1000 * latencies.length) / (performance.now() - startedAt);
+    // The servers close idle connections, which could fail a request of the next measurement.
+    agent.destroy();
     latencies.sort((a, b) => a - b);
     return {
       perSecond,
@@ -129,10 +133,9 @@ async function measure({ name, checkout, redisFlags }, { connections, users, sec
         async () => (await request(user, '/login', user))?.headers['set-cookie']?.[0].split(';')[0],
       ),
     );
-  await load(500 * seconds);
-  const result = await load(1000 * seconds);
-  agent.destroy();
-  await kill(processes);
-  rmSync(directory, { recursive: true, force: true });
-  return { store: name, ...result };
+  await load({ requests: warmUp });
+  return {
+    measure: async () => ({ store: name, ...(await load({ durationMs: 1000 * seconds })) }),
+    stop: () => kill(processes),
+  };
 }
