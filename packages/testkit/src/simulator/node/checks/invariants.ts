@@ -4,6 +4,7 @@ import type { Applied, Entry, LogBatch, LogIndex, Message, NodeId, NodeStatus, T
 import type { Content } from '../../shared/content.js';
 import type { NodeDisk } from '../cluster/disk.js';
 import type { VersionedCommand } from '../cluster/machine.js';
+import { AppendTimes } from './append-times.js';
 import { Denials } from './denials.js';
 import { checkCommitIndex, checkTermAndVote, isQuorum, isSame, Ledger } from '../../shared/ledger.js';
 import type { Membership } from '../../shared/ledger.js';
@@ -51,6 +52,7 @@ interface ObservedNode {
  */
 export class Invariants {
   readonly ledger: Ledger = new Ledger();
+  readonly appendTimes: AppendTimes = new AppendTimes();
   readonly denials: Denials = new Denials(this.ledger);
   readonly #disks: ReadonlyMap<NodeId, NodeDisk>;
   readonly #seen = new Map<NodeId, ObservedNode>();

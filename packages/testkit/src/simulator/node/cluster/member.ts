@@ -430,6 +430,7 @@ export class NodeMember implements NodeVictim {
         }
         if (batch.resetTo !== undefined) coverage.counts.logsReset++;
         this.#note(() => `writes${describeBatch(batch)}`);
+        invariants.appendTimes.record(batch.entries, this.#world.agenda.now);
         this.#guard(() => invariants.appending(this.id, batch));
       },
       appended: (batch) => invariants.appended(this.id, batch, true),

@@ -1,4 +1,5 @@
 import type { EventQueue } from '../../shared/event-queue.js';
+import type { Invariants } from '../checks/invariants.js';
 import type { NodeMember } from '../cluster/member.js';
 import type { Network } from '../cluster/network.js';
 import type { Coverage } from '../coverage.js';
@@ -8,6 +9,7 @@ import type { Profile } from '../profile.js';
 export interface CoordinationScene {
   readonly agenda: EventQueue;
   readonly coverage: Coverage;
+  readonly invariants: Pick<Invariants, 'appendTimes'>;
   readonly leader: NodeMember | undefined;
   readonly members: readonly NodeMember[];
   readonly network: Network;

@@ -22,6 +22,8 @@ export interface TimedCommand {
 
 /** Tolerance for rounding errors in clock arithmetic, in milliseconds. */
 const EPSILON_MS = 1e-6;
+/** A leader may count from this long before its tick entered the log. The expirer's grace period makes up for it. */
+const MAX_BACKDATE_MS = 30;
 
 /**
  * Follows the committed log in true time. When the first node applies a command, it compares that node's result and
@@ -31,6 +33,8 @@ export class Timeline {
   readonly model: Model = new Model();
   readonly commands: TimedCommand[] = [];
   readonly #byIndex = new Map<LogIndex, TimedCommand>();
+  /** Each tick, with the time that later ticks have added. */
+  readonly #ticks: { readonly index: LogIndex; addedMs: number }[] = [];
   readonly #jumps: { readonly at: number; readonly ms: number }[] = [];
   readonly #scene: CoordinationScene;
   #lastIndex: LogIndex = 0;
@@ -88,15 +92,16 @@ export class Timeline {
       () => `the ${command.body} at ${index} returns ${canonical(found)}, but the model gives ${canonical(result)}`,
     );
     for (const lifetime of model.expired) this.#checkExpiry(member, timed, lifetime);
-    if (model.tickIndex !== tickIndex) this.#checkTick(timed, tickIndex);
+    if (model.tickIndex !== tickIndex) this.#checkTick(timed);
     if (command.expire || command.revokeLease) this.#checkDeletions(member, timed, keys);
     this.#count(timed, leases);
   }
 
-  /** The most time that the clock of any node can have measured since the first node applied `index`. */
+  /** The most time that the clock of any node can have measured since `index` entered the log. */
   #maxElapsedMs(index: LogIndex): number {
-    const { agenda, profile } = this.#scene;
-    const { at } = this.#byIndex.get(index) as TimedCommand;
+    const { agenda, invariants, profile } = this.#scene;
+    const command = this.#byIndex.get(index) as TimedCommand;
+    const at = invariants.appendTimes.of(command) ?? command.at;
     return (agenda.now - at) * (1 + profile.clockDrift) + this.jumpsSince(at) + EPSILON_MS;
   }
 
@@ -114,12 +119,17 @@ export class Timeline {
   }
 
   /** The replicated clock must never run faster than the clocks of the nodes. */
-  #checkTick({ index, command }: TimedCommand, previous: LogIndex): void {
-    if (previous === 0) return;
-    const claimedMs = command.tick?.elapsedMs ?? 0;
-    const elapsedMs = this.#maxElapsedMs(previous);
-    must(claimedMs <= elapsedMs, () => `the tick at ${index} adds ${claimedMs} ms, but only ${elapsedMs} have passed`);
-    this.#scene.coverage.counts.ticksCounted++;
+  #checkTick({ index, command }: TimedCommand): void {
+    for (const earlier of this.#ticks) {
+      earlier.addedMs += command.tick?.elapsedMs ?? 0;
+      const elapsedMs = this.#maxElapsedMs(earlier.index);
+      must(
+        earlier.addedMs <= elapsedMs + MAX_BACKDATE_MS,
+        () =>
+          `the ticks after ${earlier.index} up to ${index} add ${earlier.addedMs} ms, but only ${elapsedMs} have passed`,
+      );
+    }
+    if (this.#ticks.push({ index, addedMs: 0 }) > 1) this.#scene.coverage.counts.ticksCounted++;
   }
 
   /** Watches must see all keys of an ended lease disappear in one revision. */

@@ -1,0 +1,17 @@
+import type { Entry, LogIndex, Term } from '@raft/core';
+
+/** When each entry was first passed to a storage backend, in true time. Its caller had sent it by then. */
+export class AppendTimes {
+  readonly #byTerm = new Map<Term, Map<LogIndex, number>>();
+
+  record(entries: readonly Entry[], now: number): void {
+    for (const { index, term } of entries) {
+      const times = this.#byTerm.get(term) ?? new Map<LogIndex, number>();
+      if (!times.has(index)) this.#byTerm.set(term, times.set(index, now));
+    }
+  }
+
+  of({ index, term }: Pick<Entry, 'index' | 'term'>): number | undefined {
+    return this.#byTerm.get(term)?.get(index);
+  }
+}
