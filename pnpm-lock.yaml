@@ -32,6 +32,12 @@ importers:
       '@changesets/cli':
         specifier: 2.31.1
         version: 2.31.1(@types/node@20.19.43)
+      '@fastify/cookie':
+        specifier: 11.1.6
+        version: 11.1.6
+      '@fastify/session':
+        specifier: 11.2.2
+        version: 11.2.2
       '@opentelemetry/api':
         specifier: 1.10.0
         version: 1.10.0
@@ -71,6 +77,9 @@ importers:
       fast-check:
         specifier: 4.10.2
         version: 4.10.2
+      fastify:
+        specifier: 5.12.10
+        version: 5.12.10
       keyv:
         specifier: 5.6.0
         version: 5.6.0
