@@ -19,6 +19,8 @@ interface WriteNode {
 /** A dispatcher that can tell at which revisions the writes that overlap a read were applied. */
 export class KvDispatcher extends Dispatcher<KeyValueResponse> {
   readonly order: WriteOrder = new WriteOrder(this);
+  /** Counts the writes of keys that were issued, except `setTtl`. */
+  writeCount = 0;
   #readers = 0;
   #last: WriteNode = {};
 
@@ -27,6 +29,7 @@ export class KvDispatcher extends Dispatcher<KeyValueResponse> {
   }
 
   override submit<Result>(command: Command<Result>, options: CallOptions): Promise<Result> {
+    if (command.type !== 'setTtl') this.writeCount++;
     if (this.order.isIdle || !this.order.mustWait(command)) return this.submitNow(command, options);
     const copy = copyCommand(command);
     return this.order.run(copy, options, (rest) => this.submitNow(copy, rest));
@@ -44,6 +47,7 @@ export class KvDispatcher extends Dispatcher<KeyValueResponse> {
       return this.order.run({}, options, (rest) => super.call(request, rest, origin));
     const changesKeys = request.type === 'revokeLease' || request.type === 'transaction';
     if (!changesKeys) return super.call(request, options, origin);
+    this.writeCount++;
     return this.order.run(request, options, (rest) => this.callNow(request, rest, origin));
   };
 

@@ -8,6 +8,7 @@ import {
   protoRequest,
   readLevelToProto,
 } from '@raft/service/internal';
+import { toBinary } from '../bytes.js';
 import type { ExpireResult } from '../types.js';
 import type { Arguments } from './arguments.js';
 import type { KvDispatcher } from './kv-dispatcher.js';
@@ -16,10 +17,22 @@ import { TtlRewrites } from './ttl-rewrites.js';
 /** How long to use the fallback before trying the command again. The last older member may have been upgraded. */
 const fallbackMs = 10_000;
 
+/** A shared command may have been sent this long before a call. The expirer's grace period makes up for that. */
+const maxSharedMs = 10;
+
+interface IssuedCall extends CallOptions {
+  readonly ttlMs: number;
+  readonly at: number;
+  readonly writeCount: number;
+  readonly result: Promise<ExpireResult>;
+}
+
 /** Reads and renews the TTLs of keys. */
 export class Ttls {
   readonly #dispatcher: KvDispatcher;
   readonly #fallback: TtlRewrites;
+  /** By key, the latest `expire` of this tick. */
+  readonly #issued = new Map<string, IssuedCall>();
   /** The history in which a `setTtl` command was applied. A cluster's command version is never lowered. */
   #acceptedIn: History | undefined;
   #fallbackUntil = Number.NEGATIVE_INFINITY;
@@ -50,7 +63,23 @@ export class Ttls {
     return leases.find(({ id }) => id === item.lease)?.ttlMs;
   }
 
+  /** Equal calls in one tick share a command, because each command copies the value on every replica. */
   expire(key: Uint8Array, ttlMs: number, options: CallOptions): Promise<ExpireResult> {
+    const { signal, timeoutMs } = options;
+    const { writeCount } = this.#dispatcher;
+    const at = this.#dispatcher.options.clock.now();
+    const id = toBinary(key);
+    let call = this.#issued.get(id);
+    const isEqual = call?.ttlMs === ttlMs && call.signal === signal && call.timeoutMs === timeoutMs;
+    if (!isEqual || call?.writeCount !== writeCount || at - call.at > maxSharedMs) {
+      call = { ttlMs, signal, timeoutMs, at, writeCount, result: this.#send(key, ttlMs, options) };
+      if (this.#issued.size === 0) void Promise.resolve().then(() => this.#issued.clear());
+      this.#issued.set(id, call);
+    }
+    return call.result.then((result) => ({ ...result }));
+  }
+
+  #send(key: Uint8Array, ttlMs: number, options: CallOptions): Promise<ExpireResult> {
     const dispatcher = this.#dispatcher;
     if (this.#acceptedIn?.isCurrent === true) return dispatcher.submit(setTtlCommand(key, ttlMs), options);
     return dispatcher.order.run({}, options, ({ signal, timeoutMs = dispatcher.options.timeoutMs }) => {

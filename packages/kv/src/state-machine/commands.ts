@@ -1,13 +1,13 @@
 import type { CommandVersions, LogIndex } from '@raft/core';
 import { decodeMessage, kvV1 } from '@raft/proto';
-import { toBinary } from '../bytes.js';
+import { concat, toBinary } from '../bytes.js';
 import { maxOwnerBytes, maxPermits } from '../limits.js';
 import type { StoreResult } from '../types.js';
 import { type CommandSpans, parseCommand } from '../wire/command.js';
 import type { Stored } from './arena/record.js';
 import { applyEtcd, compactEtcd } from './etcd/evaluation.js';
 import type { EtcdOperation } from './etcd/types.js';
-import { pairOf, valueOf } from './map.js';
+import { valueOf } from './map.js';
 import { parsePlainSet, parseTtlSet } from './plain-set.js';
 import type { KvStore } from './store.js';
 import { applyTransaction, invalid } from './transaction.js';
@@ -127,7 +127,10 @@ function setTtl(store: KvStore, { key, ttlMs }: kvV1.SetTtlRequest, index: LogIn
   if (current === undefined) return { type: 'setTtl', existed: false, revision: index };
   if (current.lease > 0)
     return invalid(`cannot set a TTL: the key is attached to lease ${current.lease}; use set with ttlMs to detach it`);
-  store.putWithTtl(current, pairOf(current.key, current.value), index, ttlMs);
+  // Copy the value, because the write may move or overwrite its record.
+  const bytes = concat([key, current.bytes.subarray(current.valueStart, current.valueEnd)]);
+  const pair = { bytes, keyStart: 0, keyEnd: key.length, valueStart: key.length, valueEnd: bytes.length };
+  store.putWithTtl(current, pair, index, ttlMs);
   return { type: 'setTtl', existed: true, revision: index };
 }
 

@@ -42,6 +42,12 @@ describe.each([2, 3])('ttl and expire with command version %i', (version) => {
     expect(await run(kv.expire('key', 2000))).toMatchObject({ existed: false });
   });
 
+  it('shares a write between consecutive calls with the same TTL', async () => {
+    const { kv, run } = await start();
+    await run(Promise.all([5000, 5000, 5000, 9000, 5000].map((ttlMs) => kv.expire('key', ttlMs))));
+    expect((await run(kv.listPage('key'))).items).toMatchObject([{ version: 4, ttlMs: 5000 }]);
+  });
+
   it('writes once if a response is lost', async () => {
     const { kv, run, caller } = await start();
     let writes = 0;
@@ -122,12 +128,6 @@ describe('the expire command', () => {
 });
 
 describe('the fallback of expire', () => {
-  it('shares a write between consecutive calls with the same TTL', async () => {
-    const { kv, run } = await startAt(2);
-    await run(Promise.all([5000, 5000, 5000, 9000, 5000].map((ttlMs) => kv.expire('key', ttlMs))));
-    expect((await run(kv.listPage('key'))).items).toMatchObject([{ version: 4, ttlMs: 5000 }]);
-  });
-
   it.each([false, true])('is used until the servers are upgraded (after a lost response: %s)', async (isLost) => {
     const { kv, run, advance, caller } = await startAt(3);
     const attempts = () => caller.sent.filter(({ setTtl }) => setTtl).length;
