@@ -24,6 +24,9 @@ type SessionChange = (current: SessionRecord | undefined) => SessionRecord | und
 const maxAttempts = 100;
 const maxQueuedChanges = 10_000;
 
+/** The id under which `clear` is tracked. */
+const allSessions = '';
+
 const decoder = new TextDecoder();
 
 /**
@@ -47,7 +50,8 @@ export class SessionRecords {
   }
 
   async get(id: string): Promise<SessionRecord | undefined> {
-    if (this.#writes.has(id) || this.#updates.has(id)) await Promise.all([this.#writes.get(id), this.#updates.get(id)]);
+    const pending = [this.#writes.get(id), this.#updates.get(id), this.#writes.get(allSessions)];
+    if (pending.some(Boolean)) await Promise.all(pending);
     const found = await this.#call((limits) => this.#kv.get(this.#prefix + id, limits));
     return found && decodeLive(found.value);
   }
@@ -80,7 +84,11 @@ export class SessionRecords {
   }
 
   async clear(): Promise<void> {
-    await this.#call((limits) => this.#kv.deletePrefix(this.#prefix, limits));
+    await track(
+      this.#writes,
+      allSessions,
+      this.#call((limits) => this.#kv.deletePrefix(this.#prefix, limits)),
+    );
   }
 
   /** Changes a record atomically. Parallel requests share a read and a write, so that they do not conflict with each other. */

@@ -141,6 +141,8 @@ test('a read sees an earlier save or logout that is still in flight', async () =
   expect(await readAfter(store.set('id', sessionOf('ada')))).toEqual(sessionOf('ada'));
   expect(await readAfter(store.compareAndSet('id', 'id', sessionOf('bob')))).toEqual(sessionOf('bob'));
   expect(await readAfter(store.destroy('id'))).toBeNull();
+  await run(store.set('id', sessionOf('ada')));
+  expect(await readAfter(store.clear())).toBeNull();
 });
 
 test('parallel saves of one session share a write, and the last one wins', async () => {
