@@ -18,9 +18,9 @@ export const flags = {
   redis: toggle('compare with connect-redis and rate-limit-redis on one redis-server, with and without fsync'),
   connections: count(60, 'concurrent requests'),
   users: count(300, 'logged-in users, each with its own address'),
-  'warm-up': count(60_000, 'requests before the first measurement, so that the JIT compiler has finished'),
-  seconds: positive(4, 'duration of a measurement'),
-  rounds: count(5, 'measurements of each store'),
+  'warm-up': count(40_000, 'requests before the first measurement, so that the JIT compiler has finished'),
+  seconds: positive(6, 'duration of a measurement'),
+  rounds: count(3, 'measurements of each store'),
 };
 
 /** @type {(options: Options, directory: string) => Promise<import('./harness/report.mjs').Report>} */
@@ -114,8 +114,6 @@ async function start({ name, checkout, redisFlags }, { connections, users, secon
       }),
     );
     const perSecond = (1000 * latencies.length) / (performance.now() - startedAt);
-    // The servers close idle connections, which could fail a request of the next measurement.
-    agent.destroy();
     latencies.sort((a, b) => a - b);
     return {
       perSecond,
@@ -135,7 +133,12 @@ async function start({ name, checkout, redisFlags }, { connections, users, secon
     );
   await load({ requests: warmUp });
   return {
-    measure: async () => ({ store: name, ...(await load({ durationMs: 1000 * seconds })) }),
+    async measure() {
+      // The servers were idle while other stores ran. They may be closing connections, and take a while to regain speed.
+      agent.destroy();
+      await load({ requests: warmUp / 4 });
+      return { store: name, ...(await load({ durationMs: 1000 * seconds })) };
+    },
     stop: () => kill(processes),
   };
 }

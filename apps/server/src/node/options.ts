@@ -100,7 +100,7 @@ const raft = {
     {
       min: 0,
       max: 1000,
-      defaultDescription: '1, and 2 with --etcd-listen or once a semaphore is used',
+      defaultDescription: '1, and higher once a feature needs it',
     },
   ),
 };
