@@ -22,7 +22,7 @@ const { version } = JSON.parse(readFileSync(new URL('../package.json', import.me
 };
 
 /** Commands that show their progress, or print while they run. */
-const showsItself = new Set<Request['command']>(['bench', 'export', 'import', 'list', 'lock', 'watch']);
+const showsItself = new Set<Request['command']>(['backup', 'bench', 'export', 'import', 'list', 'lock', 'watch']);
 
 /** Commands that report errors per server, and therefore return before protocol detection finishes. */
 const failsByServer = new Set<Request['command']>(['status', 'snapshot', 'configure']);

@@ -15,6 +15,7 @@ export type { FunctionsNode, FunctionsSession, StartNodeOptions, TransportOption
 export { createNode } from './node/start/create-node.js';
 export type {
   AutopilotStatus,
+  BackupOptions,
   CallOptions,
   CheckResult,
   KeepSessionOptions,

@@ -47,6 +47,7 @@ export { COMMAND_NAMES, commandNamesOf } from './node/commands/command-names.js'
 export { STATE_TOKEN } from './node/start/machine-lease.js';
 export { describeThrown } from './thrown.js';
 export { firstVersion, MAX_SECOND_VERSION, secondVersion, versionPair } from './version-pairs.js';
+export { streamBackup } from './node/backup/create.js';
 export { commonVersion } from './version-pairs.js';
 export { warnOfBlock } from './blocked-loop.js';
 export type { LoopBlock } from './blocked-loop.js';

@@ -45,6 +45,8 @@ export interface RequestVote extends Header {
   readonly memberVersions?: readonly MemberVersion[] | undefined;
   /** The sender's log is empty, and it has the option `bootstrapFromClock`. */
   readonly fromClock?: boolean | undefined;
+  /** The sender's log is empty, and its option `restoreFrom` provides this backup. */
+  readonly backupId?: number | undefined;
   /** This pre-vote only asks the leader for a heartbeat. The sender will not campaign even if it is granted. */
   readonly leaderQuery?: boolean | undefined;
 }

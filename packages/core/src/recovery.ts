@@ -11,7 +11,7 @@ import type { Configuration, LogIndex } from './types.js';
 // the target in the configuration entry that it appends, and the node jumps at its next start (`finish-recovery.ts`).
 
 /** The size of the jump when the clock cannot be used: about a trillion entries. */
-const FIXED_JUMP = 2 ** 40;
+export const FIXED_JUMP: number = 2 ** 40;
 /** Half of the safe integers, which leaves room for the log to grow. The clock reaches it in the year 2112. */
 const MAX_RESUME_INDEX = 2 ** 52;
 

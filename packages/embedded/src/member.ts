@@ -76,6 +76,7 @@ export async function startLocalMember(
     logger: members === undefined ? logger : warningOfNewCluster(logger),
     tuning: { electionTimeoutMs, priority },
     commandVersion: options.commandVersion,
+    restoreFrom: options.restoreFrom,
     // Most of the memory belongs to the application.
     maxMemoryBytes: options.maxMemoryBytes ?? Math.floor(totalMemoryBytes() / 4),
     serviceOptions: () => ({ tokens }),

@@ -125,9 +125,14 @@ export interface JoinOptions {
   readonly commandVersions?: CommandVersions<never> | undefined;
   /**
    * Uses this command version of the key-value store and no higher one, so that the cluster can be rolled back to an
-   * earlier release. Default: 1, and 2 once a semaphore is used.
+   * earlier release. Default: 1, and higher once a feature needs it.
    */
   readonly commandVersion?: number | undefined;
+  /**
+   * The path of a backup that a new cluster starts from. Give every instance the same file. An instance that has data
+   * ignores it, and an empty instance joins a running cluster instead.
+   */
+  readonly restoreFrom?: string | undefined;
   /** Default: warnings and errors go to stderr. */
   readonly logger?: Logger | undefined;
   /**
@@ -168,6 +173,7 @@ const optionNames: Readonly<Record<keyof JoinOptions, true>> = {
   stateMachine: true,
   commandVersions: true,
   commandVersion: true,
+  restoreFrom: true,
   logger: true,
   onFatal: true,
 };
@@ -312,6 +318,7 @@ function checkShape(options: JoinOptions): void {
   if (typeof (id ?? '') !== 'string' && !Number.isSafeInteger(id))
     throw wrongNumber('id', 'a string or an integer', id);
   // With `shared`, the node might not see an invalid value until this process takes over.
+  checkOptional('restoreFrom', options.restoreFrom, 'string');
   if (options.priority !== undefined) checkInteger('priority', options.priority, 0);
   checkInteger('closeGraceMs', closeGraceMs, 0, MAX_TIMER_MS);
   if (!Number.isSafeInteger(maxMemoryBytes) || maxMemoryBytes < minMemoryBytes) {

@@ -33,7 +33,7 @@ const needed: Readonly<Record<string, readonly string[]>> = {
     'renewLeases',
     'revokeLease',
   ],
-  admin: ['changeMembers', 'transferLeadership', 'snapshot', 'configure', 'check'],
+  admin: ['changeMembers', 'transferLeadership', 'snapshot', 'configure', 'check', 'backup'],
 };
 const roles = ['read', 'write', 'admin'] as const;
 const purposes = ['reading', 'writing', 'administering the cluster'];

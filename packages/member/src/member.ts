@@ -1,6 +1,7 @@
-import { createNode } from '@raft/core';
+import { createReadStream } from 'node:fs';
+import { createNode, StorageError } from '@raft/core';
 import type { CallHandler, CommandVersions, Logger, RaftError } from '@raft/core';
-import { firstVersion, internalsOf, secondVersion, versionPair } from '@raft/core/internal';
+import { describeThrown, firstVersion, internalsOf, secondVersion, versionPair } from '@raft/core/internal';
 import { KvMemory, kvService, KvStateMachine, learnMemory } from '@raft/kv';
 import type { Autopilot } from './autopilot/api.js';
 import { caughtUp } from './caught-up.js';
@@ -30,7 +31,7 @@ export interface Member {
 
 /** Starts a member. If that fails, nothing is left running. */
 export async function startMember(options: MemberOptions): Promise<Member> {
-  const { clusterId, members, storage, tuning, commandVersion, names } = options;
+  const { clusterId, members, storage, tuning, commandVersion, names, restoreFrom } = options;
   const memory = new KvMemory({ limitBytes: options.maxMemoryBytes, logger: options.logger, remedy: names.maxMemory });
   const store = new KvStateMachine({ memory });
   const { stateMachine, serve, saveInitialState } = options.extend?.(store) ?? {
@@ -63,6 +64,7 @@ export async function startMember(options: MemberOptions): Promise<Member> {
     storage,
     stateMachine,
     logger,
+    ...(restoreFrom !== undefined && { restoreFrom: () => readBackup(restoreFrom) }),
     ...(fixed?.join === false && { bootstrap: fixed.peers }),
     ...(commandVersion !== undefined && { commandVersions: pin(stateMachine.commandVersions!, commandVersion) }),
   });
@@ -120,6 +122,14 @@ async function identify(options: MemberOptions): Promise<Partial<Discovery> & { 
   if ('discover' in members) return (await loadDiscovery())(options, members);
   const { id, listen, advertise } = members;
   return { identity: { id, listen, advertise: () => advertise, adaptTls: (tls) => tls } };
+}
+
+async function* readBackup(path: string): AsyncGenerator<Uint8Array> {
+  try {
+    yield* createReadStream(path);
+  } catch (cause) {
+    throw new StorageError('RAFT_STORAGE_IO', `cannot read the backup ${path}: ${describeThrown(cause)}`, { cause });
+  }
 }
 
 /** Pins the store's command version. The application's version, which is the second of the pair, is unchanged. */

@@ -84,6 +84,8 @@ export interface MemberOptions {
   readonly tuning: Omit<RaftNodeOptions<Uint8Array, KvResult, KvQuery, KvAnswer>, SetByMember | 'logger'>;
   /** Uses this command version of the store and no higher one, so that the cluster can be rolled back. */
   readonly commandVersion: number | undefined;
+  /** The path of a backup that a new cluster starts from. */
+  readonly restoreFrom?: string | undefined;
   /** Undefined for the store's default. */
   readonly maxMemoryBytes: number | undefined;
   /** `connector` reaches the other members. The member adds the logger and the memory limit. */

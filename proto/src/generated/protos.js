@@ -410,6 +410,7 @@ export const raft = $root.raft = (() => {
             RequestVote.prototype.memberVersions = $util.emptyArray;
             RequestVote.prototype.fromClock = false;
             RequestVote.prototype.leaderQuery = false;
+            RequestVote.prototype.backupId = 0;
 
             RequestVote.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -435,6 +436,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(56).bool(message.fromClock);
                 if (message.leaderQuery != null && $Object.hasOwnProperty.call(message, "leaderQuery") && message.leaderQuery !== false)
                     writer.uint32(64).bool(message.leaderQuery);
+                if (message.backupId != null && $Object.hasOwnProperty.call(message, "backupId") && (typeof message.backupId === "object" ? message.backupId.low || message.backupId.high : message.backupId !== 0))
+                    writer.uint32(72).uint64(message.backupId);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -536,6 +539,15 @@ export const raft = $root.raft = (() => {
                                 message.leaderQuery = value;
                             else
                                 delete message.leaderQuery;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.backupId = value;
+                            else
+                                delete message.backupId;
                             continue;
                         }
                     }
@@ -5058,6 +5070,7 @@ export const kv = $root.kv = (() => {
             Request.prototype.propose = null;
             Request.prototype.read = null;
             Request.prototype.check = null;
+            Request.prototype.backup = null;
             Request.prototype.getMany = null;
             Request.prototype.transaction = null;
             Request.prototype.grantLease = null;
@@ -5077,7 +5090,7 @@ export const kv = $root.kv = (() => {
             let $oneOfFields;
 
             $Object.defineProperty(Request.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "grantPermit", "listLocks", "setTtl", "autopilot"]),
+                get: $util.oneOfGetter($oneOfFields = ["get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "backup", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "grantPermit", "listLocks", "setTtl", "autopilot"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -5162,6 +5175,8 @@ export const kv = $root.kv = (() => {
                     $root.kv.v1.ListLocksRequest.encode(message.listLocks, writer.uint32(282).fork(), _depth + 1).ldelim();
                 if (message.setTtl != null && $Object.hasOwnProperty.call(message, "setTtl"))
                     $root.kv.v1.SetTtlRequest.encode(message.setTtl, writer.uint32(306).fork(), _depth + 1).ldelim();
+                if (message.backup != null && $Object.hasOwnProperty.call(message, "backup"))
+                    $root.kv.v1.BackupRequest.encode(message.backup, writer.uint32(314).fork(), _depth + 1).ldelim();
                 if (message.autopilot != null && $Object.hasOwnProperty.call(message, "autopilot"))
                     $root.kv.v1.InstanceReport.encode(message.autopilot, writer.uint32(322).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
@@ -5338,6 +5353,13 @@ export const kv = $root.kv = (() => {
                             message.body = "check";
                             continue;
                         }
+                    case 39: {
+                            if (wireType !== 2)
+                                break;
+                            message.backup = $root.kv.v1.BackupRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.backup);
+                            message.body = "backup";
+                            continue;
+                        }
                     case 24: {
                             if (wireType !== 2)
                                 break;
@@ -5489,6 +5511,7 @@ export const kv = $root.kv = (() => {
             Response.prototype.propose = null;
             Response.prototype.read = null;
             Response.prototype.check = null;
+            Response.prototype.backup = null;
             Response.prototype.getMany = null;
             Response.prototype.transaction = null;
             Response.prototype.grantLease = null;
@@ -5504,7 +5527,7 @@ export const kv = $root.kv = (() => {
             let $oneOfFields;
 
             $Object.defineProperty(Response.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["error", "get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "listLocks", "setTtl", "autopilot"]),
+                get: $util.oneOfGetter($oneOfFields = ["error", "get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "backup", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "listLocks", "setTtl", "autopilot"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -5575,6 +5598,8 @@ export const kv = $root.kv = (() => {
                     $root.kv.v1.ListLocksResponse.encode(message.listLocks, writer.uint32(282).fork(), _depth + 1).ldelim();
                 if (message.setTtl != null && $Object.hasOwnProperty.call(message, "setTtl"))
                     $root.kv.v1.SetTtlResponse.encode(message.setTtl, writer.uint32(306).fork(), _depth + 1).ldelim();
+                if (message.backup != null && $Object.hasOwnProperty.call(message, "backup"))
+                    $root.kv.v1.BackupResponse.encode(message.backup, writer.uint32(314).fork(), _depth + 1).ldelim();
                 if (message.autopilot != null && $Object.hasOwnProperty.call(message, "autopilot"))
                     $root.kv.v1.InstanceReport.encode(message.autopilot, writer.uint32(322).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
@@ -5747,6 +5772,13 @@ export const kv = $root.kv = (() => {
                                 break;
                             message.check = $root.kv.v1.CheckResponse.decode(reader, reader.size(), $undefined, _depth + 1, message.check);
                             message.body = "check";
+                            continue;
+                        }
+                    case 39: {
+                            if (wireType !== 2)
+                                break;
+                            message.backup = $root.kv.v1.BackupResponse.decode(reader, reader.size(), $undefined, _depth + 1, message.backup);
+                            message.body = "backup";
                             continue;
                         }
                     case 24: {
@@ -7743,6 +7775,196 @@ export const kv = $root.kv = (() => {
             };
 
             return TickCommand;
+        })();
+
+        v1.BackupRequest = (function() {
+
+            const BackupRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            BackupRequest.prototype.id = 0;
+            BackupRequest.prototype.cancel = false;
+
+            BackupRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                    writer.uint32(8).uint64(message.id);
+                if (message.cancel != null && $Object.hasOwnProperty.call(message, "cancel") && message.cancel !== false)
+                    writer.uint32(16).bool(message.cancel);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
+                return writer;
+            };
+
+            BackupRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.kv.v1.BackupRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.cancel = value;
+                            else
+                                delete message.cancel;
+                            continue;
+                        }
+                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return BackupRequest;
+        })();
+
+        v1.BackupResponse = (function() {
+
+            const BackupResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            BackupResponse.prototype.id = 0;
+            BackupResponse.prototype.data = $util.newBuffer([]);
+            BackupResponse.prototype.done = false;
+
+            BackupResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                    writer.uint32(8).uint64(message.id);
+                if (message.data != null && $Object.hasOwnProperty.call(message, "data") && message.data.length)
+                    writer.uint32(18).bytes(message.data);
+                if (message.done != null && $Object.hasOwnProperty.call(message, "done") && message.done !== false)
+                    writer.uint32(24).bool(message.done);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
+                return writer;
+            };
+
+            BackupResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.kv.v1.BackupResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.data = value;
+                            else
+                                delete message.data;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.done = value;
+                            else
+                                delete message.done;
+                            continue;
+                        }
+                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return BackupResponse;
         })();
 
         v1.ReadLevel = (function() {
@@ -16096,6 +16318,7 @@ export const kv = $root.kv = (() => {
             InstanceReport.prototype.removed = $util.emptyArray;
             InstanceReport.prototype.stopsFirst = false;
             InstanceReport.prototype.mayReturn = false;
+            InstanceReport.prototype.backupId = 0;
 
             InstanceReport.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -16169,6 +16392,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(232).bool(message.stopsFirst);
                 if (message.mayReturn != null && $Object.hasOwnProperty.call(message, "mayReturn") && message.mayReturn !== false)
                     writer.uint32(240).bool(message.mayReturn);
+                if (message.backupId != null && $Object.hasOwnProperty.call(message, "backupId") && (typeof message.backupId === "object" ? message.backupId.low || message.backupId.high : message.backupId !== 0))
+                    writer.uint32(248).uint64(message.backupId);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -16458,6 +16683,15 @@ export const kv = $root.kv = (() => {
                                 message.mayReturn = value;
                             else
                                 delete message.mayReturn;
+                            continue;
+                        }
+                    case 31: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.backupId = value;
+                            else
+                                delete message.backupId;
                             continue;
                         }
                     }

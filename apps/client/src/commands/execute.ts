@@ -63,6 +63,8 @@ export async function execute(
       return list(request, client, options, context.stdout);
     case 'watch':
       return watch(request, client, options, context);
+    case 'backup':
+      return (await import('../backup/save.js')).saveBackup(request.file, client, options, context);
     case 'export': {
       const { exportStore, warnOfOmittedState } = await import('../backup/export.js');
       const exported = await exportStore(request, client, options, context);

@@ -34,6 +34,7 @@ const valueFile = text('value-file', 'Read the value from this file, or from std
 const prefix = text('prefix', 'Select the keys that start with this prefix', verbatim);
 const after = text('after', 'Start after this key', verbatim);
 const file = text('file', 'The file to read, or - for stdin', { ...verbatim, default: '-' });
+const backupFile = text('file', 'The file to write', verbatim);
 const server = custom('server', 'The node', unescapeId, verbatim);
 const all = toggle('all', 'Change the settings of every server');
 const listLimit = integer('limit', 'Maximum number of keys', { min: 1, max: 1_000_000, default: 1000 });
@@ -227,9 +228,19 @@ const commands: Readonly<Record<Request['command'], ClientCommand>> = {
     words: leaseActions,
     read: (line) => ({ command: 'lease', ...readLease(line.words) }),
   },
+  backup: {
+    usage: 'FILE',
+    describe: 'Save the whole state of any cluster, for --restore-from or restoreFrom',
+    operands: [backupFile],
+    read(line) {
+      const path = line.get(backupFile);
+      if (!path) throw new UsageError(`backup needs a file: ${startCommand('raft-client')} backup FILE`);
+      return { command: 'backup', file: path };
+    },
+  },
   export: {
     usage: '[PREFIX]',
-    describe: 'Print the keys at one revision as a backup',
+    describe: 'Print the keys at one revision as JSON Lines',
     details: 'Keys with a TTL or a lease are left out, except for the records of jobs that ran with once.',
     operands: [prefix],
     read: (_line, bytes) => ({ command: 'export', prefix: bytes(prefix) ?? Buffer.alloc(0) }),

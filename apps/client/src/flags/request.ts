@@ -42,6 +42,7 @@ export type Request =
       /** The number of changes after which the watch ends. */
       readonly limit: number | undefined;
     }
+  | { readonly command: 'backup'; readonly file: string }
   | { readonly command: 'export'; readonly prefix: Uint8Array }
   | {
       readonly command: 'import';

@@ -148,6 +148,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
       logger,
       tuning: tuningOf(options),
       commandVersion: options.commandVersion,
+      restoreFrom: options.restoreFrom,
       maxMemoryBytes: memoryLimitOf(options),
       serviceOptions: (connector) => ({ maxKeyBytes, maxValueBytes, leaseReads, version, connector, tokens, etcdUrl }),
       beforeStart,

@@ -55,6 +55,7 @@ const network = {
 const storage = {
   storageName: choice('storage', 'Storage backend', storageNames, { default: 'inmemory' }),
   directory: directory('data', 'Data directory; created if it is missing'),
+  restoreFrom: text('restore-from', 'Start a new cluster from this backup file; give every node the same file'),
   snapshotThresholdEntries: integer('snapshot-threshold', 'Entries between snapshots; 0 disables this trigger', {
     ...entries,
     defaultDescription: '100000, more for a large store',
@@ -186,6 +187,7 @@ export interface ServerOptions extends AuthOptions {
   readonly maxClockDrift: number;
   /** The highest command version to support; undefined for the latest. */
   readonly commandVersion: number | undefined;
+  readonly restoreFrom: string | undefined;
   readonly sessionTimeoutMs: number;
   /** `host:port` */
   readonly http: string | undefined;

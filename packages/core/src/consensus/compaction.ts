@@ -91,6 +91,16 @@ function release(state: RaftState, id: NodeId, progress: Progress, why: Laggard[
   (state.rareEffects.laggards ??= []).push({ id, why, pauseMs });
 }
 
+/**
+ * The first entry that a follower can get without a snapshot. Founders write entry 1 themselves, so a follower that lacks
+ * it has started empty, without the data that the founders may have imported.
+ */
+export function firstSendableIndex({ configuration, log, options }: RaftState): LogIndex {
+  // A new cluster has nothing to take a snapshot of, and may need a late founder for its first commit.
+  const isForming = log.commitIndex === 0 && configuration.learners.length + configuration.returning.length === 0;
+  return options.mayHaveImportedState === true && !isForming ? Math.max(log.firstIndex, 2) : log.firstIndex;
+}
+
 /** Asks the host to send a snapshot to a reachable follower, unless one is already being sent. */
 export function requestSnapshot(state: Leader, peer: NodeId, progress: Progress): void {
   const isReachable = progress.hasAnswered && state.now - progress.contactAt < state.options.electionTimeoutMs.max;
@@ -111,7 +121,7 @@ export function caughtUp(state: RaftState, progress: Progress): void {
   const { matchIndex } = progress;
   progress.advancedAt = state.now;
   if (progress.keepsAfter !== undefined) progress.keepsAfter = Math.max(progress.keepsAfter, matchIndex);
-  if (progress.state === 'snapshot' && matchIndex >= log.firstIndex - 1) {
+  if (progress.state === 'snapshot' && matchIndex >= firstSendableIndex(state) - 1) {
     progress.isStreaming = false;
     progress.probe(matchIndex + 1);
   }

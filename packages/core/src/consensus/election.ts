@@ -198,6 +198,7 @@ export function requestVote(state: RaftState, to: NodeId, preVote: boolean): voi
     storeId: state.options.storeId,
     ...initialVersions(state),
     ...(state.founding?.fromClock !== undefined && { fromClock: true }),
+    ...(state.founding?.backupId !== undefined && { backupId: state.founding.backupId }),
     ...(state.founding === undefined && !state.isCandidate() && { leaderQuery: true }),
   });
 }

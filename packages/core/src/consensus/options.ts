@@ -40,6 +40,8 @@ export interface RaftOptions {
   readonly automaticVersion?: number | undefined;
   /** This node's record for `Configuration.commandNames`, if its commands have names. */
   readonly commandNames?: string | undefined;
+  /** Whether the state machine may have had data before the first entry, which only a snapshot can carry. */
+  readonly mayHaveImportedState?: boolean | undefined;
   readonly random: Random;
 }
 
@@ -75,6 +77,10 @@ export interface InitialState {
   readonly founding?: Configuration | undefined;
   /** See the node option `bootstrapFromClock`. */
   readonly foundsFromClock?: boolean | undefined;
+  /** See the node option `isNew`. */
+  readonly isNew?: boolean | undefined;
+  /** Identifies the backup that the cluster must be founded from. */
+  readonly backupId?: number | undefined;
   /** Set if no other node can ever reach this one (`Transport.standalone`). */
   readonly standalone?: boolean | undefined;
 }

@@ -74,7 +74,7 @@ import { receiveTimeoutNow, transferAway, transferIfReady, transferLeadership } 
 export class Raft extends RaftStatus {
   constructor(options: RaftOptions, initial: InitialState, now: number) {
     super(new RaftState(options, initial, now));
-    if (initial.founding !== undefined) startFounding(this.state, initial.founding, initial.foundsFromClock === true);
+    if (initial.founding !== undefined) startFounding(this.state, initial.founding, initial);
     campaignIfSoleVoter(this.state, initial.standalone === true);
     if (announcesRestart(this.state)) requestVotes(this.state, true);
   }

@@ -1,7 +1,7 @@
 import type { AppendEntries, AppendEntriesResponse, Rejection } from '../messages.js';
 import type { Entry, LogIndex, NodeId, Term } from '../types.js';
 import { assert, broken } from './assert.js';
-import { caughtUp, requestSnapshot } from './compaction.js';
+import { caughtUp, firstSendableIndex, requestSnapshot } from './compaction.js';
 import { canCampaign, recognizeLeader } from './election.js';
 import { namesToReport, startReporting } from './extensions/command-names.js';
 import { adoptLeaderVersions, versionsFor } from './extensions/command-version.js';
@@ -154,7 +154,7 @@ export function sendAppends(state: Leader): void {
 
 /** Returns false if nothing more can be sent now: the entries must be read from the disk first, or are compacted. */
 function sendEntries(state: Leader, id: NodeId, progress: Progress): boolean {
-  if (progress.nextIndex < state.log.firstIndex) {
+  if (progress.nextIndex < firstSendableIndex(state)) {
     progress.needSnapshot();
     return false;
   }

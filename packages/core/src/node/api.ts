@@ -285,6 +285,11 @@ export interface RaftNode<Command, Result, Query, Answer> {
    */
   snapshot(options?: CallOptions): Promise<SnapshotInfo>;
   /**
+   * Streams a backup for the option `restoreFrom`. It includes every write that was acknowledged before the call, and
+   * writes continue meanwhile. Iterating throws the errors of {@link barrier} and {@link snapshot}.
+   */
+  backup(options?: BackupOptions): AsyncIterable<Uint8Array>;
+  /**
    * Has every member compute a digest of its state at the same log index ({@link StateMachine.digest}), and reports
    * which members differ or could not take part. Writes continue meanwhile. The default timeout is 60 seconds. Throws
    * {@link OverloadedError} during another check, {@link TimeoutError} without a quorum, {@link NotLeaderError} (only
@@ -489,4 +494,11 @@ export interface NodeEvents {
   readonly membership: Membership;
   /** The node has stopped itself after the error in `error.cause`. */
   readonly fatal: { readonly error: RaftError };
+}
+
+export interface BackupOptions extends CallOptions {
+  /** Limits the time until the first chunk, of which at most 10 s are spent waiting for a leader. Default: 10 minutes. */
+  readonly timeoutMs?: number | undefined;
+  /** Called for each chunk. */
+  readonly onProgress?: ((progress: { readonly bytes: number; readonly totalBytes: number }) => void) | undefined;
 }

@@ -22,6 +22,7 @@ import { EntryType } from '../types.js';
 import type { LogIndex, NodeId } from '../types.js';
 import { commonVersion, coveringVersion } from '../version-pairs.js';
 import type {
+  BackupOptions,
   CallOptions,
   CheckResult,
   KeepSessionOptions,
@@ -37,6 +38,9 @@ import type {
   Session,
   SnapshotInfo,
 } from './api.js';
+import { createBackup, streamBackup } from './backup/create.js';
+import { verifyBackup } from './backup/restore.js';
+import type { OpenBackup, VerifiedBackup } from './backup/restore.js';
 import { PendingCalls } from './calls/pending-calls.js';
 import { commandNamesOf } from './commands/command-names.js';
 import type { CommandNames } from './commands/command-names.js';
@@ -107,6 +111,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   #closeTransport: (() => Promise<void>) | undefined;
   #closing: Promise<void> | undefined;
   #restored: Restored | undefined;
+  #backup: VerifiedBackup | undefined;
   #driver: Driver<Command, Result, Query, Answer> | undefined;
   /** Ends the work that {@link StateMachine.attach} started. */
   #detach: (() => unknown) | undefined;
@@ -203,19 +208,34 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       this.#fail('the storage failed', error),
     );
     this.#isStorageOpen = true;
+    const { restoreFrom } = this.#given;
+    if (restoreFrom && restored.lastIndex === 0 && restored.snapshot === undefined)
+      this.#backup = await this.#verifyBackup(restoreFrom);
     this.#lease.acquire(restored.snapshot !== undefined);
     const { commandVersion } = this.#options.raft;
     const restorable = { clock, machine: this.#machine, sessions: this.#sessions, commandVersion };
     const startup = await prepareStartup(this.#storage, restored, {
       id: this.id,
       bootstrap,
-      bootstrapFromClock,
+      bootstrapFromClock: bootstrapFromClock || this.#backup !== undefined,
       logger,
       commandNames: this.#commandNames,
       codec: this.codecs.codec,
       ...restorable,
     });
     return finishRecovery(this.#storage, startup, { logger, recovered: this.#recovered, ...restorable });
+  }
+
+  async #verifyBackup(restoreFrom: OpenBackup): Promise<VerifiedBackup> {
+    const { bootstrap, clock, logger, raft } = this.#options;
+    if (bootstrap === undefined && !this.#isManaged)
+      throw new InvalidArgumentError(
+        'cannot restore a backup on a node that joins a cluster; list the founding members',
+      );
+    const hasStopped = (): boolean => this.#state === 'stopped';
+    const backup = await verifyBackup(restoreFrom, { clock, commandVersion: raft.commandVersion ?? 0, hasStopped });
+    logger('info', `verified the backup of index ${backup.index}; it will be restored unless a cluster already exists`);
+    return backup;
   }
 
   #run(startup: Startup): void {
@@ -229,6 +249,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
         transport: this.#instruments.observer.transport(this.#transport),
         sharedTransport: this.#transport,
         machine: this.#machine,
+        backup: this.#backup,
         sessions: this.#sessions,
         calls: this.#calls,
         events: this.#events,
@@ -497,6 +518,13 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       const driver = this.#accept(options);
       driver.snapshots.request(options, { resolve, reject });
     });
+  }
+
+  backup(options: BackupOptions = noOptions): AsyncIterable<Uint8Array> {
+    const { clock, random } = this.#options;
+    return streamBackup(options, (limits) =>
+      createBackup({ node: this, snapshots: this.#accept(limits).snapshots, clock, random }, limits),
+    );
   }
 
   async check(given: CallOptions = noOptions): Promise<CheckResult> {

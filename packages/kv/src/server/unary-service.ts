@@ -27,7 +27,14 @@ export interface UnaryService {
 }
 
 /** These may take longer than the default timeout. The client's own deadline aborts them. */
-const longRequests: ReadonlySet<string> = new Set(['watch', 'waitForLock', 'changeMembers', 'snapshot', 'check']);
+const longRequests: ReadonlySet<string> = new Set([
+  'watch',
+  'waitForLock',
+  'changeMembers',
+  'snapshot',
+  'check',
+  'backup',
+]);
 const longTimeoutMs = 60_000;
 
 /**

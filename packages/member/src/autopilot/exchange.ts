@@ -42,6 +42,7 @@ export class Exchange {
       lastIndex: hasLog ? raft.lastIndex : 0,
       lastTerm: hasLog ? (raft.termAt(raft.lastIndex) ?? 0) : 0,
       stopsFirst: fence.isEnabled,
+      backupId: control.backup?.id ?? 0,
       removed: occupants.removed,
       roster: null,
     };

@@ -73,6 +73,8 @@ export function viewOf(observation: Observation, bootstrapExpect: number, hasScr
   // A survivor that is stopping can still pass its data on.
   const stopping = found.find(({ state, hasLog }) => state !== 'running' && (state === 'stopped' || !hasLog));
   if (stopping !== undefined) return { obstacle: `the instance at ${stopping.address} to stop` };
+  const other = best === undefined ? found.find(({ backupId }) => backupId !== self.backupId) : undefined;
+  if (other !== undefined) return { obstacle: `this instance and ${other.address} to have the same backup to restore` };
 
   // An address is stored only after another instance has reached it.
   const instances = found.filter(({ id, address }) => id === self.id || responses.get(address)?.id === id);

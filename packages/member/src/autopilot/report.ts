@@ -37,6 +37,7 @@ export interface Report {
   readonly healedFrom: string[];
   readonly removed: Address[];
   readonly stopsFirst: boolean;
+  readonly backupId: number;
 }
 
 export interface Formation {

@@ -1,4 +1,5 @@
 import {
+  type BackupOptions,
   type CallOptions,
   type CheckResult,
   type LogIndex,
@@ -11,20 +12,22 @@ import {
   RaftError,
   type SnapshotInfo,
 } from '@raft/core';
-import { callOptionNames, checkMembershipOptions, checkOptional, checkType } from '@raft/core/internal';
+import { callOptionNames, checkMembershipOptions, checkOptional, checkType, streamBackup } from '@raft/core/internal';
 import type { ServerStatus } from '../status.js';
 import { changeToProto } from '../wire/membership.js';
 import { type EncodeRequest, protoRequest } from '../wire/request.js';
 import type { ClusterResponse } from '../wire/response.js';
 import { settingsToProto } from '../wire/settings.js';
 import { normalizeChange, normalizeSettings } from './admin-arguments.js';
-import { runCheck } from './check.js';
+import { callAnyMember } from './any-member.js';
+import { downloadBackup } from './backup.js';
 import type { Dispatcher } from './dispatcher.js';
 import { checkCall } from './options.js';
 import type { History } from './known-history.js';
 import { statusRequest } from './request.js';
 
 const endSessionTimeoutMs = 1000;
+const checkTimeoutMs = 60_000;
 
 /**
  * Methods shared by all clients, regardless of the state machine. A client discovers and follows the leader, and
@@ -152,7 +155,17 @@ export class ClusterClient {
    */
   async check(options: CallOptions = {}): Promise<CheckResult> {
     options = this.#checkOptions('check', options);
-    return runCheck(this.#dispatcher, options);
+    const { timeoutMs = checkTimeoutMs, signal } = options;
+    const request = { type: 'check', encode: protoRequest({ check: {} }), kind: 'read' } as const;
+    return (await callAnyMember(this.#dispatcher, request, { timeoutMs, signal })).answer.result;
+  }
+
+  /**
+   * Streams a backup from one member, like `RaftNode.backup`. Iterating throws if that member fails, or if no chunk is
+   * consumed for a minute.
+   */
+  backup(options: BackupOptions = {}): AsyncIterable<Uint8Array> {
+    return streamBackup(options, (limits) => downloadBackup(this.#dispatcher, limits));
   }
 
   /**

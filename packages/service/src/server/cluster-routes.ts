@@ -5,6 +5,7 @@ import { changeFrom, membershipToProto, previewToProto } from '../wire/membershi
 import { encodeResponse, type ResponseBody } from '../wire/response.js';
 import { settingsFromProto, settingsToProto } from '../wire/settings.js';
 import { statusToProto } from '../wire/status.js';
+import { Backups } from './backups.js';
 import type { ServiceContext } from './context.js';
 import { performAtLeader } from './leader-relay.js';
 import type { Route, RouteOptions, Routes } from './route.js';
@@ -53,7 +54,10 @@ export function clusterRoutes(context: ServiceContext): Routes {
     encode: encodeResponse,
     abort: (controller) => controller.abort(),
   });
-  return { status, ...Object.fromEntries(Object.entries(requests).map(([name, one]) => [name, routeOf(one)])) };
+  const backups = new Backups(context);
+  const operation: Operation = (_, body, options) => backups.respond(body, options);
+  const backup = routeOf({ tag: 0x13a, role: 'admin', kind: 'read', at: 'here', operation });
+  return { status, backup, ...Object.fromEntries(Object.entries(requests).map(([name, one]) => [name, routeOf(one)])) };
 }
 
 function perform(

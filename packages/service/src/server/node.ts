@@ -13,4 +13,4 @@ export type ClusterNode = Pick<
   | 'previewMembership'
   | 'transferLeadership'
 > &
-  Partial<Pick<RaftNode<never, unknown, never, unknown>, 'configure' | 'check'>>;
+  Partial<Pick<RaftNode<never, unknown, never, unknown>, 'configure' | 'check' | 'backup'>>;

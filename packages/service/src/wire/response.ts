@@ -26,6 +26,7 @@ export type ClusterResponse =
   | { readonly type: 'members' | 'changeMembers'; readonly membership: Membership }
   | { readonly type: 'previewMembers'; readonly preview: MembershipPreview }
   | ({ readonly type: 'snapshot' } & SnapshotInfo)
+  | { readonly type: 'backup'; readonly id: number; readonly data: Uint8Array; readonly done: boolean }
   | { readonly type: 'check'; readonly result: CheckResult }
   | { readonly type: 'configure'; readonly settings: NodeSettings };
 
@@ -53,6 +54,10 @@ export function clusterResponseFrom(response: ResponseBody): ClusterResponse | E
   }
   if (response.configure) {
     return { type: 'configure', settings: settingsFromProto(response.configure.settings) as NodeSettings };
+  }
+  if (response.backup) {
+    const { id, data, done } = response.backup as kvV1.BackupResponse;
+    return { type: 'backup', id, data, done };
   }
   if (response.check) return { type: 'check', result: checkFrom(response.check) };
   if (response.previewMembers) return { type: 'previewMembers', preview: previewFrom(response.previewMembers) };

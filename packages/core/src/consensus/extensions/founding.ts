@@ -5,6 +5,7 @@ import { EntryType } from '../../types.js';
 import type { Configuration, NodeId } from '../../types.js';
 import { encodeConfiguration } from '../configuration.js';
 import { requestVote, requestVotes } from '../election.js';
+import type { InitialState } from '../options.js';
 import type { RaftState } from '../state.js';
 import { expectCluster } from './cluster-uuid.js';
 import { initialCommandVersion } from './command-version.js';
@@ -19,20 +20,27 @@ import { newUuid } from './uuid.js';
 // writes it, after every other voter has asked for that in a poll. The others stay empty, elect the first voter and
 // receive its snapshot. If any voter polls without asking, as earlier releases do, all of them write the first entry.
 // The snapshot has its own cluster UUID, so it never mixes with a log that a majority has started after giving up on it.
+//
+// A restore starts from the clock too, but never falls back to the first entry, which would start the cluster empty.
 
 /** The number of election timeouts after which a majority bootstraps the cluster without the unresponsive members. */
 const BOOTSTRAP_TIMEOUTS = 300;
 /** The number of unsuccessful request rounds after which the node reports what it is waiting for. */
 const ROUNDS_UNTIL_NOTICE = 5;
 
-export function startFounding(state: RaftState, configuration: Configuration, fromClock: boolean): void {
-  const majorityFoundsAt = state.now + BOOTSTRAP_TIMEOUTS * state.options.electionTimeoutMs.max;
+export function startFounding(state: RaftState, configuration: Configuration, initial: InitialState): void {
+  const { backupId, isNew = false } = initial;
+  const fromClock = initial.foundsFromClock === true || backupId !== undefined;
+  const majorityFoundsAt = state.now + (isNew ? 0 : BOOTSTRAP_TIMEOUTS * state.options.electionTimeoutMs.max);
   const newcomers = new Set([state.id]);
   state.founding = {
     configuration,
     newcomers,
     established: undefined,
     majorityFoundsAt,
+    isNew,
+    backupId,
+    otherBackups: new Set(),
     fromClock: fromClock ? new Map([[state.id, true]]) : undefined,
     firstSnapshot: undefined,
     rounds: 0,
@@ -48,17 +56,22 @@ export function startFounding(state: RaftState, configuration: Configuration, fr
 /** Polls the other members once per election timeout. */
 export function continueFounding(state: RaftState, founding: Founding): void {
   if (state.now < state.electionDeadline) return;
-  const { configuration, established, newcomers, majorityFoundsAt } = founding;
+  const { established, majorityFoundsAt, otherBackups } = founding;
   if (foundsFromClock(state, founding)) return state.drawElectionTimeout();
-  const isMajority = newcomers.size > configuration.voters.length / 2;
-  if (isMajority && established === undefined && state.now >= majorityFoundsAt) return found(state);
+  if (isMajorityNew(founding) && !awaitsBackup(founding) && state.now >= majorityFoundsAt) return found(state);
   state.drawElectionTimeout();
   requestVotes(state, true);
   if (++founding.rounds < ROUNDS_UNTIL_NOTICE) return;
-  const notice = established === undefined ? 'silence' : 'cluster';
+  const notice = established !== undefined ? 'cluster' : otherBackups.size > 0 ? 'backup' : 'silence';
   if (notice !== founding.notice) explainWait(state, founding);
   founding.notice = notice;
 }
+
+function isMajorityNew({ configuration, established, newcomers }: Founding): boolean {
+  return newcomers.size > configuration.voters.length / 2 && established === undefined;
+}
+
+const awaitsBackup = ({ backupId, otherBackups }: Founding): boolean => backupId !== undefined || otherBackups.size > 0;
 
 /** Polls a member that has just become reachable, because earlier requests to it were probably dropped. */
 export function pollMember(state: RaftState, id: NodeId): void {
@@ -69,7 +82,11 @@ export function pollMember(state: RaftState, id: NodeId): void {
 /** Returns true if the message needs no further handling. */
 export function receiveWhileFounding(state: RaftState, founding: Founding, message: Message): boolean {
   if (founding.firstSnapshot !== undefined) return true;
-  if (message.type === 'requestVote' && message.lastLogIndex === 0) recordPoll(state, founding, message);
+  if (message.type === 'requestVote' && message.lastLogIndex === 0) {
+    recordPoll(state, founding, message);
+    // A response would tell the sender that it may bootstrap.
+    if (founding.otherBackups.has(message.from)) return true;
+  }
   // Only a node that is polling asks about term 1. Its response makes it a newcomer, which ends the exchange.
   if (message.type === 'requestVote' && message.term === 1) pollMember(state, message.from);
   else if (message.type === 'requestVote') foundWith(state, founding, message);
@@ -77,9 +94,13 @@ export function receiveWhileFounding(state: RaftState, founding: Founding, messa
   return message.type === 'requestVoteResponse';
 }
 
-function recordPoll(state: RaftState, founding: Founding, { from, fromClock }: RequestVote): void {
-  if (founding.fromClock === undefined || !founding.configuration.voters.includes(from)) return;
-  founding.fromClock.set(from, fromClock === true);
+function recordPoll(state: RaftState, founding: Founding, { from, fromClock, backupId }: RequestVote): void {
+  if (!founding.configuration.voters.includes(from)) return;
+  const isSameBackup = backupId === founding.backupId;
+  if (isSameBackup) founding.otherBackups.delete(from);
+  else founding.otherBackups.add(from);
+  if (founding.fromClock === undefined) return;
+  founding.fromClock.set(from, fromClock === true && isSameBackup);
   if (!foundsFromClock(state, founding)) foundIfAllAreNew(state, founding);
 }
 
@@ -93,7 +114,7 @@ function foundsFromClock(state: RaftState, founding: Founding): boolean {
   const commandVersion = initialCommandVersion(state);
   founding.firstSnapshot = { ...configuration, clusterUuid, ...(commandVersion > 0 && { commandVersion }) };
   expectCluster(state, clusterUuid);
-  state.rareEffects.founded = true;
+  state.rareEffects.founded = founding.backupId === undefined;
   return true;
 }
 
@@ -110,8 +131,10 @@ function recordBootstrapResponse(state: RaftState, founding: Founding, message: 
   foundIfAllAreNew(state, founding);
 }
 
-function foundIfAllAreNew(state: RaftState, { configuration, fromClock, newcomers }: Founding): void {
-  if (!configuration.voters.every((id) => newcomers.has(id))) return;
+function foundIfAllAreNew(state: RaftState, founding: Founding): void {
+  const { configuration, fromClock, isNew, newcomers } = founding;
+  const areAllNew = configuration.voters.every((id) => newcomers.has(id)) || (isNew && isMajorityNew(founding));
+  if (!areAllNew || awaitsBackup(founding)) return;
   if (fromClock !== undefined && ![...fromClock.values()].includes(false)) return;
   found(state);
   campaignSoon(state);
@@ -153,7 +176,8 @@ function found(state: RaftState): void {
   state.drawElectionTimeout();
 }
 
-function explainWait(state: RaftState, { configuration, established, newcomers, majorityFoundsAt }: Founding): void {
+function explainWait(state: RaftState, founding: Founding): void {
+  const { configuration, established, newcomers, majorityFoundsAt, otherBackups } = founding;
   const { addresses, voters } = configuration;
   const label = (id: NodeId): string => (addresses[id] ? `${id} (${addresses[id]})` : id);
   if (established !== undefined) {
@@ -167,6 +191,15 @@ function explainWait(state: RaftState, { configuration, established, newcomers, 
     return;
   }
   const missing = voters.filter((id) => !newcomers.has(id));
+  if (otherBackups.size > 0) {
+    state.rareEffects.founding = `cannot bootstrap the cluster: this node and ${[...otherBackups].map(label).join(', ')} were not given the same backup to restore`;
+    return;
+  }
+  if (founding.backupId !== undefined) {
+    const step = missing.length > 0 ? `${missing.map(label).join(', ')} to respond, and for ` : '';
+    state.rareEffects.founding = `waiting for ${step}node ${voters[0]} to restore the backup`;
+    return;
+  }
   // If all have responded, the first voter has yet to start the log from the clock.
   const silent = (missing.length > 0 ? missing : voters.filter((id) => id !== state.id)).map(label);
   const seconds = Math.max(0, Math.round((majorityFoundsAt - state.now) / 1000));

@@ -63,10 +63,14 @@ export interface Founding {
   /** A member that has seen an election, so it belongs to an existing cluster or has just bootstrapped this one. */
   established: NodeId | undefined;
   readonly majorityFoundsAt: number;
+  readonly isNew: boolean;
+  readonly backupId: number | undefined;
+  /** The members whose latest poll disagrees with `backupId`. */
+  readonly otherBackups: Set<NodeId>;
   /** Whether each member that has polled this node wants to start from the clock. Undefined if this node does not. */
   readonly fromClock: Map<NodeId, boolean> | undefined;
   /** What the host must store as the first snapshot, once this node has decided to start the log from the clock. */
   firstSnapshot: Configuration | undefined;
   rounds: number;
-  notice: 'silence' | 'cluster' | undefined;
+  notice: 'silence' | 'cluster' | 'backup' | undefined;
 }

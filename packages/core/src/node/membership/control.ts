@@ -6,7 +6,9 @@ import type { Logger } from '../../logger.js';
 import type { RecoveryContext } from '../../state-machine.js';
 import type { Transport } from '../../transport.js';
 import type { Address, Configuration, LogIndex, NodeId } from '../../types.js';
+import { coveringVersion } from '../../version-pairs.js';
 import type { AutopilotStatus, MembershipChange, MembershipOptions } from '../api.js';
+import type { VerifiedBackup } from '../backup/restore.js';
 import { validateMemberVersion } from '../commands/command-versions.js';
 import type { Incidents } from '../incidents.js';
 import type { ResolvedOptions } from '../options/resolve-options.js';
@@ -45,6 +47,7 @@ export function membershipControlOf(node: object): MembershipControl | undefined
 export interface ControlHost {
   readonly options: ResolvedOptions;
   readonly storeId: string;
+  readonly backup: VerifiedBackup | undefined;
   readonly raft: Raft;
   readonly transport: Transport;
   readonly steps: StepScheduler;
@@ -84,6 +87,11 @@ export class MembershipControl {
 
   get logger(): Logger {
     return this.#host.options.logger;
+  }
+
+  /** The backup that {@link found} would restore. */
+  get backup(): VerifiedBackup | undefined {
+    return this.raft.lastIndex === 0 ? this.#host.backup : undefined;
   }
 
   get storeId(): string {
@@ -192,7 +200,17 @@ export class MembershipControl {
     const { raft, snapshots, steps } = this.#host;
     if (!raft.hasDurableTerm) return;
     const term = raft.isSwitchingCluster ? raft.term : 1;
-    if (!(await snapshots.found({ index, term, configuration, configurationIndex: index }, context))) return;
+    const { backup } = this;
+    if (backup !== undefined) {
+      index = backup.resumeIndex(index);
+      const commandVersion = coveringVersion(configuration.commandVersion ?? 0, backup.commandVersion);
+      if (commandVersion > 0) configuration = { ...configuration, commandVersion };
+    }
+    if (!(await snapshots.found({ index, term, configuration, configurationIndex: index }, context, backup))) return;
+    if (backup !== undefined)
+      this.logger('info', `formed a new cluster from the backup of index ${backup.index}`, {
+        event: 'backup_restored',
+      });
     // The snapshot replaces the log in the next step. Until then, the caller would found the cluster again.
     await new Promise<void>((resolve) => steps.enqueue((now) => resolve(raft.campaignSoon(now))));
   }

@@ -14,6 +14,8 @@ export const optionNames: Readonly<
   stateMachine: true,
   bootstrap: true,
   bootstrapFromClock: true,
+  isNew: true,
+  restoreFrom: true,
   heartbeatIntervalMs: true,
   electionTimeoutMs: true,
   preVote: true,

@@ -47,6 +47,19 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    * @defaultValue false: the log starts at index 1.
    */
   readonly bootstrapFromClock?: boolean | undefined;
+  /**
+   * Declares that this group has never existed, so that a majority of `bootstrap` forms it immediately. Do not pass it on
+   * every start: members that have lost their disks would form a second group.
+   * @defaultValue false
+   */
+  readonly isNew?: boolean | undefined;
+  /**
+   * Opens a backup from {@link RaftNode.backup}, from which a new cluster starts. Give the same backup to every voter in
+   * `bootstrap`. The function must return a new stream each time. A node that has data ignores it, and an empty node
+   * follows a running cluster instead. `start` rejects with `RAFT_STORAGE_CORRUPT` if the backup is truncated or corrupt.
+   * @defaultValue none: a new cluster starts with the initial state.
+   */
+  readonly restoreFrom?: (() => AsyncIterable<Uint8Array> | Promise<AsyncIterable<Uint8Array>>) | undefined;
 
   // Elections (paper, section 5.2).
 

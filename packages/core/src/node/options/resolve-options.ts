@@ -20,6 +20,7 @@ export interface ResolvedOptions {
   readonly groupId: string;
   readonly bootstrap: Readonly<Record<NodeId, Address>> | undefined;
   readonly bootstrapFromClock: boolean;
+  readonly isNew: boolean;
   readonly maxEntryBytes: number;
   readonly maxPending: number;
   readonly forward: boolean;
@@ -65,6 +66,11 @@ export function resolveOptions(
     throw new InvalidArgumentError('commandVersions.of must be a function that returns the version of a command');
   }
   checkOptional('logger', options.logger ?? undefined, 'function');
+  checkOptional('restoreFrom', options.restoreFrom, 'function');
+  const isNew = checkFlag('isNew', options.isNew, false);
+  if (isNew && options.bootstrap === undefined) throw new InvalidArgumentError('isNew requires bootstrap');
+  if (isNew && options.restoreFrom !== undefined)
+    throw new InvalidArgumentError('cannot combine isNew with restoreFrom: a restore needs every voter in bootstrap');
   const commandVersion = wholeNumber('commandVersions.latest', options.commandVersions?.latest ?? 0);
   const automatic = wholeNumber('commandVersions.automatic', options.commandVersions?.automatic ?? commandVersion);
   const commandNames = commandNamesOf(options.stateMachine);
@@ -79,6 +85,7 @@ export function resolveOptions(
     groupId: name('groupId', options.groupId ?? 'default'),
     bootstrap: bootstrapOf(options.bootstrap, name('id', options.id)),
     bootstrapFromClock: checkFlag('bootstrapFromClock', options.bootstrapFromClock, false),
+    isNew,
     maxEntryBytes: count('maxEntryBytes', options.maxEntryBytes ?? 4 * MiB),
     maxPending: count('maxPending', options.maxPending ?? 100_000),
     forward: checkFlag('forward', options.forward, true),
@@ -110,6 +117,7 @@ export function resolveOptions(
       automaticVersion: commonVersion(automatic, commandVersion),
       commandNames: commandNames && encodeNames(commandNames.all),
       quiesce: checkFlag('quiesce', options.quiesce, false),
+      mayHaveImportedState: Reflect.get(Object(options.stateMachine), 'appliedIndex') !== undefined,
       diskRetryMs: 500,
       // Filled in once the storage is open.
       storeId: '',

@@ -9,6 +9,7 @@ import type { RecoveryContext, StateMachine } from '../../state-machine.js';
 import type { Storage } from '../../storage.js';
 import type { Configuration, Entry, LogIndex, NodeId, SnapshotMeta } from '../../types.js';
 import type { CallOptions, NodeEvents, SnapshotInfo } from '../api.js';
+import type { VerifiedBackup } from '../backup/restore.js';
 import type { PendingCall, PendingCalls } from '../calls/pending-calls.js';
 import type { Applier } from '../commands/applier.js';
 import { encodeSessions } from '../sessions/table-snapshot.js';
@@ -245,31 +246,35 @@ export class Snapshots {
 
   /**
    * Stores the state as a snapshot and installs it, so that the log starts at a high index, as it does after a recovery.
-   * The state is the initial one, or the result of the whole log of the cluster that this node is switching from.
+   * The state is the initial one, a backup, or the result of the whole log of the cluster that this node is leaving.
    * Resolves with false if the node has received the new cluster's data in the meantime, or has failed.
    *
    * A node that is switching may have the only copy of the data. If its state machine fails, the node keeps running and
    * this rejects. The caller must then retry with the same arguments, because the node cannot return to its old cluster.
    */
-  found(meta: SnapshotMeta, context: RecoveryContext): Promise<boolean> {
-    const founding = this.#found(meta, context);
+  found(meta: SnapshotMeta, context: RecoveryContext, backup?: VerifiedBackup): Promise<boolean> {
+    const founding = this.#found(meta, context, backup);
     this.#founding = founding.catch(() => 'the caller gets the error');
     return founding;
   }
 
-  async #found(meta: SnapshotMeta, context: RecoveryContext): Promise<boolean> {
+  async #found(meta: SnapshotMeta, context: RecoveryContext, backup: VerifiedBackup | undefined): Promise<boolean> {
     const { raft, failed } = this.#host;
     const release = await this.#reserve();
     try {
       if (raft.isSwitchingCluster) await this.#applyWholeLog();
       else if (this.#latest !== undefined || raft.lastIndex > 0) return false;
       if (this.#isStopped) return false;
+      if (backup !== undefined) {
+        this.#hideMachine();
+        await backup.loadInto(this.#host.machine);
+      }
       if (this.#founded.stored !== meta.index) await this.#storeFirst(meta, context);
       return await this.#install(meta, { rethrows: raft.isSwitchingCluster });
     } catch (error) {
       if (this.#isStopped) return false;
       if (raft.isSwitchingCluster && !(error instanceof StorageError)) throw error;
-      failed('storing the first snapshot of the cluster failed', error);
+      failed(backup ? 'restoring the backup failed' : 'storing the first snapshot of the cluster failed', error);
       return false;
     } finally {
       release();

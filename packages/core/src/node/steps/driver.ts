@@ -9,6 +9,7 @@ import type { Transport } from '../../transport.js';
 import type { Configuration, Entry, LogIndex, NodeId } from '../../types.js';
 import { Admin } from '../admin/admin.js';
 import type { CallOptions, NodeEvents, NodeStatus } from '../api.js';
+import type { VerifiedBackup } from '../backup/restore.js';
 import { notLeaderError } from '../calls/errors.js';
 import type { PendingCalls } from '../calls/pending-calls.js';
 import { validateMemberVersion } from '../commands/command-versions.js';
@@ -37,6 +38,7 @@ import { WakeThrottle } from './wake-throttle.js';
 export interface DriverHost<Command, Result, Query, Answer> {
   readonly options: ResolvedOptions;
   readonly storage: Storage;
+  readonly backup: VerifiedBackup | undefined;
   readonly transport: Transport;
   /** `transport` without this node's instruments: the same object for all groups that share it. */
   readonly sharedTransport: Transport;
@@ -91,7 +93,11 @@ export class Driver<Command, Result, Query, Answer> {
     this.#host = host;
     this.steps = new StepScheduler(clock, () => this.step());
     const { standalone } = host.sharedTransport;
-    this.raft = new Raft({ ...options.raft, storeId: restored.storeId }, { ...initial, standalone }, clock.now());
+    this.raft = new Raft(
+      { ...options.raft, storeId: restored.storeId },
+      { ...initial, standalone, isNew: options.isNew, backupId: host.backup?.id },
+      clock.now(),
+    );
     this.#announced = { role: 'follower', term: this.raft.term, leaderId: undefined };
     this.proposals = new Proposals(calls, {
       commandNames: options.raft.commandNames,
@@ -192,6 +198,7 @@ export class Driver<Command, Result, Query, Answer> {
     this.control = new MembershipControl({
       options,
       storeId,
+      backup: host.backup,
       raft,
       transport,
       steps,

@@ -1,13 +1,10 @@
-import { type CallOptions, ChannelError, type CheckResult, RaftError, TimeoutError } from '@raft/core';
+import { type CallOptions, ChannelError, RaftError, TimeoutError } from '@raft/core';
 import { calleeTimeoutMs, checkTimeout } from '@raft/core/internal';
-import { protoRequest } from '../wire/request.js';
+import type { ClusterResponse } from '../wire/response.js';
 import type { Dispatcher } from './dispatcher.js';
-import { statusRequest } from './request.js';
+import { type AnswerOf, type PreparedRequest, statusRequest } from './request.js';
 
-const defaultTimeoutMs = 60_000;
-const checkRequest = { type: 'check', encode: protoRequest({ check: {} }), kind: 'read' } as const;
-
-/** After these errors another server may succeed. A server that predates checks refuses the request. */
+/** After these errors another server may succeed. A server that predates the request refuses it. */
 const serverErrors: ReadonlySet<string> = new Set([
   'RAFT_CHANNEL_LOST',
   'RAFT_CHANNEL_REFUSED',
@@ -17,21 +14,23 @@ const serverErrors: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Asks one member to run the check. Each member gets one attempt, starting with the leader. The usual retry policy
- * would restart a long check halfway through its timeout, and retry servers that do not support checks until the
- * deadline.
+ * Asks one member to run a long operation. Each member gets one attempt, starting with the leader. The usual retry policy
+ * would restart the operation halfway through its timeout, and retry servers that do not support it until the deadline.
  */
-export async function runCheck(
+export async function callAnyMember<Type extends ClusterResponse['type']>(
   dispatcher: Dispatcher<never>,
-  { timeoutMs = defaultTimeoutMs, signal }: CallOptions,
-): Promise<CheckResult> {
+  request: PreparedRequest<Type>,
+  { timeoutMs, signal }: CallOptions & { readonly timeoutMs: number },
+): Promise<{ readonly address: string; readonly answer: AnswerOf<never, Type> }> {
   checkTimeout(timeoutMs);
   const { clock } = dispatcher.options;
   const deadline = clock.now() + timeoutMs;
   const serverDeadline = clock.now() + calleeTimeoutMs(timeoutMs);
   const reasons: string[] = [];
+  let hasTimedOut = false;
   const skip = (address: string, error: unknown): undefined => {
     if (!(error instanceof RaftError) || !serverErrors.has(error.code)) throw error;
+    hasTimedOut = error.code === 'RAFT_TIMEOUT';
     reasons.push(`${address}: ${error.message}`);
     return undefined;
   };
@@ -40,16 +39,16 @@ export async function runCheck(
   const members = await findMembers(dispatcher, statusOptions, skip);
   for (const address of members) {
     const options = { timeoutMs: Math.max(1, deadline - clock.now()), signal };
-    const answer = await dispatcher.callServer(address, checkRequest, options).catch((error) => skip(address, error));
-    if (answer !== undefined) return answer.result;
+    const answer = await dispatcher.callServer(address, request, options).catch((error) => skip(address, error));
+    if (answer !== undefined) return { address, answer };
     if (clock.now() >= serverDeadline) break;
   }
   const details = reasons.join('; ') || 'no server is a member of a cluster';
-  if (members.length === 0 || clock.now() >= serverDeadline)
-    throw new TimeoutError(`the check was not run: ${details}`);
+  if (members.length === 0 || hasTimedOut || clock.now() >= serverDeadline)
+    throw new TimeoutError(`the ${request.type} was not run: ${details}`);
   throw new ChannelError(
     'RAFT_CHANNEL_REFUSED',
-    `no server ran the consistency check (the servers may need an upgrade): ${details}`,
+    `no server ran the ${request.type} (the servers may need an upgrade): ${details}`,
     'no',
   );
 }

@@ -1,0 +1,79 @@
+import { checkOptional, checkTimeout } from '../../check-arguments.js';
+import { callOptionNames, checkCallOptions, checkOptions } from '../../check-options.js';
+import type { Clock, Random } from '../../clock.js';
+import { AbortedError, StorageError } from '../../errors.js';
+import type { BackupOptions, RaftNode } from '../api.js';
+import { resized } from '../snapshots/chunks.js';
+import { isCorrupt } from '../snapshots/restore.js';
+import type { Snapshots } from '../snapshots/snapshots.js';
+import { TimeSlice } from '../snapshots/time-slice.js';
+import { BackupCheck, encodeHeader } from './format.js';
+
+const CHUNK_BYTES = 512 * 1024;
+const DEFAULT_TIMEOUT_MS = 600_000;
+/** The long timeout is for the snapshot. A cluster without a quorum should be reported much sooner. */
+const MAX_BARRIER_MS = 10_000;
+
+type Limits = BackupOptions & { readonly timeoutMs: number };
+
+interface BackupHost {
+  readonly node: Pick<RaftNode, 'barrier' | 'snapshot' | 'status'>;
+  readonly snapshots: Snapshots;
+  readonly clock: Clock;
+  readonly random: Random;
+}
+
+/** Applies the options of `backup` to a local or remote stream. The stream ends normally only if the backup is intact. */
+export async function* streamBackup(
+  options: BackupOptions,
+  open: (limits: Limits) => AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array, void> {
+  checkOptions('backup', options, [...callOptionNames, 'onProgress']);
+  const { timeoutMs = DEFAULT_TIMEOUT_MS, signal, onProgress } = checkCallOptions(options);
+  checkTimeout(timeoutMs);
+  checkOptional('onProgress', onProgress, 'function');
+  const check = new BackupCheck();
+  for await (const chunk of open({ timeoutMs, signal })) {
+    if (signal?.aborted === true) throw new AbortedError('the backup was aborted', { cause: signal.reason });
+    check.add(chunk);
+    onProgress?.(check.progress);
+    yield chunk;
+  }
+  check.finish();
+}
+
+/**
+ * Takes a snapshot, and streams it from storage. Streaming straight from the state machine would let a slow consumer
+ * hold up compaction and the snapshots of followers.
+ */
+export async function* createBackup(
+  { node, snapshots, clock, random }: BackupHost,
+  { timeoutMs, signal }: Limits,
+): AsyncGenerator<Uint8Array, void> {
+  const deadline = clock.now() + timeoutMs;
+  await node.barrier({ timeoutMs: Math.min(timeoutMs, MAX_BARRIER_MS), signal });
+  const { appliedIndex } = node.status();
+  const take = async (): Promise<number> =>
+    (await node.snapshot({ timeoutMs: Math.max(1, deadline - clock.now()), signal })).index;
+  // The first call may join a snapshot that began before the barrier.
+  if ((await take()) < appliedIndex) await take();
+  const reader = await snapshots.open();
+  if (reader === undefined) throw new StorageError('RAFT_STORAGE_IO', 'cannot back up: no snapshot could be stored');
+  try {
+    const { index, configuration } = reader.meta;
+    const id = 1 + Math.floor(random() * 2 ** 48);
+    yield encodeHeader({ id, index, commandVersion: configuration.commandVersion ?? 0, snapshotBytes: reader.size });
+    const slice = new TimeSlice(clock, CHUNK_BYTES);
+    for await (const chunk of resized(reader.chunks(), CHUNK_BYTES)) {
+      // In-memory storage returns its own buffers, which the consumer must not be able to change.
+      yield new Uint8Array(chunk);
+      await slice.worked(chunk.length);
+    }
+  } catch (error) {
+    // An idle node would reuse the corrupt snapshot for every later backup.
+    if (isCorrupt(error)) await snapshots.take(true);
+    throw error;
+  } finally {
+    await reader.close();
+  }
+}

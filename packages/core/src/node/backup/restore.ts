@@ -1,0 +1,77 @@
+import { wrongType } from '../../check-arguments.js';
+import type { Clock } from '../../clock.js';
+import { CommandVersionError, InvalidArgumentError, NodeStoppedError } from '../../errors.js';
+import { FIXED_JUMP } from '../../recovery.js';
+import type { StateMachine } from '../../state-machine.js';
+import type { LogIndex } from '../../types.js';
+import { describeVersion, supportsVersion } from '../../version-pairs.js';
+import { TimeSlice } from '../snapshots/time-slice.js';
+import { unframeSnapshot } from '../snapshots/unframing.js';
+import { BackupCheck } from './format.js';
+import type { BackupHeader } from './format.js';
+
+// A restore is a way to found a cluster, so it inherits the checks that keep a second cluster from forming. The node only
+// verifies the backup at startup. If it then founds a cluster, it loads the backup before it stores the first snapshot.
+
+/** Bytes to read before yielding to the event loop. */
+const SLICE_BYTES = 256 * 1024;
+
+export type OpenBackup = () => AsyncIterable<Uint8Array> | Promise<AsyncIterable<Uint8Array>>;
+
+interface RestoreHost {
+  readonly clock: Clock;
+  /** The highest command version that this node supports. */
+  readonly commandVersion: number;
+  hasStopped(): boolean;
+}
+
+export interface VerifiedBackup extends BackupHeader {
+  /** The index at which the restored log starts, given the time in microseconds. `recovery.ts` has the reasons. */
+  resumeIndex(clockIndex: LogIndex): LogIndex;
+  loadInto(machine: Pick<StateMachine, 'restore' | 'upgraded'>): Promise<void>;
+}
+
+/** Reads the whole backup, because a state machine cannot be expected to survive corrupt input unchanged. */
+export async function verifyBackup(open: OpenBackup, host: RestoreHost): Promise<VerifiedBackup> {
+  const check = new BackupCheck();
+  for await (const chunk of snapshotOf(open, check, host)) void chunk;
+  const header = check.finish();
+  if (!supportsVersion(host.commandVersion, header.commandVersion)) {
+    throw new CommandVersionError(
+      `cannot restore the backup: it needs command version ${describeVersion(header.commandVersion)}, but this node supports only ${describeVersion(host.commandVersion)}; use the application and release that wrote it`,
+    );
+  }
+  return {
+    ...header,
+    resumeIndex: (clockIndex) =>
+      clockIndex > Math.max(header.index, FIXED_JUMP) ? clockIndex : header.index + FIXED_JUMP,
+    async loadInto(machine) {
+      // The sessions are skipped, because their clients may have seen results that the backup lacks.
+      const state = await unframeSnapshot(snapshotOf(open, new BackupCheck(), host, header.id), () => {});
+      // With any index but 0, a crash before the first snapshot would leave a persistent state ahead of its log.
+      await machine.restore(state, 0);
+      for await (const chunk of state) void chunk;
+      machine.upgraded?.(header.commandVersion);
+    },
+  };
+}
+
+async function* snapshotOf(
+  open: OpenBackup,
+  check: BackupCheck,
+  host: RestoreHost,
+  expectedId?: number,
+): AsyncGenerator<Uint8Array> {
+  const chunks = await open();
+  if (typeof chunks?.[Symbol.asyncIterator] !== 'function')
+    throw wrongType('result of restoreFrom', 'a stream or an async iterable', chunks);
+  const slice = new TimeSlice(host.clock, SLICE_BYTES);
+  for await (const chunk of chunks) {
+    if (host.hasStopped()) throw new NodeStoppedError('the node was stopped while it was reading the backup');
+    const part = check.add(chunk);
+    if (part.length > 0) yield part;
+    await slice.worked(part.length);
+  }
+  if (expectedId !== undefined && (check.progress.bytes === 0 || check.finish().id !== expectedId))
+    throw new InvalidArgumentError('restoreFrom must return a new stream of the same backup each time it is called');
+}
