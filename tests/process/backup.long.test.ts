@@ -1,4 +1,4 @@
-import { cp, mkdtemp, rm } from 'node:fs/promises';
+import { cp, mkdtemp, readdir, rm, truncate } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { KvClient } from '@raft/kv';
@@ -109,4 +109,35 @@ test('an export taken under load contains every key up to its revision, and impo
   await using other = clientOf([address]);
   const found = await contents(other);
   expect(found.map(({ key, value }) => [key, value])).toEqual(expected.map(({ key, value }) => [key, value]));
+});
+
+test('raft-client backup saves a file that servers with another backend restore', async () => {
+  const folder = await mkdtemp(join(directory, 'files-'));
+  const file = join(folder, 'backup');
+  const save = (path: string, peers: string) => run('client', ['backup', path, '--peers', peers, '--transport', 'tcp']);
+  for (const key of ['k/a', 'k/b']) await client.set(key, 'v'.repeat(700_000));
+  const expected = await contents(client);
+  expect(await save(file, source.addresses.join())).toMatchObject({ code: 0, stdout: expect.stringMatching(/^saved/) });
+
+  const basePort = await freeBasePort();
+  expect((await save(file, `127.0.0.1:${basePort}`)).code).toBe(1);
+  expect((await save(join(folder, 'absent/backup'), source.addresses.join())).code).toBe(6);
+  expect(await readdir(folder)).toEqual(['backup']);
+
+  const target = new ServerCluster({ transport: 'tcp', storage: 'level', directory: folder, basePort });
+  const reader = clientOf(target.addresses);
+  try {
+    await cp(file, `${file}.short`);
+    await truncate(`${file}.short`, 1_000_000);
+    const refused = await target.start('1', undefined, ['--restore-from', `${file}.short`]).ended;
+    expect(refused.stderr).toContain('invalid backup: it is truncated');
+    expect(refused.stderr).not.toContain('storage repair');
+    await target.kill('1');
+
+    for (const id of target.ids) target.start(id, undefined, ['--restore-from', file]);
+    expect(await contents(reader)).toEqual(expected);
+  } finally {
+    reader.close();
+    await target.killAll();
+  }
 });

@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { defineStateMachine } from '@raft/core';
 import { expect, it, onTestFinished } from 'vitest';
 import { freeBasePort } from '../../../tests/support/ports.js';
-import { temporaryDirectory } from '../../../tests/support/temporary-directory.js';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { joinCluster } from '../src/index.js';
 
 const counter = defineStateMachine({ initial: { count: 0 }, commands: { add: (state) => ++state.count }, queries: {} });
 const common = { ephemeral: true, stateMachine: counter, logger() {} };
 
 it('restores the store and the application with discovery, once all instances have the backup', async () => {
-  const file = join(await temporaryDirectory(), 'backup');
+  const file = join(temporaryDirectory(), 'backup');
   await using old = await joinCluster(common);
   await old.app.propose(['add']);
   const { revision } = await old.kv.set('large', new Uint8Array(1_000_000));

@@ -5,7 +5,6 @@ import { BackupCheck } from '../../src/node/backup/format.js';
 import { testCluster } from './support/cluster.js';
 import type { Options, TestCluster } from './support/cluster.js';
 import { durableRecorder, recorderDisk } from './support/durable-recorder.js';
-import { watch } from './support/outcome.js';
 import { recorder } from './support/recorder.js';
 import { tappedStorage } from './support/tapped-storage.js';
 
@@ -22,8 +21,9 @@ const from = (bytes: Uint8Array): Partial<Options> => ({
 });
 
 async function run<Value>(promise: Promise<Value>): Promise<Value> {
-  const outcome = watch(promise);
-  await cluster.clock.until(() => outcome.settled, 'the call settles');
+  let isSettled = false;
+  void Promise.allSettled([promise]).then(() => (isSettled = true));
+  await cluster.clock.until(() => isSettled, 'the call settles');
   return promise;
 }
 

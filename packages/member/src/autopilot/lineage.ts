@@ -76,10 +76,11 @@ export class Lineage {
 
   /** `before` is the cluster whose log this node had until now. */
   #logArrival(before: string, formation: Formation | undefined): void {
-    const { id, log } = this.#context;
+    const { control, id, log } = this.#context;
     const { uuid, predecessor } = this;
     const voters = formation === undefined ? [] : votersOf(formation);
-    const formed = `formed a new cluster with no data; its voters are ${voters.join(', ')}`;
+    const data = before === '' && control.hasBackup ? 'from a backup' : 'with no data';
+    const formed = `formed a new cluster ${data}; its voters are ${voters.join(', ')}`;
     if (before === '' && predecessor === '') {
       // A first start cannot be told from a restart that has lost everything.
       if (voters.includes(id)) log('info', 'cluster_formed', formed);

@@ -34,6 +34,7 @@ export function report(id: string, rest: Partial<Report> = {}): Report {
     label: '',
     healedFrom: [],
     removed: [],
+    backupId: 0,
     stopsFirst: true,
     ...rest,
   };

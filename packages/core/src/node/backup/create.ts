@@ -17,7 +17,7 @@ const MAX_BARRIER_MS = 10_000;
 type Limits = BackupOptions & { readonly timeoutMs: number };
 
 interface BackupHost {
-  readonly node: Pick<RaftNode, 'barrier' | 'snapshot' | 'status'>;
+  readonly node: Pick<RaftNode<never, unknown, never, unknown>, 'barrier' | 'snapshot' | 'status'>;
   readonly snapshots: Snapshots;
   readonly clock: Clock;
   readonly random: Random;

@@ -94,6 +94,10 @@ export class MembershipControl {
     return this.raft.lastIndex === 0 ? this.#host.backup : undefined;
   }
 
+  get hasBackup(): boolean {
+    return this.#host.backup !== undefined;
+  }
+
   get storeId(): string {
     return this.#host.storeId;
   }
@@ -208,7 +212,7 @@ export class MembershipControl {
     }
     if (!(await snapshots.found({ index, term, configuration, configurationIndex: index }, context, backup))) return;
     if (backup !== undefined)
-      this.logger('info', `formed a new cluster from the backup of index ${backup.index}`, {
+      this.logger('info', `restored the backup of index ${backup.index}`, {
         event: 'backup_restored',
       });
     // The snapshot replaces the log in the next step. Until then, the caller would found the cluster again.
