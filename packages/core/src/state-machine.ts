@@ -128,6 +128,17 @@ export interface StateMachine<
    * {@link RaftNode.stop} waits for a persistent state machine's pending work, so its files can be closed afterward.
    */
   appliedIndex?(): LogIndex | Promise<LogIndex>;
+  /**
+   * Makes everything that was applied before the call durable, including its index. Ignored without {@link appliedIndex}.
+   *
+   * With this method, the node compacts its log by storing a checkpoint, which has no copy of the state. It calls
+   * {@link snapshot} only for a follower, a backup or an explicit request. A node that starts with a state older than
+   * its checkpoint gets a snapshot from the leader, or refuses to start if it is the only voter.
+   *
+   * The node calls it between two batches. `apply` and `query` continue while a returned promise is pending, but
+   * `snapshot`, `restore` and {@link RaftNode.stop} wait. If it fails, the node keeps its log and tries again later.
+   */
+  sync?(): void | Promise<void>;
   /** Evaluates a query against the current state. Must not modify the state. */
   query(query: Query): Answer | Promise<Answer>;
   /**

@@ -111,6 +111,8 @@ export function snapshotChunk(
   const progress = state.leader?.progress.get(to);
   if (!state.isLeader() || state.currentTerm !== term || progress?.isStreaming !== true) return undefined;
   progress.streamId = chunk.streamId;
+  // The host may have taken a newer snapshot for this follower. The entries before it must not count as a backlog.
+  if (progress.keepsAfter !== undefined) progress.keepsAfter = Math.max(progress.keepsAfter, chunk.snapshot.index);
   progress.snapshotBytes = Math.max(progress.snapshotBytes, chunk.offset + chunk.data.length);
   const { clusterUuid, id: from } = state;
   const { round } = state.leader;

@@ -236,6 +236,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
         jobs: this.#jobs,
         status: () => this.status(),
         closeSession: (id, options) => this.closeSession(id, options),
+        stateIndex: () => this.#lease.stateIndex,
         failed: (what, error) => this.#fail(what, error),
       },
       startup,

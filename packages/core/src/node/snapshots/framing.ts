@@ -9,6 +9,8 @@ import { joined } from './chunks.js';
 //   checksum: uint32 LE, the CRC-32 of everything before it except checksums
 
 export const VERSION = 2;
+/** Marks a checkpoint (`checkpoint.ts`), which is valid only next to the state machine's own files. */
+export const CHECKPOINT_VERSION = 3;
 export const CHECKSUM_BYTES = 4;
 
 /**
@@ -19,6 +21,7 @@ export const CHECKSUM_BYTES = 4;
 export function frameSnapshot(
   table: Iterator<Uint8Array, undefined>,
   machine: AsyncIterable<Uint8Array>,
+  version: number = VERSION,
 ): AsyncIterableIterator<Uint8Array, undefined> {
   const iterator = machine[Symbol.asyncIterator]();
   let first: Promise<IteratorResult<Uint8Array>> | undefined = iterator.next();
@@ -45,7 +48,7 @@ export function frameSnapshot(
       if (state === 'table') return nextBlock();
       if (state === 'version') {
         state = 'table';
-        return counted(uint32(VERSION));
+        return counted(uint32(version));
       }
       const next = await (first ?? iterator.next());
       first = undefined;

@@ -2,9 +2,10 @@ import type { Clock } from '../../clock.js';
 import { StorageError } from '../../errors.js';
 import type { StateMachine } from '../../state-machine.js';
 import type { Restored, Storage } from '../../storage.js';
-import type { SnapshotMeta } from '../../types.js';
+import type { LogIndex, SnapshotMeta } from '../../types.js';
 import { SessionsReader } from '../sessions/table-snapshot.js';
 import type { SessionTable } from '../sessions/table.js';
+import { readStateIndex, StaleStateError } from './checkpoint.js';
 import { TimeSlice } from './time-slice.js';
 import { unframeSnapshot } from './unframing.js';
 
@@ -22,43 +23,52 @@ export function isCorrupt(error: unknown): error is StorageError {
   return error instanceof StorageError && error.code === 'RAFT_STORAGE_CORRUPT';
 }
 
-/**
- * Restores the sessions and the state machine. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` if the stored
- * snapshot is corrupt. Errors from the state machine propagate.
- */
-export function restoreSnapshot(storage: Storage, { machine, ...rest }: Restorable): Promise<void> {
-  return readSnapshot(storage, rest, async (state, { index, configuration }) => {
-    await machine.restore(state, index);
-    // Drain the stream to verify the final checksum, because the state machine may have stopped reading early.
-    for await (const chunk of state) void chunk;
-    machine.upgraded?.(configuration.commandVersion ?? 0);
-  });
+export interface StoredSnapshot {
+  readonly bytes: number;
+  /** Set only for a checkpoint (see `checkpoint.ts`). */
+  readonly stateIndex: LogIndex | undefined;
+}
+
+/** The state that a state machine has at startup. */
+export interface OwnState {
+  readonly appliedIndex: LogIndex;
+  /** Whether the state is known to include everything in the snapshot. */
+  readonly isCurrent: boolean;
 }
 
 /**
- * Restores only the sessions, for a state machine that persists its own state. Throws {@link StorageError}
- * `RAFT_STORAGE_CORRUPT` if the session table is corrupt.
+ * Restores the sessions, and the state machine unless its `own` state is recent enough. Throws {@link StorageError}
+ * `RAFT_STORAGE_CORRUPT` if the stored snapshot is corrupt, and {@link StaleStateError} if it is a checkpoint that is
+ * ahead of that state. Errors from the state machine propagate.
  */
-export function restoreSessions(storage: Storage, restorable: Omit<Restorable, 'machine'>): Promise<void> {
-  return readSnapshot(storage, restorable, async () => {});
-}
-
-async function readSnapshot(
+export async function restoreSnapshot(
   storage: Storage,
-  { clock, sessions }: Omit<Restorable, 'machine'>,
-  takeState: (state: AsyncIterable<Uint8Array>, meta: SnapshotMeta) => Promise<void>,
-): Promise<void> {
+  { clock, machine, sessions }: Restorable,
+  own?: OwnState,
+): Promise<StoredSnapshot> {
   const reader = await storage.openSnapshot();
   if (reader === undefined) throw new StorageError('RAFT_STORAGE_CORRUPT', 'the snapshot is missing');
   try {
     const table = new SessionsReader(sessions);
     const slice = new TimeSlice(clock, SLICE_BYTES);
-    const state = await unframeSnapshot(reader.chunks(), (block) => {
+    const take = (block: Uint8Array): Promise<void> => {
       table.take(block);
       return slice.worked(block.length);
-    });
-    await takeState(state, reader.meta);
+    };
+    let isCheckpoint = false;
+    const body = await unframeSnapshot(reader.chunks(), take, own && (() => (isCheckpoint = true)));
+    const stateIndex = isCheckpoint ? await readStateIndex(body) : undefined;
+    if (own !== undefined && stateIndex !== undefined) {
+      // Even a complete log is no substitute, because the state may have started with imported data.
+      if (own.appliedIndex < stateIndex) throw new StaleStateError(own.appliedIndex, stateIndex);
+    } else if (own?.isCurrent !== true) {
+      await machine.restore(body, reader.meta.index);
+      // Drain the stream to verify the final checksum, because the state machine may have stopped reading early.
+      for await (const chunk of body) void chunk;
+      machine.upgraded?.(reader.meta.configuration.commandVersion ?? 0);
+    }
     table.finish();
+    return { bytes: reader.size, stateIndex };
   } finally {
     await reader.close();
   }

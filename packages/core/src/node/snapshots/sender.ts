@@ -28,7 +28,8 @@ export interface SenderOptions {
 export interface SenderHost {
   readonly clock: Clock;
   readonly logger: Logger;
-  openSnapshot(): Promise<SnapshotReader | undefined>;
+  /** Opens a full snapshot. Resolves with `unavailable` if one had to be taken, and that failed. */
+  openSnapshot(): Promise<SnapshotReader | 'unavailable' | undefined>;
   /** Takes a snapshot of the applied state. Reuses the current snapshot if it is up to date and `corrupt` is false. */
   takeSnapshot(corrupt: boolean): Promise<unknown>;
   /** Returns false if the Raft core no longer wants the stream. */
@@ -51,7 +52,7 @@ interface Job {
   isRequestedAgain: boolean;
 }
 
-type End = StreamEnd | 'none';
+type End = StreamEnd | 'none' | 'unavailable';
 
 /**
  * Sends the leader's snapshot to followers that need it. Up to `maxStreams` transfers run concurrently, and the rest
@@ -71,6 +72,15 @@ export class SnapshotSender {
     this.#host = host;
     this.#options = options;
     this.#rateLimit = new RateLimit(options.bytesPerSecond);
+  }
+
+  get isSending(): boolean {
+    return this.#jobs.size > 0;
+  }
+
+  /** Forces a new stream id. Two snapshots at one index may differ, and followers must not mix their chunks. */
+  snapshotReplaced(): void {
+    this.#streamMeta = undefined;
   }
 
   /** Queues a transfer to the follower. If one already exists for this term, only records the repeated request. */
@@ -138,7 +148,7 @@ export class SnapshotSender {
       const end = await this.#sendIntact(job);
       if (job.isCancelled) return;
       logger('info', `the snapshot transfer to ${job.peer} ended: ${end}`, { index: job.meta?.index });
-      if (end === 'refused' || end === 'damaged') this.#host.failed(job.peer, 'refused');
+      if (end === 'refused' || end === 'damaged' || end === 'unavailable') this.#host.failed(job.peer, 'refused');
       else if (end !== 'installed' || job.isRequestedAgain) this.#host.failed(job.peer, 'silent');
     } catch (error) {
       if (!job.isCancelled) this.#broken(error);
@@ -187,9 +197,7 @@ export class SnapshotSender {
   }
 
   async #replace(): Promise<boolean> {
-    // Force a new stream id. The replacement may have the same index, and followers must not mix its chunks with those
-    // of the corrupt snapshot.
-    this.#streamMeta = undefined;
+    this.snapshotReplaced();
     return this.#take(true);
   }
 
@@ -200,6 +208,7 @@ export class SnapshotSender {
       reader = await this.#host.openSnapshot();
     }
     if (reader === undefined) return 'none';
+    if (reader === 'unavailable') return reader;
     try {
       return job.isCancelled ? 'cancelled' : await this.#stream(job, reader);
     } finally {

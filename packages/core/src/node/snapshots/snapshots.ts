@@ -6,12 +6,13 @@ import type { RaftError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
 import type { Message } from '../../messages.js';
 import type { RecoveryContext, StateMachine } from '../../state-machine.js';
-import type { Storage } from '../../storage.js';
+import type { SnapshotReader, Storage } from '../../storage.js';
 import type { Configuration, Entry, LogIndex, NodeId, SnapshotMeta } from '../../types.js';
 import type { CallOptions, NodeEvents, SnapshotInfo } from '../api.js';
 import type { PendingCall, PendingCalls } from '../calls/pending-calls.js';
 import type { Applier } from '../commands/applier.js';
 import { encodeSessions } from '../sessions/table-snapshot.js';
+import { frameCheckpoint } from './checkpoint.js';
 import { Digests } from './digests.js';
 import { frameSnapshot } from './framing.js';
 import { Mutex } from './mutex.js';
@@ -21,7 +22,7 @@ import type { Restorable } from './restore.js';
 import { SnapshotSender } from './sender.js';
 import type { SenderOptions } from './sender.js';
 import { SnapshotTaker } from './taker.js';
-import type { BegunSnapshot } from './taker.js';
+import type { BegunSnapshot, SnapshotBaseline } from './taker.js';
 import type { ThresholdOptions } from './thresholds.js';
 import { writeSnapshot } from './write.js';
 
@@ -37,7 +38,9 @@ export interface SnapshotsHost extends Restorable {
   readonly raft: Raft;
   readonly calls: PendingCalls;
   readonly applier: Pick<Applier<never, never>, 'appliedIndex' | 'afterMarker' | 'betweenBatches' | 'pause' | 'resume'>;
-  readonly machine: Pick<StateMachine, 'appliedIndex' | 'snapshot' | 'digest' | 'restore' | 'recovered'>;
+  readonly machine: Pick<StateMachine, 'appliedIndex' | 'snapshot' | 'digest' | 'restore' | 'recovered' | 'sync'>;
+  /** See `checkpoint.ts`. */
+  stateIndex(): LogIndex;
   /** Queues `input` for the next step. Inputs run in the order in which they were queued. */
   enqueue(input: (now: number) => void): void;
   send(message: Message): void;
@@ -70,7 +73,12 @@ export class Snapshots {
   #stop: () => void = () => {};
   readonly #stopping: Promise<void> = new Promise((resolve) => (this.#stop = resolve));
 
-  constructor(host: SnapshotsHost, options: SnapshotOptions, { snapshot, needsSnapshot }: InitialState) {
+  constructor(
+    host: SnapshotsHost,
+    options: SnapshotOptions,
+    { snapshot, needsSnapshot }: InitialState,
+    baseline: SnapshotBaseline,
+  ) {
     this.#host = host;
     this.#latest = snapshot;
     if (needsSnapshot === true) this.#hideMachine();
@@ -86,20 +94,25 @@ export class Snapshots {
         betweenBatches: (task) => host.applier.betweenBatches(task),
         appliedIndex: () => (this.#isInconsistent ? 0 : host.applier.appliedIndex),
         staggerFraction: (from) => this.#staggerFraction(from),
-        begin: () => this.#begin(),
+        canSync: host.machine.sync !== undefined,
+        stateIndex: host.stateIndex,
+        isSending: () => this.#sender.isSending,
+        begin: (isCheckpoint) => this.#begin(isCheckpoint),
         createSnapshot: (meta) => storage.createSnapshot(meta),
         taken: (meta) => this.#taken(meta),
         notTaken: (error) => host.emit('snapshotFailed', { error }),
       },
       options,
       snapshot,
+      baseline,
     );
     this.#sender = new SnapshotSender(
       {
         clock,
         logger,
         broken,
-        openSnapshot: () => storage.openSnapshot(),
+        // The taker has already reported the error.
+        openSnapshot: () => this.#open(() => 'unavailable' as const),
         takeSnapshot: (corrupt) => this.take(corrupt),
         send: (peer, term, chunk) => {
           const message = this.#isStopped ? undefined : raft.snapshotChunk(peer, term, chunk);
@@ -186,24 +199,46 @@ export class Snapshots {
     call.markStarted();
     // On shutdown, leave it to `PendingCalls` to reject the call, because the snapshot may already be on disk.
     this.#taker.request({
-      resolve: (info) => call.resolve(info),
+      resolve: (info) => {
+        // The caller may want to copy the data directory, or to roll back to a release without checkpoints.
+        this.#taker.keep();
+        call.resolve(info);
+      },
       reject: (error) => void (this.#isStopped || call.reject(error)),
     });
   }
 
-  #begin(): BegunSnapshot {
+  /** Opens the stored snapshot. If that is a checkpoint, takes a full snapshot first. */
+  open(): Promise<SnapshotReader | undefined> {
+    return this.#open((error) => {
+      throw error;
+    });
+  }
+
+  #open<T>(notTaken: (error: unknown) => T): Promise<SnapshotReader | undefined | T> {
+    const open = (): Promise<SnapshotReader | undefined> => this.#host.storage.openSnapshot();
+    // A node that is waiting for a snapshot may still store the checkpoint that it could not use.
+    return this.#taker.withoutCheckpoints<SnapshotReader | undefined | T>(() =>
+      this.#taker.hasCheckpoint || this.#isInconsistent ? this.take(false).then(open, notTaken) : open(),
+    );
+  }
+
+  #begin(isCheckpoint: boolean): BegunSnapshot {
     const { raft, applier, machine, sessions } = this.#host;
     const index = applier.appliedIndex;
     const term = raft.termAt(index);
     if (term === undefined) throw new Error(`applied entry ${index} is missing from the log`);
     const { configuration, index: configurationIndex } = raft.configurationAt(index);
-    const bytes = frameSnapshot(encodeSessions(sessions), machine.snapshot());
-    return { meta: { index, term, configuration, configurationIndex }, bytes };
+    const meta = { index, term, configuration, configurationIndex };
+    if (!isCheckpoint) return { meta, bytes: frameSnapshot(encodeSessions(sessions), machine.snapshot()) };
+    const checkpoint = { stateIndex: this.#host.stateIndex(), synced: Promise.resolve(machine.sync?.()) };
+    return { meta, checkpoint, bytes: frameCheckpoint(encodeSessions(sessions), checkpoint.stateIndex) };
   }
 
   #taken(meta: SnapshotMeta): void {
     const { raft, enqueue, emit } = this.#host;
     this.#latest = meta;
+    if (this.#taker.hasCheckpoint) this.#sender.snapshotReplaced();
     enqueue((now) => raft.snapshotTaken(meta, now));
     emit('snapshot', { index: meta.index, term: meta.term, source: 'taken' });
   }

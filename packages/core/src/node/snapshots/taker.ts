@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../clock.js';
+import type { Timer } from '../../clock.js';
 import { InvalidArgumentError, NodeStoppedError, StorageError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
 import type { SnapshotWriter } from '../../storage.js';
@@ -6,6 +6,9 @@ import { describeThrown } from '../../thrown.js';
 import type { LogIndex, SnapshotMeta } from '../../types.js';
 import type { SnapshotInfo } from '../api.js';
 import type { PendingCall } from '../calls/pending-calls.js';
+import { CheckpointPolicy } from './checkpoint-policy.js';
+import type { CheckpointPolicyHost } from './checkpoint-policy.js';
+import type { StoredSnapshot } from './restore.js';
 import { thresholdsOf } from './thresholds.js';
 import type { PreviousSnapshot, ThresholdOptions } from './thresholds.js';
 import { TimeSlice } from './time-slice.js';
@@ -21,10 +24,18 @@ const MAX_RETRIES = 6;
 export interface BegunSnapshot {
   readonly meta: SnapshotMeta;
   readonly bytes: AsyncIterableIterator<Uint8Array, undefined>;
+  /** Set for a checkpoint, which must not be stored before `synced` resolves. */
+  readonly checkpoint?: { readonly stateIndex: LogIndex; readonly synced: Promise<void> };
 }
 
-export interface TakerHost {
-  readonly clock: Clock;
+/** The snapshot that a node starts with, and the number and total bytes of later entries that are already applied. */
+export interface SnapshotBaseline {
+  readonly stored: StoredSnapshot | undefined;
+  readonly entries: number;
+  readonly bytes: number;
+}
+
+export interface TakerHost extends Omit<CheckpointPolicyHost, 'due'> {
   readonly logger: Logger;
   /** Acquires the snapshot write lock and resolves with a function that releases it. */
   reserve(): Promise<() => void>;
@@ -38,7 +49,7 @@ export interface TakerHost {
    */
   staggerFraction(from: 'common' | 'leader'): number;
   /** Starts a snapshot of the applied state. Must be called between batches, after at least one entry is applied. */
-  begin(): BegunSnapshot;
+  begin(isCheckpoint: boolean): BegunSnapshot;
   createSnapshot(meta: SnapshotMeta): Promise<SnapshotWriter>;
   taken(meta: SnapshotMeta): void;
   notTaken(error: unknown): void;
@@ -51,11 +62,16 @@ type Outcome = SnapshotMeta | Failure | 'interrupted' | 'nothing';
 
 /**
  * Takes snapshots of the state machine in the background, one at a time: on request, and when the log has grown enough
- * (paper, section 7).
+ * (paper, section 7). If the state machine has `sync`, those that nobody requested are checkpoints.
  */
 export class SnapshotTaker {
   readonly #host: TakerHost;
   readonly #options: ThresholdOptions;
+  readonly #policy: CheckpointPolicy;
+  /** Whether the work in progress is a checkpoint. It does not settle the callers, who need a full snapshot. */
+  #isCheckpointing = false;
+  /** Number of {@link withoutCheckpoints} calls in progress. */
+  #holds = 0;
   #callers: PendingCall<SnapshotInfo>[] = [];
   #work: Promise<void> | undefined;
   #latest: SnapshotMeta | undefined;
@@ -73,11 +89,41 @@ export class SnapshotTaker {
   #failures = 0;
   #retry: Timer | undefined;
 
-  constructor(host: TakerHost, options: ThresholdOptions, latest: SnapshotMeta | undefined) {
+  constructor(
+    host: TakerHost,
+    options: ThresholdOptions,
+    latest: SnapshotMeta | undefined,
+    baseline: SnapshotBaseline,
+  ) {
     this.#host = host;
     this.#options = options;
     this.#latest = latest;
     this.#countedFrom = latest === undefined ? 'common' : undefined;
+    this.#entries = baseline.entries;
+    this.#bytes = baseline.bytes;
+    this.#policy = new CheckpointPolicy({ ...host, due: () => this.#beginIfDue() });
+    if (baseline.stored !== undefined) this.#stored(baseline.stored);
+  }
+
+  /** Whether the storage holds a checkpoint, or is about to. */
+  get hasCheckpoint(): boolean {
+    return this.#policy.hasCheckpoint || this.#isCheckpointing;
+  }
+
+  /** Starts no checkpoint during `task`, so that it can open a full snapshot before that is replaced. */
+  async withoutCheckpoints<T>(task: () => Promise<T>): Promise<T> {
+    this.#holds++;
+    try {
+      return await task();
+    } finally {
+      this.#holds--;
+      if (this.#host.canSync) this.#beginIfDue();
+    }
+  }
+
+  /** Keeps the stored full snapshot until a threshold is reached. */
+  keep(): void {
+    this.#policy.keep();
   }
 
   /** The error from the last failed attempt. Cleared when a snapshot is taken or installed. */
@@ -88,11 +134,12 @@ export class SnapshotTaker {
   applied(entries: number, bytes: number): void {
     this.#entries += entries;
     this.#bytes += bytes;
-    if (this.#isDue && this.#retry === undefined) this.#begin();
+    this.#beginIfDue();
   }
 
-  /** Settles `caller` with the snapshot in progress, or with a new one if none is in progress. */
+  /** Settles `caller` with the full snapshot in progress, or with a new one if none is in progress. */
   request(caller: PendingCall<SnapshotInfo>): void {
+    if (this.#isStopped) return caller.reject(new NodeStoppedError('the node is stopped'));
     this.#callers.push(caller);
     this.#begin();
   }
@@ -111,6 +158,7 @@ export class SnapshotTaker {
   }
 
   installed(meta: SnapshotMeta): void {
+    this.#policy.stored(undefined);
     this.#latest = meta;
     this.#countedFrom = 'leader';
     this.#error = undefined;
@@ -125,9 +173,22 @@ export class SnapshotTaker {
     this.interrupt();
     for (const caller of this.#callers.splice(0)) caller.reject(new NodeStoppedError('the node is stopped'));
     await this.#work;
+    this.#policy.keep();
+  }
+
+  #stored({ bytes, stateIndex }: StoredSnapshot, at: number = Number.NEGATIVE_INFINITY): void {
+    this.#policy.stored(stateIndex);
+    // The thresholds weigh the cost of the next compaction, which a snapshot of the other kind does not predict.
+    if (this.#policy.hasCheckpoint === this.#host.canSync) this.#previous = { bytes, at };
+  }
+
+  #beginIfDue(): void {
+    if (this.#isDue && this.#retry === undefined) this.#begin();
   }
 
   get #isDue(): boolean {
+    if (this.#host.canSync && this.#holds > 0) return false;
+    if (this.#policy.isDue) return true;
     const { entries, bytes } = thresholdsOf(this.#options, this.#previous, this.#host.clock.now());
     const share = this.#countedFrom === undefined ? 1 : this.#host.staggerFraction(this.#countedFrom);
     return this.#entries >= entries * share || this.#bytes >= bytes * share;
@@ -146,33 +207,44 @@ export class SnapshotTaker {
     const outcome = await this.#take();
     release();
     this.#work = undefined;
-    if (!this.#isStopped) this.#settle(outcome);
+    const callers = this.#isCheckpointing || outcome === 'interrupted' ? [] : this.#callers.splice(0);
+    this.#isCheckpointing = false;
+    if (!this.#isStopped) this.#settle(outcome, callers);
   }
 
-  #settle(outcome: Outcome): void {
+  #settle(outcome: Outcome, callers: readonly PendingCall<SnapshotInfo>[]): void {
     if (outcome === 'nothing') {
       const error = new InvalidArgumentError('cannot take a snapshot: no entries have been applied yet');
-      for (const caller of this.#callers.splice(0)) caller.reject(error);
+      for (const caller of callers) caller.reject(error);
+      // Trying again cannot help until an entry is applied or a snapshot is installed.
+      if (this.#callers.length === 0) return;
     } else if (outcome !== 'interrupted' && 'kind' in outcome) {
-      this.#failed(outcome);
+      this.#failed(outcome, callers);
     } else if (outcome !== 'interrupted') {
       this.#failures = 0;
       const { index, term } = outcome;
-      for (const caller of this.#callers.splice(0)) caller.resolve({ index, term });
+      for (const caller of callers) caller.resolve({ index, term });
     }
-    if (this.#callers.length > 0 || (this.#isDue && this.#retry === undefined)) this.#begin();
+    if (this.#callers.length > 0) this.#begin();
+    // Let the callers open their snapshot before a checkpoint replaces it.
+    else if (this.#host.canSync && callers.length > 0) this.#host.clock.defer(() => this.#beginIfDue());
+    else this.#beginIfDue();
   }
 
-  #failed({ kind, error }: Failure): void {
+  #failed({ kind, error }: Failure, callers: readonly PendingCall<SnapshotInfo>[]): void {
     const { logger, broken, notTaken } = this.#host;
     const detail = describeThrown(error);
-    logger(kind === 'storage' ? 'error' : 'warn', `a snapshot could not be taken: ${detail}`, {
-      event: 'snapshot_failed',
-      error,
-    });
+    logger(
+      kind === 'storage' ? 'error' : 'warn',
+      `a ${this.#host.canSync && callers.length === 0 ? 'checkpoint' : 'snapshot'} could not be taken: ${detail}`,
+      {
+        event: 'snapshot_failed',
+        error,
+      },
+    );
     this.#error = detail;
     notTaken(error);
-    for (const caller of this.#callers.splice(0)) caller.reject(error);
+    for (const caller of callers) caller.reject(error);
     if (kind === 'storage') broken(error);
     else if (this.#isDue) this.#retryLater();
   }
@@ -184,7 +256,7 @@ export class SnapshotTaker {
       this.#failures = 0;
       this.#entries = 0;
       this.#bytes = 0;
-      return;
+      if (!this.#policy.isDue) return;
     }
     this.#retry = clock.setTimer(at, () => {
       this.#retry = undefined;
@@ -196,10 +268,11 @@ export class SnapshotTaker {
     const begun = await this.#beginBetweenBatches();
     if (typeof begun === 'string' || !('bytes' in begun)) return begun;
     const [entries, bytes] = [this.#entries, this.#bytes];
+    const isEarly = this.#policy.isDue;
     const outcome = await this.#write(begun);
     if (typeof outcome === 'string' || 'kind' in outcome) return outcome;
     this.#latest = outcome;
-    this.#countedFrom = this.#callers.length > 0 ? 'common' : undefined;
+    this.#countedFrom = this.#callers.length > 0 || isEarly ? 'common' : undefined;
     this.#error = undefined;
     this.#entries -= entries;
     this.#bytes -= bytes;
@@ -217,19 +290,28 @@ export class SnapshotTaker {
   #beginNow(): BegunSnapshot | Outcome {
     const appliedIndex = this.#host.appliedIndex();
     if (appliedIndex === 0) return 'nothing';
-    if (this.#latest !== undefined && this.#latest.index >= appliedIndex) return this.#latest;
+    const isCheckpoint = this.#host.canSync && this.#callers.length === 0;
+    if (isCheckpoint && !this.#isDue) return 'interrupted';
+    this.#isCheckpointing = isCheckpoint;
+    const latest = this.#latest;
+    // A snapshot was just installed, and the applied index follows in the next step.
+    if (latest !== undefined && latest.index > appliedIndex) return isCheckpoint ? 'nothing' : latest;
+    if (latest?.index === appliedIndex && !this.hasCheckpoint) return latest;
     try {
-      return this.#host.begin();
+      return this.#host.begin(isCheckpoint);
     } catch (error) {
       return { kind: 'machine', error };
     }
   }
 
-  async #write({ meta, bytes }: BegunSnapshot): Promise<Outcome> {
-    let step: 'storage' | 'machine' = 'storage';
+  async #write({ meta, bytes, checkpoint }: BegunSnapshot): Promise<Outcome> {
+    let step: 'storage' | 'machine' = 'machine';
     let writer: SnapshotWriter | undefined;
     let written = 0;
     try {
+      // This wait cannot be interrupted, because a restore or a shutdown would close the files that are being synced.
+      if (checkpoint !== undefined) await checkpoint.synced;
+      step = 'storage';
       writer = await this.#host.createSnapshot(meta);
       for (const slice = new TimeSlice(this.#host.clock, SLICE_BYTES); ;) {
         step = 'machine';
@@ -245,7 +327,7 @@ export class SnapshotTaker {
         await slice.worked(next.value.length);
       }
       await writer.commit();
-      this.#previous = { bytes: written, at: this.#host.clock.now() };
+      this.#stored({ bytes: written, stateIndex: checkpoint?.stateIndex }, this.#host.clock.now());
       return meta;
     } catch (error) {
       await this.#abort(writer);

@@ -7,7 +7,7 @@ export interface ThresholdOptions {
   readonly adaptsBytes: boolean;
 }
 
-/** The size of the last snapshot that this node took since it started, and the time when it finished. */
+/** The size of the last snapshot, and the time when it finished: -Infinity unless this process took it. */
 export interface PreviousSnapshot {
   readonly bytes: number;
   readonly at: number;

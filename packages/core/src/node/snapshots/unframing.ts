@@ -1,7 +1,7 @@
 import { StorageError } from '../../errors.js';
 import { joined } from './chunks.js';
 import { crc32 } from './crc32.js';
-import { CHECKSUM_BYTES, readUint32, VERSION } from './framing.js';
+import { CHECKPOINT_VERSION, CHECKSUM_BYTES, readUint32, VERSION } from './framing.js';
 
 /** Larger blocks indicate corruption, because the session table is written in blocks of about 64 KiB. */
 const MAX_BLOCK_BYTES = 16 * 1024 * 1024;
@@ -10,15 +10,18 @@ const MAX_BLOCK_BYTES = 16 * 1024 * 1024;
  * Parses the output of `frameSnapshot`. Passes each block of the session table to `take` and returns the state
  * machine's chunks, which must be read to the end to verify the final checksum. Throws {@link StorageError}
  * `RAFT_STORAGE_CORRUPT` for invalid data, and never passes a corrupt block to `take`. Errors from `take` propagate.
+ *
+ * A checkpoint is refused unless `onCheckpoint` is given.
  */
 export async function unframeSnapshot(
   chunks: AsyncIterable<Uint8Array>,
   take: (block: Uint8Array) => void | Promise<void>,
+  onCheckpoint?: () => void,
 ): Promise<AsyncIterable<Uint8Array>> {
   const iterator = chunks[Symbol.asyncIterator]();
   try {
     const prefix = new PrefixReader(iterator);
-    const checksum = await readTable(prefix, take);
+    const checksum = await readTable(prefix, take, onCheckpoint);
     return machineChunks(prefix.rest, iterator, checksum);
   } catch (error) {
     await iterator.return?.();
@@ -27,10 +30,15 @@ export async function unframeSnapshot(
 }
 
 /** Returns the checksum of all bytes up to the end of the table. */
-async function readTable(prefix: PrefixReader, take: (block: Uint8Array) => void | Promise<void>): Promise<number> {
+async function readTable(
+  prefix: PrefixReader,
+  take: (block: Uint8Array) => void | Promise<void>,
+  onCheckpoint: (() => void) | undefined,
+): Promise<number> {
   const head = await prefix.take(4);
   const version = readUint32(head, 0);
-  if (version !== VERSION) {
+  if (version === CHECKPOINT_VERSION && onCheckpoint !== undefined) onCheckpoint();
+  else if (version !== VERSION) {
     throw corruptionError(`has unsupported format ${version} (expected ${VERSION}); use the version that wrote it`);
   }
   for (let checksum = crc32(head); ;) {

@@ -42,7 +42,8 @@ export async function finishRecovery<Command, Result>(
   const index = pendingJump(restored);
   if (index === undefined) return startup;
   if (initial.needsSnapshot === true) {
-    const message = 'cannot finish the recovery: the snapshot is corrupt; recover another copy of the data';
+    const message =
+      'cannot finish the recovery: the snapshot is corrupt, or the state is older than its checkpoint; recover another copy of the data';
     throw new StorageError('RAFT_STORAGE_CORRUPT', message);
   }
   const { machine, sessions, logger } = options;
@@ -68,7 +69,7 @@ export async function finishRecovery<Command, Result>(
   }
   const hardState = { ...restored.hardState, commitIndex: index };
   await storage.append({ hardState, resetTo: { index, term }, entries: [] });
-  await restoreSnapshot(storage, options);
+  const stored = await restoreSnapshot(storage, options);
   logger('info', `recovered ${restored.lastIndex} log entries; the log continues after index ${index}`);
   const log = { hardState, snapshot, firstIndex: index + 1, lastIndex: index, terms: [{ index, term }] };
   return {
@@ -76,6 +77,7 @@ export async function finishRecovery<Command, Result>(
     restored: { ...restored, ...log, configurations: [] },
     initial: { ...initial, ...log, configurations: [{ index, configuration }] },
     appliedIndex: index,
+    baseline: { stored, entries: 0, bytes: 0 },
   };
 }
 

@@ -39,6 +39,8 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
   readonly #usage: Usage;
   /** The command version that the current state was told about. */
   #version = 0;
+  /** What a persistent state machine's `appliedIndex` would return once its pending call has finished. */
+  stateIndex: LogIndex = 0;
   /** The state machine always runs in the async context in which its node was created. */
   readonly inContext: InContext = captureContext();
   /** Receives failures that no caller waits for. */
@@ -80,7 +82,14 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
   }
 
   get appliedIndex(): (() => LogIndex | Promise<LogIndex>) | undefined {
-    return this.#bind(this.#machine.appliedIndex?.bind(this.#machine));
+    const appliedIndex = this.#bind(this.#machine.appliedIndex?.bind(this.#machine));
+    return appliedIndex && (async () => (this.stateIndex = await appliedIndex()));
+  }
+
+  /** An in-memory state machine may have an unrelated member of this name, and a checkpoint would lose its state. */
+  get sync(): StateMachine['sync'] {
+    if (this.#machine.appliedIndex === undefined || typeof this.#machine.sync !== 'function') return undefined;
+    return this.#bind(this.#machine.sync.bind(this.#machine));
   }
 
   get recovered(): StateMachine['recovered'] {
@@ -93,6 +102,7 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
 
   apply(entries: readonly Applied<Command>[]): readonly Result[] | Promise<readonly Result[]> {
     this.#usage.isChanged = true;
+    this.stateIndex = entries.at(-1)?.index ?? this.stateIndex;
     return this.#track(this.inContext(() => this.#machine.apply(entries)));
   }
 
@@ -112,6 +122,7 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
 
   restore(chunks: AsyncIterable<Uint8Array>, index?: LogIndex): Promise<void> {
     this.#version = 0;
+    this.stateIndex = index ?? 0;
     this.#usage.isChanged = true;
     return this.#track(this.inContext(() => this.#machine.restore(chunks, index)));
   }

@@ -1,6 +1,7 @@
 import { ConfigurationLog } from '../../consensus/configuration-log.js';
 import { bootstrapConfiguration, decodeConfiguration, membersOf } from '../../consensus/configuration.js';
 import type { ConfigurationAt, InitialState } from '../../consensus/options.js';
+import { StorageError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
 import type { Codec } from '../../state-machine.js';
 import type { Restored, Storage } from '../../storage.js';
@@ -8,9 +9,11 @@ import type { Address, Configuration, LogIndex, NodeId } from '../../types.js';
 import type { CommandNames } from '../commands/command-names.js';
 import { validateMemberVersion } from '../commands/command-versions.js';
 import { checkLoggedCommands } from './missing-commands.js';
-import { entriesBetween, persistentStateIndex, replaySessions } from './persistent-state.js';
-import { dropConflictingLog, isCorrupt, restoreSessions, restoreSnapshot } from '../snapshots/restore.js';
-import type { Restorable } from '../snapshots/restore.js';
+import { entriesBetween, persistentState, replaySessions } from './persistent-state.js';
+import { StaleStateError } from '../snapshots/checkpoint.js';
+import { dropConflictingLog, isCorrupt, restoreSnapshot } from '../snapshots/restore.js';
+import type { Restorable, StoredSnapshot } from '../snapshots/restore.js';
+import type { SnapshotBaseline } from '../snapshots/taker.js';
 
 export interface StartupOptions extends Restorable {
   readonly id: NodeId;
@@ -28,6 +31,7 @@ export interface Startup {
   readonly restored: Restored;
   readonly initial: InitialState;
   readonly appliedIndex: LogIndex;
+  readonly baseline: SnapshotBaseline;
 }
 
 /**
@@ -43,18 +47,19 @@ export async function prepareStartup(storage: Storage, opened: Restored, options
   if (tooOld !== undefined) throw tooOld;
   const { snapshot, hardState } = restored;
   const snapshotIndex = snapshot?.index ?? 0;
-  const persistentIndex = await persistentStateIndex(storage, restored, options.machine);
-  const appliedIndex = Math.max(snapshotIndex, persistentIndex);
+  const own = await persistentState(storage, restored, options.machine);
+  const appliedIndex = Math.max(snapshotIndex, own.appliedIndex);
   const { id, commandNames: names, codec } = options;
   if (names !== undefined) {
     const unapplied = entriesBetween(storage, Math.max(appliedIndex + 1, restored.firstIndex), restored.lastIndex);
     await checkLoggedCommands({ id, names, codec }, configurations, unapplied);
   }
-  const restore = persistentIndex < snapshotIndex ? restoreSnapshot : restoreSessions;
-  const isRestored =
-    snapshot === undefined || (await isReadable(() => restore(storage, options), configurations, options));
-  if (isRestored) await replaySessions(storage, options.sessions, snapshotIndex + 1, persistentIndex);
+  const stored = snapshot && (await tryRestore(() => restoreSnapshot(storage, options, own), configurations, options));
+  const isRestored = snapshot === undefined || stored !== undefined;
+  const baseline = { stored, entries: 0, bytes: 0 };
   if (isRestored) {
+    baseline.entries = appliedIndex - snapshotIndex;
+    baseline.bytes = await replaySessions(storage, options.sessions, snapshotIndex + 1, appliedIndex);
     options.machine.upgraded?.(new ConfigurationLog(configurations).at(appliedIndex).configuration.commandVersion ?? 0);
   }
   // Applied entries are committed, even if the stored commit index lags behind.
@@ -73,6 +78,7 @@ export async function prepareStartup(storage: Storage, opened: Restored, options
       foundsFromClock: options.bootstrapFromClock,
     },
     appliedIndex: isRestored ? appliedIndex : 0,
+    baseline,
   };
 }
 
@@ -102,24 +108,41 @@ function configurationsOf({ snapshot, configurations }: Restored): Configuration
 }
 
 /**
- * Returns false if the snapshot is corrupt and must be fetched from the leader. Throws if there is no other member to
- * fetch it from.
+ * Returns undefined if a snapshot must be fetched from the leader, because the stored one is corrupt or the state is
+ * older than its checkpoint. Throws if there is no other member to fetch it from.
  */
-async function isReadable(
-  restore: () => Promise<void>,
+async function tryRestore(
+  restore: () => Promise<StoredSnapshot>,
   configurations: readonly ConfigurationAt[],
   options: StartupOptions,
-): Promise<boolean> {
+): Promise<StoredSnapshot | undefined> {
   try {
-    await restore();
-    return true;
+    return await restore();
   } catch (error) {
-    const members = membersOf(configurations.at(-1)!.configuration);
+    const { configuration } = configurations.at(-1)!;
+    if (error instanceof StaleStateError) {
+      reportStaleState(error, configuration, options);
+      return undefined;
+    }
+    const members = membersOf(configuration);
     members.delete(options.id);
     if (!isCorrupt(error) || members.size === 0) throw error;
     const others = [...members].join(', ');
     const message = `cannot read the snapshot: ${error.message}; fetching a new one from the leader (other members: ${others})`;
     options.logger('error', message, { event: 'snapshot_corrupt', error });
-    return false;
+    return undefined;
   }
+}
+
+/** Throws if this node is the only voter, because a learner cannot become the leader that would send a snapshot. */
+function reportStaleState(
+  error: StaleStateError,
+  { voters, outgoing }: Configuration,
+  { id, logger }: StartupOptions,
+): void {
+  if ([...voters, ...outgoing].every((voter) => voter === id)) {
+    const fix = "no other voter can send a snapshot, so put the state machine's files back or restore a backup";
+    throw new StorageError(error.code, `cannot start node ${id}: ${error.message}; ${fix}`);
+  }
+  logger('error', `${error.message}; fetching a snapshot from the leader`, { event: 'state_lost', error });
 }

@@ -42,6 +42,8 @@ export interface DriverHost<Command, Result, Query, Answer> {
   readonly sharedTransport: Transport;
   readonly machine: StateMachine<Command, Result, Query, Answer>;
   readonly sessions: SessionTable;
+  /** See `snapshots/checkpoint.ts`. */
+  stateIndex(): LogIndex;
   readonly calls: PendingCalls;
   readonly events: EventEmitter;
   readonly incidents: Incidents;
@@ -80,7 +82,10 @@ export class Driver<Command, Result, Query, Answer> {
   #block: LoopBlock | undefined;
   #isStopped = false;
 
-  constructor(host: DriverHost<Command, Result, Query, Answer>, { restored, initial, appliedIndex }: Startup) {
+  constructor(
+    host: DriverHost<Command, Result, Query, Answer>,
+    { restored, initial, appliedIndex, baseline }: Startup,
+  ) {
     const { options, storage, transport, machine, sessions, calls, events, incidents, failed } = host;
     const { clock, forward, groupId, logger } = options;
     const { heartbeatIntervalMs: retryDelayMs, electionTimeoutMs } = options.raft;
@@ -169,10 +174,12 @@ export class Driver<Command, Result, Query, Answer> {
         send: (message) => transport.send(groupId, [message]),
         skippedTo: (index) => this.#skippedTo(index),
         validateVersion: (configuration) => this.#validateVersion(configuration),
+        stateIndex: host.stateIndex,
         emit: (name, event) => events.emit(name, event),
       },
       options.snapshots,
       initial,
+      baseline,
     );
     this.admin = new Admin({
       options,

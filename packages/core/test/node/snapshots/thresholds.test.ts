@@ -16,6 +16,7 @@ async function write(
   writes: number,
   keys: number,
   options: Partial<Options> = {},
+  { storedBytes = 0, canSync = false } = {},
 ): Promise<{ indexes: number[]; bytes: number }> {
   const indexes: number[] = [];
   let [index, bytes] = [0, 0];
@@ -25,11 +26,14 @@ async function write(
   const unexpected = (what: unknown): never => expect.unreachable(String(what));
   const taker = new SnapshotTaker(
     {
-      clock: { now: () => index / 100, setTimer: unexpected, defer: (task) => queueMicrotask(task) },
+      clock: { now: () => index / 100, setTimer: () => ({ cancel() {} }), defer: (task) => queueMicrotask(task) },
       logger: unexpected,
       reserve: async () => () => {},
       betweenBatches: (task) => task(),
       appliedIndex: () => index,
+      canSync,
+      stateIndex: () => 0,
+      isSending: () => false,
       staggerFraction: () => 1,
       begin: () => ({ meta: { index } as SnapshotMeta, bytes: state(Math.min(index, keys) * KEY_BYTES) }),
       createSnapshot: async () => ({
@@ -43,6 +47,7 @@ async function write(
     },
     resolveOptions({ id: '1', storage: {}, transport: {}, ...options } as Options).snapshots,
     undefined,
+    { stored: storedBytes === 0 ? undefined : { bytes: storedBytes, stateIndex: undefined }, entries: 0, bytes: 0 },
   );
   while (index < writes) {
     index += BATCH;
@@ -70,6 +75,14 @@ test('a small state under full load is snapshotted once per 64 MiB of log, not e
 
 test('the default entry threshold triggers again after ten seconds', async () => {
   expect((await write(2.5e6, 1000, { snapshotThresholdBytes: 0 })).indexes).toEqual([100_000, 1_100_000, 2_100_000]);
+});
+
+test('the thresholds adapt to the snapshot that the node starts with', async () => {
+  expect((await write(1.1e6, 1000, {}, { storedBytes: 116e6 })).indexes).toEqual([910_000]);
+});
+
+test('a full snapshot does not raise the thresholds for checkpoints', async () => {
+  expect((await write(150_000, 1000, {}, { storedBytes: 116e6, canSync: true })).indexes).toEqual([100_000]);
 });
 
 test('explicit thresholds are exact, even if they equal the defaults', async () => {
