@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
-import { createNode, StorageError } from '@raft/core';
-import type { CallHandler, CommandVersions, Logger, RaftError } from '@raft/core';
+import { createNode, RaftError } from '@raft/core';
+import type { CallHandler, CommandVersions, Logger } from '@raft/core';
 import { describeThrown, firstVersion, internalsOf, secondVersion, versionPair } from '@raft/core/internal';
 import { KvMemory, kvService, KvStateMachine, learnMemory } from '@raft/kv';
 import type { Autopilot } from './autopilot/api.js';
@@ -128,7 +128,7 @@ async function* readBackup(path: string): AsyncGenerator<Uint8Array> {
   try {
     yield* createReadStream(path);
   } catch (cause) {
-    throw new StorageError('RAFT_STORAGE_IO', `cannot read the backup ${path}: ${describeThrown(cause)}`, { cause });
+    throw new RaftError('RAFT_INVALID_ARGUMENT', `cannot read the backup ${path}: ${describeThrown(cause)}`, { cause });
   }
 }
 
