@@ -9,6 +9,15 @@ export type {
   StateMachineDefinition,
   ResultOf,
 } from './functions/define-state-machine.js';
+export { defineObjects } from './functions/keyed/define-objects.js';
+export type {
+  KeyedFunctions,
+  ObjectCommands,
+  ObjectKeysOptions,
+  ObjectKeysPage,
+  ObjectQueries,
+  ObjectsDefinition,
+} from './functions/keyed/types.js';
 export { structuredCodec } from './functions/structured-codec.js';
 export { startNode } from './functions/start-node.js';
 export type { FunctionsNode, FunctionsSession, StartNodeOptions, TransportOptions } from './functions/start-node.js';

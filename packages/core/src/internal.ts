@@ -43,6 +43,7 @@ export type { ServedReadOptions } from './node/reads/reads.js';
 export { OutOfOrderError } from './node/sessions/order.js';
 export type { OrderedPosition } from './node/sessions/order.js';
 export { checkedChunk } from './node/snapshots/framing.js';
+export { Changes, CHANGES, changesOf, scopeOf } from './node/reads/changes.js';
 export { COMMAND_NAMES, commandNamesOf } from './node/commands/command-names.js';
 export { STATE_TOKEN } from './node/start/machine-lease.js';
 export { describeThrown } from './thrown.js';

@@ -6,12 +6,12 @@ import { copyJson, decodeJson, encodeJson } from './json.js';
 import { runReadOnly } from './read-only.js';
 import { structuredCodec } from './structured-codec.js';
 
-/** How a state machine from `defineStateMachine` encodes and copies values. `what` names the value in errors. */
+/** How a state machine from plain functions encodes and copies values. `what` names the value in errors. */
 export interface Format {
   encode(value: unknown, what: string): Uint8Array;
   encodeInitial(initial: unknown): Uint8Array;
   /** Throws unless decoding the result gives a state that behaves like this one. */
-  encodeState(state: unknown): Uint8Array;
+  encodeState(state: unknown, what?: string): Uint8Array;
   /** Returns bytes that are equal for equal states. Absent if `encodeState` already does. */
   canonical?(state: unknown): Uint8Array;
   decode(bytes: Uint8Array): unknown;
@@ -28,7 +28,7 @@ function jsonFormat(structured: boolean): Format {
   return {
     encode: (value, what) => encodeJson(value, what, callExtent, structured),
     encodeInitial: (initial) => encodeJson(initial, 'initial', 'initial', structured),
-    encodeState: (state) => encodeJson(state, 'state', 'state', structured),
+    encodeState: (state, what = 'state') => encodeJson(state, what, 'state', structured),
     decode: decodeJson,
     copy: (value, what) => copyJson(value, what, callExtent, structured),
     runQuery: runReadOnly,
@@ -50,15 +50,15 @@ function codecFormat(codec: Codec<unknown>): Format {
     encode,
     encodeInitial: (initial) => encode(initial, 'initial'),
     // The only way to learn what an arbitrary codec loses is to decode its output and compare.
-    encodeState(state) {
-      const bytes = encode(state, 'state');
+    encodeState(state, what = 'state') {
+      const bytes = encode(state, what);
       let restored: unknown;
       try {
         restored = decode(bytes);
       } catch (error) {
         throw new InvalidArgumentError(`the codec cannot decode the state that it encoded: ${describeThrown(error)}`);
       }
-      const difference = findDifference(state, restored, 'state');
+      const difference = findDifference(state, restored, what);
       if (difference === undefined) return bytes;
       throw new InvalidArgumentError(`${difference}: store only values that the codec preserves`);
     },

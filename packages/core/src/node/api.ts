@@ -249,6 +249,8 @@ export interface RaftNode<Command, Result, Query, Answer> {
    * commands and each installed snapshot, so intermediate results can be skipped. Errors of the query and the listener
    * are logged. Returns the function that ends the subscription. Throws {@link InvalidArgumentError} or
    * {@link NodeStoppedError}.
+   *
+   * With {@link defineObjects}, a batch reruns only the queries of the keys that it writes.
    */
   subscribe(query: Query, listener: (value: Answer, previous: Answer | undefined) => unknown): () => void;
   /**

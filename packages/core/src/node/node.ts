@@ -54,6 +54,7 @@ import { checkEventName, checkProposeOptions } from './options/call-arguments.js
 import { checkLevelFields } from './options/read-level.js';
 import type { NodeSettings, RaftNodeOptions } from './options/options.js';
 import { Subscription } from './reads/subscription.js';
+import { Subscriptions } from './reads/subscriptions.js';
 import { validateLevel } from './reads/validate-level.js';
 import { resolveOptions, validateParts } from './options/resolve-options.js';
 import type { ResolvedOptions } from './options/resolve-options.js';
@@ -92,7 +93,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   readonly #sessions: SessionTable = new SessionTable();
   readonly #sessionCalls: SessionCalls<Command, Result>;
   readonly #jobs: LeaderJobs;
-  readonly #subscriptions = new Set<Subscription<Answer>>();
+  readonly #subscriptions: Subscriptions<Answer>;
 
   #state: 'new' | 'starting' | 'running' | 'stopped' = 'new';
   #isManaged = false;
@@ -161,9 +162,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       graceMs: () => raft.electionTimeoutMs.max,
       scheduleStep: () => this.#driver?.steps.schedule(),
     });
-    this.#events.on('applied', () => {
-      for (const subscription of this.#subscriptions) subscription.refresh();
-    });
+    this.#subscriptions = new Subscriptions(options.stateMachine, clock);
+    this.#events.on('applied', () => this.#subscriptions.refresh());
     this.#sessionCalls = new SessionCalls(
       {
         clock,
@@ -187,6 +187,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       throw new InvalidArgumentError(`node ${this.id} has already been started or stopped; create a new node`);
     }
     this.#state = 'starting';
+    this.#subscriptions.observe();
     this.#startup = this.#prepare();
     try {
       this.#run(await this.#startup);
@@ -244,7 +245,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#state = 'running';
     membershipControls.set(this, this.#driver.control);
     this.#attachMachine();
-    for (const subscription of this.#subscriptions) subscription.start();
+    this.#subscriptions.start();
     this.#driver.step();
   }
 
@@ -320,7 +321,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#calls.stop((maybeDone) => this.#stoppedError(maybeDone));
     const closing = this.#closeStorage(stopped);
     this.#closing = this.#stalls?.limit(closing) ?? closing;
-    for (const subscription of this.#subscriptions) subscription.stop();
+    this.#subscriptions.stop();
     // These come last, because a listener may call `stop` again.
     this.#jobs.stop(this.#stoppedError(false));
     if (wasRunning) this.#driver?.announceRole(this.#failure === undefined ? 'the node is stopped' : 'the node failed');
@@ -444,12 +445,9 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       barrier: (signal) => this.barrier({ signal }),
       query: () => this.#driver!.query(query),
     });
-    this.#subscriptions.add(subscription);
+    const unsubscribe = this.#subscriptions.add(query, subscription);
     if (this.#state === 'running') subscription.start();
-    return () => {
-      subscription.stop();
-      this.#subscriptions.delete(subscription);
-    };
+    return unsubscribe;
   }
 
   whileLeader(job: (context: JobContext) => unknown, ...extra: unknown[]): () => Promise<void> {

@@ -10,12 +10,16 @@ import type {
   StateMachine,
 } from '@raft/core';
 import {
+  Changes,
+  CHANGES,
+  changesOf,
   checkInteger,
   COMMAND_NAMES,
   commandNamesOf,
   firstVersion,
   isThenable,
   MAX_SECOND_VERSION,
+  scopeOf,
   secondVersion,
   STATE_TOKEN,
   versionPair,
@@ -51,6 +55,9 @@ type Result = KvResult | AppResult;
 /** Precedes the application's commands in the log and its results in the session table. 0 is not a field number. */
 const mark = Uint8Array.of(0, 1);
 
+/** The scope of the application's queries that have no narrower one. */
+const WHOLE_APP = Symbol('application');
+
 /** The state machines that a node has changed. The node itself rejects them unless it has a snapshot to restore. */
 const changed = new WeakSet<object>();
 /** By state machine, because a later node can take over an instance that is no longer in its initial state. */
@@ -68,6 +75,7 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
   readonly commandVersions: CommandVersions<Command>;
   readonly #store: KvStateMachine;
   readonly #app: AppMachine;
+  readonly #changes: Changes;
   /** Identifies the application's state, so that the node detects an instance that is used twice. */
   readonly #token: object;
   /** The version that the application was last told about. Negative until the cluster has adopted a pair. */
@@ -80,7 +88,12 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
     this.#store = store;
     this.#app = app;
     this.#token = (app as { [STATE_TOKEN]?: object })[STATE_TOKEN] ?? app;
-    Object.assign(this, { [STATE_TOKEN]: this.#token });
+    this.#changes = new Changes(
+      this,
+      (query) => (query instanceof AppCall ? (scopeOf(app, query.value) ?? WHOLE_APP) : undefined),
+      changesOf(app),
+    );
+    Object.assign(this, { [STATE_TOKEN]: this.#token, [CHANGES]: this.#changes });
     this.formats = valueFormats(codecsOf(app));
     const names = commandNamesOf(app);
     if (names !== undefined) {
@@ -158,6 +171,7 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
       if (values.length !== own.length) {
         throw new Error(`the state machine returned ${values.length} results for ${own.length} commands`);
       }
+      this.#changes.report(WHOLE_APP);
       const others = entries.filter(({ command }) => !(command instanceof AppCall));
       const results = this.#store.apply(others as Applied<Uint8Array>[]);
       let [nextValue, nextResult] = [0, 0];
@@ -209,6 +223,7 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
     }
     await this.#store.restore(store);
     this.#appVersion = app === undefined ? -1 : 0;
+    this.#changes.reportAll();
   }
 
   upgraded(version: number): void {
@@ -224,6 +239,7 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
     this.#wasEnabled = true;
     this.#hasCalledUpgraded = appVersion > 0 && this.#app.upgraded !== undefined;
     this.#appVersion = appVersion;
+    this.#changes.report(WHOLE_APP);
     // Return the result, so that the node sees a rejected promise.
     return appVersion === 0 ? undefined : this.#app.upgraded?.(appVersion);
   }

@@ -135,7 +135,7 @@ async function* asStream(digest: ReturnType<NonNullable<StateMachine['digest']>>
 }
 
 /** Loads the module at run time, so that this package still loads in a browser. */
-function createHash(): Hash {
+export function createHash(): Hash {
   const { process } = globalThis as {
     process?: { getBuiltinModule?(name: 'crypto'): { createHash(algorithm: string): Hash } | undefined };
   };

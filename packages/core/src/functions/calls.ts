@@ -1,0 +1,158 @@
+import { requireSync } from '../callbacks.js';
+import { CommandRejectedError, CommandVersionError, InvalidArgumentError } from '../errors.js';
+import { COMMAND_NAMES, missingCommandMessage } from '../node/commands/command-names.js';
+import type { CommandNames } from '../node/commands/command-names.js';
+import type { CommandVersions } from '../node/commands/command-versions.js';
+import { STATE_TOKEN } from '../node/start/machine-lease.js';
+import { copyThrown, isFlatError } from './deep-copy.js';
+import type { FunctionCall, FunctionResult, FunctionsStateMachine, StateFunctions } from './define-state-machine.js';
+import type { Format } from './format.js';
+
+export function checkFunctions(definition: {
+  commands: StateFunctions<never>;
+  queries: StateFunctions<never>;
+  digest?: unknown;
+}): void {
+  for (const [kind, functions] of Object.entries({ commands: definition.commands, queries: definition.queries })) {
+    if (typeof functions !== 'object' || functions === null)
+      throw new InvalidArgumentError(`${kind} is required: pass an object of functions, or {}`);
+    const wrong = Object.keys(functions).find((name) => typeof functions[name] !== 'function');
+    if (wrong !== undefined) throw new InvalidArgumentError(`${kind}.${wrong} is not a function`);
+    const asyncName = Object.keys(functions).find((name) => functions[name]?.constructor.name === 'AsyncFunction');
+    if (asyncName !== undefined)
+      throw new InvalidArgumentError(
+        `${kind}.${asyncName} is async, but must be synchronous; do any asynchronous work in the caller and pass the result as an argument`,
+      );
+  }
+  if (definition.digest !== undefined && typeof definition.digest !== 'function')
+    throw new InvalidArgumentError('digest is not a function');
+}
+
+/** Results and thrown values are copied, so that a caller cannot change the state through them. */
+export function runCommand(format: Format, name: string, command: () => unknown): unknown {
+  try {
+    return format.copy(requireSync(command(), name), `the result of ${name}`);
+  } catch (error) {
+    return Object.assign(new CommandRejectedError(error), { cause: copyThrown(error) });
+  }
+}
+
+export function runQuery<State>(format: Format, name: string, state: State, query: (state: State) => unknown): unknown {
+  try {
+    const result = format.runQuery(state, (view) => requireSync(query(view), name));
+    return format.copy(result, `the result of ${name}`);
+  } catch (error) {
+    // Rethrow a flat error unchanged, because a copy would lose its identity and its private fields.
+    throw isFlatError(error) ? error : copyThrown(error);
+  }
+}
+
+/** The methods receive only names that are keys of `commands` or `queries`. */
+interface CallTarget<Commands> {
+  readonly commands: object;
+  readonly queries: object;
+  readonly commandVersions: CommandVersions<FunctionCall<Commands>> | undefined;
+  /** Rejects a call before it is encoded. */
+  checkArguments?(name: unknown, args: readonly unknown[]): void;
+  execute(name: string, args: readonly unknown[]): unknown;
+  query(name: string, args: readonly unknown[]): unknown;
+}
+
+/** Returns the parts of a state machine that encode and dispatch calls, regardless of how the state is stored. */
+export function dispatchCalls<Commands, Queries>(
+  format: Format,
+  calls: CallTarget<Commands>,
+): Omit<FunctionsStateMachine<Commands, Queries>, 'snapshot' | 'restore'> {
+  const { commands, queries, commandVersions } = calls;
+  const names: CommandNames = {
+    all: Object.keys(commands),
+    // A wrapper may have changed the type of the commands.
+    of: (command) => (Array.isArray(command) ? String(command[0]) : undefined),
+  };
+  const extras = {
+    [STATE_TOKEN]: {},
+    [COMMAND_NAMES]: names,
+    ...(commandVersions !== undefined && { commandVersions }),
+  };
+  return {
+    ...extras,
+    codec: {
+      encode(command) {
+        const [name, ...args] = asCall(command);
+        checkName(commands, name);
+        calls.checkArguments?.(name, args);
+        return format.encode([name, ...args], `the command ${String(name)}`);
+      },
+      decode: (bytes) => format.decode(bytes) as FunctionCall<Commands>,
+    },
+    resultCodec: {
+      encode(result) {
+        if (result instanceof CommandRejectedError) return format.encode({ error: result.message }, 'error');
+        return format.encode(result === undefined ? {} : { result }, 'result');
+      },
+      decode(bytes) {
+        const { result, error } = format.decode(bytes) as { result?: FunctionResult<Commands>; error?: string };
+        return (error === undefined ? result : new CommandRejectedError(error)) as FunctionResult<Commands>;
+      },
+    },
+    queryCodec: {
+      encode(query) {
+        const [name, ...args] = asCall(query);
+        checkName(queries, name);
+        calls.checkArguments?.(name, args);
+        return format.encode([name, ...args], `the query ${String(name)}`);
+      },
+      decode: (bytes) => format.decode(bytes),
+    },
+    // The wrapper lets a query return undefined with any codec.
+    answerCodec: {
+      encode: (result) => format.encode(result === undefined ? {} : { result }, 'answer'),
+      decode: (bytes) => (format.decode(bytes) as { result: FunctionResult<Queries> }).result,
+    },
+    apply: (entries) =>
+      entries.map(({ command, index }) => {
+        try {
+          // A node that does not know a command must stop, because skipping it would make this replica diverge.
+          const [name, ...args] = command as readonly unknown[];
+          if (!Object.hasOwn(commands, name as string))
+            throw new CommandVersionError(missingCommandMessage(String(name)));
+          return calls.execute(String(name), args) as FunctionResult<Commands>;
+        } catch (error) {
+          // Attach the entry's index. Otherwise the node could report only the index range of the batch.
+          throw Object.assign(error as Error, { logIndex: index });
+        }
+      }),
+    query(query) {
+      const [name, ...args] = asCall(query);
+      checkName(queries, name);
+      return calls.query(String(name), args) as FunctionResult<Queries>;
+    },
+  };
+}
+
+/** Bytes are copied, because they may be part of the state, which changes while they are hashed. */
+export function digestOf<State>(format: Format, state: State, digest: (state: State) => unknown): string | Uint8Array {
+  const result = format.runQuery(state, (view) => {
+    const value = requireSync(digest(view), 'digest');
+    if (value instanceof Uint8Array) return Uint8Array.from(value);
+    if (typeof value === 'string') return value;
+    throw new InvalidArgumentError(`digest must return a string or a Uint8Array, not ${typeof value}`);
+  });
+  return result as string | Uint8Array;
+}
+
+/** Requires an array, because destructuring would silently split a string into characters. */
+function asCall(call: unknown): readonly unknown[] {
+  if (Array.isArray(call)) return call;
+  throw new InvalidArgumentError(
+    `a command or query must be an array of the form ['name', ...arguments], not ${typeof call}`,
+  );
+}
+
+function checkName(functions: object, name: unknown): void {
+  if (Object.hasOwn(functions, name as string)) return;
+  const known = Object.keys(functions).join(', ');
+  throw new InvalidArgumentError(
+    `unknown function ${String(name)}; this version of the state machine defines: ${known}`,
+  );
+}

@@ -1,0 +1,130 @@
+import { checkInteger, checkObject, checkOptional, wrongType } from '../../check-arguments.js';
+import { CommandRejectedError, InvalidArgumentError } from '../../errors.js';
+import { Changes, CHANGES } from '../../node/reads/changes.js';
+import type { Scope } from '../../node/reads/changes.js';
+import { createHash } from '../../node/snapshots/digests.js';
+import { checkFunctions, digestOf, dispatchCalls, runCommand, runQuery } from '../calls.js';
+import type { FunctionsStateMachine, StateFunctions } from '../define-state-machine.js';
+import { formatOf } from '../format.js';
+import type { Format } from '../format.js';
+import { readObjects, writeObjects } from './snapshot.js';
+import { ObjectTable } from './table.js';
+import type { Row } from './table.js';
+import type { ObjectCommands, ObjectKeysOptions, ObjectKeysPage, ObjectQueries, ObjectsDefinition } from './types.js';
+
+const DEFAULT_PAGE_KEYS = 1000;
+const MAX_PAGE_KEYS = 10_000;
+/** The scope of `$keys`, which changes when an object is created or deleted. */
+const KEY_LIST = Symbol('key list');
+
+/**
+ * Like {@link defineStateMachine}, but with one state per key. A call has the form `[name, key, ...arguments]`, and its
+ * function receives that key's object. The first command that succeeds on a key creates the object from `initial`.
+ * The command `['$delete', key]` and the query `['$keys', options]` are built in.
+ *
+ * Snapshots stream one object at a time, and a write reruns only the subscriptions of its key.
+ */
+export function defineObjects<State, Commands extends StateFunctions<State>, Queries extends StateFunctions<State>>(
+  definition: ObjectsDefinition<State, Commands, Queries>,
+): () => FunctionsStateMachine<ObjectCommands<Commands>, ObjectQueries<Queries>> {
+  checkObject('definition', definition);
+  const format = formatOf(definition.codec);
+  const initial = format.encodeInitial(definition.initial);
+  checkFunctions(definition);
+  const reserved = Object.keys({ ...definition.commands, ...definition.queries }).find((name) => name.startsWith('$'));
+  if (reserved !== undefined)
+    throw new InvalidArgumentError(`invalid function name ${reserved}: names that start with $ are reserved`);
+  return () => makeObjects(format, initial, definition);
+}
+
+function makeObjects<State, Commands extends StateFunctions<State>, Queries extends StateFunctions<State>>(
+  format: Format,
+  initial: Uint8Array,
+  { commands, queries, digest, commandVersions }: ObjectsDefinition<State, Commands, Queries>,
+): FunctionsStateMachine<ObjectCommands<Commands>, ObjectQueries<Queries>> {
+  let table = new ObjectTable<State>();
+  const stateOf = (row: Row<State> | undefined): State =>
+    row === undefined ? (format.decode(initial) as State) : row.state;
+  const stream = (encode: (row: Row<State>) => Uint8Array): AsyncIterable<Uint8Array> =>
+    writeObjects(table.scan(encode), changes.clock);
+
+  function execute(name: string, [key, ...args]: readonly unknown[]): unknown {
+    // A client with another codec can get such a command into the log, where it must not stop every node.
+    if (typeof key !== 'string') return new CommandRejectedError(invalidKey(name, key));
+    // Even a command that throws may change the object.
+    changes.report(key);
+    if (name === '$delete') {
+      const existed = table.delete(key);
+      if (existed) changes.report(KEY_LIST);
+      return existed;
+    }
+    const row = table.getForUpdate(key);
+    const state = stateOf(row);
+    const result = runCommand(format, name, () => commands[name]!.call(undefined, state, ...args));
+    if (row === undefined && !(result instanceof CommandRejectedError)) {
+      table.add(key, state);
+      changes.report(KEY_LIST);
+    }
+    return result;
+  }
+
+  const machine: FunctionsStateMachine<ObjectCommands<Commands>, ObjectQueries<Queries>> = {
+    ...dispatchCalls<ObjectCommands<Commands>, ObjectQueries<Queries>>(format, {
+      commands: { ...commands, $delete: true },
+      queries: { ...queries, $keys: true },
+      commandVersions,
+      checkArguments(name, [key]) {
+        if (name !== '$keys' && typeof key !== 'string') throw invalidKey(String(name), key);
+      },
+      execute,
+      query(name, [key, ...args]) {
+        if (name === '$keys') return listKeys(table, key as ObjectKeysOptions | undefined);
+        if (typeof key !== 'string') throw invalidKey(name, key);
+        return runQuery(format, name, stateOf(table.get(key)), (view) => queries[name]!.call(undefined, view, ...args));
+      },
+    }),
+    snapshot: () => stream(({ key, state }) => format.encodeState(state, `objects[${JSON.stringify(key)}]`)),
+    async restore(chunks) {
+      const restored = new ObjectTable<State>();
+      await readObjects(chunks, changes.clock, (key, bytes) => restored.add(key, format.decode(bytes) as State));
+      table = restored;
+      changes.reportAll();
+    },
+  };
+  const { canonical } = format;
+  if (digest !== undefined)
+    machine.digest = () => hashOf(stream(({ state }) => asBytes(digestOf(format, state, digest))));
+  else if (canonical !== undefined) machine.digest = () => hashOf(stream(({ state }) => canonical(state)));
+  const changes = new Changes(machine, scopeOfCall);
+  return Object.assign(machine, { [CHANGES]: changes });
+}
+
+function scopeOfCall(query: unknown): Scope | undefined {
+  const [name, key]: readonly unknown[] = Array.isArray(query) ? query : [];
+  if (name === '$keys') return KEY_LIST;
+  return typeof key === 'string' ? key : undefined;
+}
+
+function listKeys<State>(table: ObjectTable<State>, options: ObjectKeysOptions = {}): ObjectKeysPage {
+  checkObject('options of $keys', options);
+  const { after, limit = DEFAULT_PAGE_KEYS, ...others } = options;
+  const [unknown] = Object.keys(others);
+  if (unknown !== undefined) throw new InvalidArgumentError(`unknown option ${unknown}: $keys takes after and limit`);
+  checkOptional('after', after, 'string');
+  const keys = table.keys(after, checkInteger('limit', limit, 1, MAX_PAGE_KEYS) + 1);
+  return keys.length > limit ? { keys: keys.slice(0, limit), next: keys[limit - 1]! } : { keys };
+}
+
+async function hashOf(chunks: AsyncIterable<Uint8Array>): Promise<string> {
+  const hash = createHash();
+  for await (const chunk of chunks) hash.update(chunk);
+  return hash.digest('hex');
+}
+
+function asBytes(value: string | Uint8Array): Uint8Array {
+  return typeof value === 'string' ? new TextEncoder().encode(value) : value;
+}
+
+function invalidKey(name: string, key: unknown): InvalidArgumentError {
+  return wrongType(`key in ['${name}', key, ...arguments]`, 'a string', key);
+}

@@ -1,0 +1,120 @@
+import type { Clock } from '../../clock.js';
+import { InvalidArgumentError } from '../../errors.js';
+import { joined } from '../../node/snapshots/chunks.js';
+
+// The format "defineObjects snapshot, format 1":
+//
+//   HEADER | for each object, in key order: `,[key,length,prefix?],\n` and `length` bytes | `]\n`
+//
+// A key is a JSON string, which preserves unpaired surrogates. If an object's first byte is 0 or 1 (see `MARKED` and
+// `STRUCTURED`), it is stored as `prefix`. With the built-in codecs, the snapshot is therefore one JSON document that
+// starts with an unknown mark, and a release without `defineObjects` rejects it with an error that quotes that mark.
+
+const MAGIC = '\0["\\u0000defineObjects snapshot, format ';
+const HEADER = `${MAGIC}1"\n`;
+const END = ']\n';
+const NEWLINE = 0x0a;
+const CHUNK_BYTES = 64 * 1024;
+const SLICE_MS = 4;
+
+const encoder = new TextEncoder();
+const decoder = new TextDecoder();
+
+export const isObjectsSnapshot = (bytes: Uint8Array): boolean =>
+  decoder.decode(bytes.subarray(0, MAGIC.length)) === MAGIC;
+
+/** Yields to the event loop by time, because the cost per byte varies widely with the objects and the codec. */
+function pacer(clock: Clock | undefined): () => Promise<void> | undefined {
+  let since = clock?.now() ?? 0;
+  return () => {
+    if (clock === undefined || clock.now() - since < SLICE_MS) return undefined;
+    return new Promise<void>((resolve) => clock.defer(resolve)).then(() => void (since = clock.now()));
+  };
+}
+
+/** Starts iterating `objects` synchronously, when the first chunk is requested. */
+export async function* writeObjects(
+  objects: Iterable<[string, Uint8Array]>,
+  clock: Clock | undefined,
+): AsyncGenerator<Uint8Array> {
+  const pace = pacer(clock);
+  const parts: Uint8Array[] = [encoder.encode(HEADER)];
+  let size = 0;
+  for (const [key, bytes] of objects) {
+    const prefix = bytes[0] === 0 || bytes[0] === 1 ? [bytes[0]] : [];
+    const line = encoder.encode(`,${JSON.stringify([key, bytes.length - prefix.length, ...prefix])},\n`);
+    parts.push(line, bytes.subarray(prefix.length));
+    size += line.length + bytes.length;
+    if (size >= CHUNK_BYTES) {
+      yield joined(parts.splice(0));
+      size = 0;
+    }
+    const pause = pace();
+    if (pause !== undefined) await pause;
+  }
+  yield joined([...parts, encoder.encode(END)]);
+}
+
+type AddObject = (key: string, bytes: Uint8Array) => void;
+
+export async function readObjects(
+  chunks: AsyncIterable<Uint8Array>,
+  clock: Clock | undefined,
+  add: AddObject,
+): Promise<void> {
+  const pace = pacer(clock);
+  const parser = parse(add);
+  let wanted = parser.next();
+  const parts: Uint8Array[] = [];
+  let size = 0;
+  let failure: { readonly error: unknown } | undefined;
+  for await (const chunk of chunks) {
+    // Read up to the final checksum even after an error. If the cause is corruption, the stream then throws the error
+    // that makes the node fetch another snapshot.
+    if (failure !== undefined) continue;
+    try {
+      for (let at = 0; at < chunk.length;) {
+        if (wanted.done === true) throw cannotRestore('it has data after the last object');
+        const end = wanted.value === 'line' ? chunk.indexOf(NEWLINE, at) + 1 || Infinity : at + wanted.value - size;
+        parts.push(chunk.subarray(at, end));
+        if (end > chunk.length) {
+          size += chunk.length - at;
+          break;
+        }
+        wanted = parser.next(joined(parts.splice(0)));
+        size = 0;
+        at = end;
+        const pause = pace();
+        if (pause !== undefined) await pause;
+      }
+    } catch (error) {
+      failure = { error };
+    }
+  }
+  if (failure !== undefined) throw failure.error;
+  if (wanted.done !== true) throw cannotRestore('it is truncated, or was not written by defineObjects');
+}
+
+/** Yields what it needs next: a line, or a number of bytes. */
+function* parse(add: AddObject): Generator<number | 'line', void, Uint8Array> {
+  // Compare byte by byte, because another state machine's snapshot may be shorter than the header.
+  for (const [at, expected] of encoder.encode(HEADER).entries()) {
+    if ((yield 1)[0] === expected) continue;
+    throw cannotRestore(
+      at < MAGIC.length
+        ? 'this node uses defineObjects, but the snapshot was written by defineStateMachine or another state machine'
+        : 'it has an unknown defineObjects format; upgrade this node',
+    );
+  }
+  for (let line = decoder.decode(yield 'line'); line !== END; line = decoder.decode(yield 'line')) {
+    const [key, length, prefix] = JSON.parse(line.slice(1, -2)) as [unknown, number, number?];
+    if (typeof key !== 'string' || !Number.isSafeInteger(length) || length < 0)
+      throw cannotRestore('an object has an invalid key or length');
+    const bytes = yield length;
+    add(key, prefix === undefined ? bytes : joined([Uint8Array.of(prefix), bytes]));
+  }
+}
+
+function cannotRestore(reason: string): InvalidArgumentError {
+  return new InvalidArgumentError(`cannot restore the snapshot: ${reason}`);
+}

@@ -1,0 +1,104 @@
+const MAX_PAGE_ROWS = 256;
+
+export interface Row<State> {
+  readonly key: string;
+  readonly state: State;
+  /** The number of scans that had started when the row was added. */
+  readonly epoch: number;
+}
+
+/**
+ * Objects in key order, in sorted pages. A `Map` would block the event loop to rehash or sort a million keys. Pages are
+ * immutable and never empty, so a scan captures the set of objects by copying only the list of pages.
+ */
+export class ObjectTable<State> {
+  readonly #pages: (readonly Row<State>[])[] = [];
+  /** For each open scan, the function that saves a row before it changes. */
+  readonly #scans = new Set<(row: Row<State>) => void>();
+  #epoch = 0;
+
+  get(key: string): Row<State> | undefined {
+    const { rows, at } = this.#locate(key);
+    return rows[at]?.key === key ? rows[at] : undefined;
+  }
+
+  /** Like `get`, for a caller that may mutate the state. */
+  getForUpdate(key: string): Row<State> | undefined {
+    const row = this.get(key);
+    if (row !== undefined) for (const save of this.#scans) save(row);
+    return row;
+  }
+
+  /** The key must be new. */
+  add(key: string, state: State): void {
+    const { page, rows, at } = this.#locate(key);
+    const grown = rows.toSpliced(at, 0, { key, state, epoch: this.#epoch });
+    if (grown.length <= MAX_PAGE_ROWS) this.#pages[page] = grown;
+    else this.#pages.splice(page, 1, grown.slice(0, MAX_PAGE_ROWS / 2), grown.slice(MAX_PAGE_ROWS / 2));
+  }
+
+  delete(key: string): boolean {
+    const { page, rows, at } = this.#locate(key);
+    if (rows[at]?.key !== key) return false;
+    if (rows.length === 1) this.#pages.splice(page, 1);
+    else this.#pages[page] = rows.toSpliced(at, 1);
+    return true;
+  }
+
+  keys(after: string | undefined, limit: number): string[] {
+    const keys: string[] = [];
+    for (let { page } = this.#locate(after ?? ''); page < this.#pages.length && keys.length < limit; page++) {
+      for (const { key } of this.#pages[page]!) if (after === undefined || key > after) keys.push(key);
+    }
+    return keys.slice(0, limit);
+  }
+
+  /** Encodes each object as it was at the first `next`. An object that changes before it is reached is encoded early. */
+  *scan(encode: (row: Row<State>) => Uint8Array): Generator<[key: string, bytes: Uint8Array]> {
+    const epoch = this.#epoch++;
+    const saved = new Map<Row<State>, Uint8Array>();
+    let reached: string | undefined;
+    let failure: { readonly error: unknown } | undefined;
+    const save = (row: Row<State>): void => {
+      if (row.epoch > epoch || (reached !== undefined && row.key <= reached) || saved.has(row)) return;
+      try {
+        saved.set(row, encode(row));
+      } catch (error) {
+        // Fail the scan and not the command, which succeeds on the replicas that are not scanning.
+        failure ??= { error };
+      }
+    };
+    this.#scans.add(save);
+    try {
+      for (const rows of this.#pages.slice()) {
+        for (const row of rows) {
+          if (failure !== undefined) throw failure.error;
+          const bytes = saved.get(row) ?? encode(row);
+          saved.delete(row);
+          reached = row.key;
+          yield [row.key, bytes];
+        }
+      }
+    } finally {
+      this.#scans.delete(save);
+    }
+  }
+
+  /** Finds the position that a key has, or would have. */
+  #locate(key: string): { page: number; rows: readonly Row<State>[]; at: number } {
+    const page = Math.max(0, countLeading(this.#pages, (rows) => rows[0]!.key <= key) - 1);
+    const rows = this.#pages[page] ?? [];
+    return { page, rows, at: countLeading(rows, (row) => row.key < key) };
+  }
+}
+
+/** A binary search. The items that match must precede all others. */
+function countLeading<Item>(items: readonly Item[], matches: (item: Item) => boolean): number {
+  let low = 0;
+  for (let high = items.length; low < high;) {
+    const middle = (low + high) >>> 1;
+    if (matches(items[middle]!)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

@@ -1,0 +1,59 @@
+import type { Clock } from '../../clock.js';
+import { changesOf, scopeOf } from './changes.js';
+import type { ChangeObserver, Queryable, Scope } from './changes.js';
+import type { Subscription } from './subscription.js';
+
+/** A node's subscriptions, indexed by the part of the state that they read. */
+export class Subscriptions<Answer> implements ChangeObserver {
+  readonly clock: Clock;
+  readonly #machine: Queryable;
+  /** Subscriptions without a scope rerun after every batch. */
+  readonly #byScope = new Map<Scope | undefined, Set<Subscription<Answer>>>();
+  /** The scopes that have subscriptions and have changed since the last refresh. */
+  readonly #stale = new Set<Scope | undefined>();
+
+  constructor(machine: Queryable, clock: Clock) {
+    this.#machine = machine;
+    this.clock = clock;
+  }
+
+  /** Returns the function that ends the subscription. */
+  add(query: unknown, subscription: Subscription<Answer>): () => void {
+    const scope = scopeOf(this.#machine, query);
+    const group = this.#byScope.get(scope) ?? new Set();
+    this.#byScope.set(scope, group.add(subscription));
+    return () => {
+      subscription.stop();
+      if (group.delete(subscription) && group.size === 0) this.#byScope.delete(scope);
+    };
+  }
+
+  changed(scope: Scope | undefined): void {
+    if (this.#byScope.has(scope)) this.#stale.add(scope);
+  }
+
+  allChanged(): void {
+    for (const scope of this.#byScope.keys()) this.#stale.add(scope);
+  }
+
+  refresh(): void {
+    this.changed(undefined);
+    for (const scope of this.#stale) {
+      this.#stale.delete(scope);
+      for (const subscription of this.#byScope.get(scope) ?? []) subscription.refresh();
+    }
+  }
+
+  observe(): void {
+    changesOf(this.#machine)?.observers.add(this);
+  }
+
+  start(): void {
+    for (const group of this.#byScope.values()) for (const subscription of group) subscription.start();
+  }
+
+  stop(): void {
+    changesOf(this.#machine)?.observers.delete(this);
+    for (const group of this.#byScope.values()) for (const subscription of group) subscription.stop();
+  }
+}
