@@ -45,14 +45,15 @@ function copyGraph(root: unknown, copies: Map<object, object>, isDataOnly: boole
     if (value instanceof Map)
       for (const [key, element] of value) Map.prototype.set.call(copy, copyOf(key), copyOf(element));
     if (value instanceof Set) for (const element of value) Set.prototype.add.call(copy, copyOf(element));
-    const properties: PropertyDescriptorMap = isDataOnly ? dataOf(value) : Object.getOwnPropertyDescriptors(value);
-    for (const key of Reflect.ownKeys(properties)) {
-      const property = properties[key]!;
-      Reflect.defineProperty(
-        copy,
-        key,
-        'value' in property ? { ...property, value: copyOf(property.value) } : property,
-      );
+    const data = isDataOnly ? dataOf(value) : undefined;
+    for (const key of Reflect.ownKeys(data ?? value)) {
+      const property = data === undefined ? Reflect.getOwnPropertyDescriptor(value, key) : data[key];
+      if (property === undefined) continue;
+      if ('value' in property) property.value = copyOf(property.value);
+      // Assignment is faster, and equivalent for an ordinary property that is not inherited.
+      if (property.writable && property.enumerable && property.configurable && !(key in copy))
+        (copy as Record<PropertyKey, unknown>)[key] = property.value;
+      else Reflect.defineProperty(copy, key, property);
     }
     if (!isDataOnly && !Object.isExtensible(value)) Object.preventExtensions(copy);
   };

@@ -5,7 +5,7 @@ import { isBinary, isObject, lockOf } from './objects.js';
 
 /**
  * Runs a query so that it cannot change the state. Throws {@link InvalidArgumentError} if it tries. The result, or the
- * error, may contain views of the state, and has to be copied.
+ * error, may contain parts or views of the state, and has to be copied.
  *
  * The query gets proxies, whose cost does not depend on the size of the state. But a proxy cannot stand in for its
  * target everywhere: `structuredClone` rejects it, for example. Queries have no side effects, so such a query is run
@@ -72,7 +72,8 @@ class Attempt implements ProxyHandler<object> {
     // Changing a copy does no harm, but the query should fail in the same way as with a proxy.
     const copies = this.#copied.map((original) => this.#views.get(original));
     if (copies.length > 0 && findDifference(this.#copied, copies, 'state') !== undefined) rejectChange();
-    return { result };
+    // Copying a part of the state through its proxies would take several times as long.
+    return { result: this.#originalOf(result) };
   }
 
   toCopy(): object[] {
