@@ -8,7 +8,7 @@ export type {
   StateFunctions,
   StateMachineDefinition,
   ResultOf,
-} from './functions/define-state-machine.js';
+} from './functions/types.js';
 export { defineObjects } from './functions/keyed/define-objects.js';
 export type {
   KeyedFunctions,

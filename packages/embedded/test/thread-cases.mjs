@@ -37,6 +37,17 @@ async function keepsLock(options) {
 }
 
 const cases = {
+  async 'runs defineObjects with shared'() {
+    const { app } = await start({
+      directory,
+      shared: true,
+      stateMachine: new URL('objects-machine.mjs', import.meta.url),
+    });
+    assert.equal(await app.propose(['add', 'a']), 1);
+    assert.equal(await app.read(['count', 'b']), 0);
+    assert.deepEqual(await app.read(['$keys']), { keys: ['a'] });
+  },
+
   'keeps a lock through a block of twice its TTL': () => keepsLock({ ephemeral: true }),
 
   'keeps a lock through a block with shared': () => keepsLock({ directory, shared: true }),

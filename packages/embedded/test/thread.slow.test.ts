@@ -18,6 +18,7 @@ describe('thread: true', () => {
     'closes no file descriptor of the application when it stops',
     ...(isLong
       ? [
+          'runs defineObjects with shared',
           'keeps a lock through a block with shared',
           'moves the jobs of a hung leader to another instance with shared',
           'rejects with the error of the member, and its class',

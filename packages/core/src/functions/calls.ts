@@ -5,7 +5,7 @@ import type { CommandNames } from '../node/commands/command-names.js';
 import type { CommandVersions } from '../node/commands/command-versions.js';
 import { STATE_TOKEN } from '../node/start/machine-lease.js';
 import { copyThrown, isFlatError } from './deep-copy.js';
-import type { FunctionCall, FunctionResult, FunctionsStateMachine, StateFunctions } from './define-state-machine.js';
+import type { FunctionCall, FunctionResult, FunctionsStateMachine, StateFunctions } from './types.js';
 import type { Format } from './format.js';
 
 export function checkFunctions(definition: {

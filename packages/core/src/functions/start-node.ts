@@ -11,7 +11,7 @@ import type { RaftNodeOptions } from '../node/options/options.js';
 import type { StateMachine } from '../state-machine.js';
 import type { CallHandler, Transport } from '../transport.js';
 import type { Address, NodeId } from '../types.js';
-import type { ArgumentsOf, FunctionCall, FunctionResult, FunctionsStateMachine } from './define-state-machine.js';
+import type { ArgumentsOf, FunctionCall, FunctionResult, FunctionsStateMachine } from './types.js';
 
 /** The node settings that {@link startNode} passes to a transport factory. */
 export interface TransportOptions {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { defineStateMachine } from '@raft/core';
+import { defineObjects, defineStateMachine } from '@raft/core';
 import type { Applied, StateMachine } from '@raft/core';
 import { encodeCompareAndSet, encodeDelete, encodeSet, KvStateMachine } from '@raft/kv';
 import type { KvAnswer, KvQuery, KvResult } from '@raft/kv';
@@ -85,6 +85,21 @@ testSuite(
     }),
     commands: [1, -5, 3, 4, -9, 5, -2, 6, -30, 7].map((amount) => ['change', amount] as const),
     queries: [['balance'] as const, ['debt'] as const],
+  }),
+);
+
+testSuite(
+  stateMachineSuite({
+    name: 'a defineObjects machine',
+    create: defineObjects({
+      initial: { sum: 0 },
+      commands: { add: (state, amount: number) => (state.sum += amount) },
+      queries: { sum: (state) => state.sum },
+    }),
+    commands: ['b', 'a', 'c', 'a', 'b', 'a', 'c', 'b', 'a', 'c'].map((name, at) =>
+      at === 4 ? (['$delete', name] as const) : (['add', name, at + 1] as const),
+    ),
+    queries: [['$keys'] as const, ...['a', 'b', 'c'].map((name) => ['sum', name] as const)],
   }),
 );
 

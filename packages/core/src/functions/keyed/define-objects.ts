@@ -4,7 +4,7 @@ import { Changes, CHANGES } from '../../node/reads/changes.js';
 import type { Scope } from '../../node/reads/changes.js';
 import { createHash } from '../../node/snapshots/digests.js';
 import { checkFunctions, digestOf, dispatchCalls, runCommand, runQuery } from '../calls.js';
-import type { FunctionsStateMachine, StateFunctions } from '../define-state-machine.js';
+import type { FunctionsStateMachine, StateFunctions } from '../types.js';
 import { formatOf } from '../format.js';
 import type { Format } from '../format.js';
 import { readObjects, writeObjects } from './snapshot.js';

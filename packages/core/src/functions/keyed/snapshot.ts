@@ -14,8 +14,8 @@ const MAGIC = '\0["\\u0000defineObjects snapshot, format ';
 const HEADER = `${MAGIC}1"\n`;
 const END = ']\n';
 const NEWLINE = 0x0a;
-const CHUNK_BYTES = 64 * 1024;
-const SLICE_MS = 4;
+const CHUNK_BYTES = 256 * 1024;
+const SLICE_MS = 5;
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();

@@ -9,10 +9,10 @@ export interface Row<State> {
 
 /**
  * Objects in key order, in sorted pages. A `Map` would block the event loop to rehash or sort a million keys. Pages are
- * immutable and never empty, so a scan captures the set of objects by copying only the list of pages.
+ * never empty. They are copy-on-write during a scan, which therefore copies only the list of pages when it starts.
  */
 export class ObjectTable<State> {
-  readonly #pages: (readonly Row<State>[])[] = [];
+  readonly #pages: Row<State>[][] = [];
   /** For each open scan, the function that saves a row before it changes. */
   readonly #scans = new Set<(row: Row<State>) => void>();
   #epoch = 0;
@@ -32,7 +32,8 @@ export class ObjectTable<State> {
   /** The key must be new. */
   add(key: string, state: State): void {
     const { page, rows, at } = this.#locate(key);
-    const grown = rows.toSpliced(at, 0, { key, state, epoch: this.#epoch });
+    const grown = this.#scans.size > 0 ? rows.slice() : rows;
+    grown.splice(at, 0, { key, state, epoch: this.#epoch });
     if (grown.length <= MAX_PAGE_ROWS) this.#pages[page] = grown;
     else this.#pages.splice(page, 1, grown.slice(0, MAX_PAGE_ROWS / 2), grown.slice(MAX_PAGE_ROWS / 2));
   }
@@ -85,7 +86,7 @@ export class ObjectTable<State> {
   }
 
   /** Finds the position that a key has, or would have. */
-  #locate(key: string): { page: number; rows: readonly Row<State>[]; at: number } {
+  #locate(key: string): { page: number; rows: Row<State>[]; at: number } {
     const page = Math.max(0, countLeading(this.#pages, (rows) => rows[0]!.key <= key) - 1);
     const rows = this.#pages[page] ?? [];
     return { page, rows, at: countLeading(rows, (row) => row.key < key) };

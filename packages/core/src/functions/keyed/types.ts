@@ -1,5 +1,5 @@
 import type { CommandVersions } from '../../node/commands/command-versions.js';
-import type { ArgumentsOf, FunctionCall, ResultOf, StateMachineDefinition } from '../define-state-machine.js';
+import type { ArgumentsOf, FunctionCall, ResultOf, StateMachineDefinition } from '../types.js';
 
 /** The functions as a caller sees them: the object's key precedes their arguments. */
 export type KeyedFunctions<Functions> = {

@@ -1,0 +1,78 @@
+import type { CommandVersions } from '../node/commands/command-versions.js';
+import type { Codec, StateMachine } from '../state-machine.js';
+
+/**
+ * Functions by name. Each receives the state, followed by the caller's arguments. By default, all of these values must
+ * be JSON.
+ */
+// eslint-disable-next-line typescript/no-explicit-any -- `any` lets each function declare its own parameter types.
+export type StateFunctions<State> = Readonly<Record<string, (state: State, ...args: any[]) => unknown>>;
+
+export type ArgumentsOf<Function> = Function extends (state: never, ...args: infer Arguments) => unknown
+  ? Arguments
+  : never;
+
+/** The return type of a command or query function. */
+export type ResultOf<Function> = Function extends (...args: never) => infer Result ? Result : never;
+
+/** A function call as a tuple: the function's name, followed by its arguments without the state. */
+export type FunctionCall<Functions> = {
+  readonly [Name in keyof Functions]: readonly [Name, ...ArgumentsOf<Functions[Name]>];
+}[keyof Functions];
+
+/** The return type of `Functions[Name]`. */
+export type FunctionResult<Functions, Name extends keyof Functions = keyof Functions> = ResultOf<Functions[Name]>;
+
+/** A state machine whose commands and queries are function calls. */
+export interface FunctionsStateMachine<Commands, Queries> extends StateMachine<
+  FunctionCall<Commands>,
+  FunctionResult<Commands>,
+  FunctionCall<Queries>,
+  FunctionResult<Queries>
+> {
+  /** Exists only at the type level, so that the compiler can infer the result type of each call. */
+  readonly functions?: { readonly commands: Commands; readonly queries: Queries };
+}
+
+export interface StateMachineDefinition<State, Commands, Queries> {
+  /**
+   * The state before the first command: a plain JSON object or array, which commands mutate in place.
+   *
+   * Never change this value after a cluster has started, not even to add a field. Nodes that restore a snapshot would
+   * lack the field while nodes that replay the log would have it, so the replicas would silently diverge. Instead, make
+   * the field optional and create it in a new command: `state.bids ??= []`.
+   */
+  readonly initial: State;
+  /**
+   * Functions that mutate the state and return a result to the caller. They must be deterministic: the same state and
+   * arguments must have the same effect on every node, so pass timestamps and random numbers as arguments.
+   *
+   * If a command throws, the caller receives a {@link CommandRejectedError}. Changes made before the throw are not
+   * rolled back, so validate before you mutate.
+   *
+   * Without a codec, the state may contain only plain objects, arrays, strings, numbers, booleans, null and undefined.
+   * Any other value makes snapshots fail (see {@link NodeStatus.snapshotError}).
+   */
+  readonly commands: Commands;
+  /**
+   * Functions that read the state. A query runs on only one node, so one that tries to mutate the state fails with
+   * {@link InvalidArgumentError}.
+   */
+  readonly queries: Queries;
+  /**
+   * Encodes commands, results and the state instead of JSON. Use {@link structuredCodec} for `Map`, `Set`, `Date`,
+   * `bigint` and `Uint8Array`. With any other codec, each snapshot is decoded and compared with the state before it is
+   * stored, and queries are not checked for mutations. The codec must remain able to decode all data that the cluster
+   * has stored.
+   */
+  readonly codec?: Codec<unknown>;
+  /**
+   * Returns what {@link RaftNode.check} compares between members, without changing the state. Default: the whole state.
+   */
+  readonly digest?: (state: State) => string | Uint8Array;
+  /**
+   * Guards a change that the names of the commands do not show, such as a new argument. A new command needs no version:
+   * it is rejected with {@link CommandVersionError} while a member lacks it.
+   */
+  readonly commandVersions?: CommandVersions<FunctionCall<Commands>> | undefined;
+}
