@@ -31,6 +31,7 @@ const benchmarks = {
   thread: 'a blocked event loop with thread: true, and the cost of that option',
   members: 'join time, CPU time and write latency of a discovered cluster as it grows',
   memory: 'peak memory and event-loop pauses with many keys, large values and churn',
+  objects: 'snapshots of 100 MB in defineObjects, with viewers and steady writes',
   micro: 'the Raft core, the message codec and the log encoder in isolation',
   storage: 'append rate and recovery time of a storage backend',
   connections: 'write latency next to thousands of idle and stalled connections',
