@@ -1,5 +1,6 @@
 import type { Clock } from '../../clock.js';
 import { InvalidArgumentError } from '../../errors.js';
+import { VarintWriter } from '../../node/sessions/varints.js';
 import { joined } from '../../node/snapshots/chunks.js';
 
 // The format "defineObjects snapshot, format 1":
@@ -38,21 +39,20 @@ export async function* writeObjects(
   clock: Clock | undefined,
 ): AsyncGenerator<Uint8Array> {
   const pace = pacer(clock);
-  const parts: Uint8Array[] = [encoder.encode(HEADER)];
-  let size = 0;
+  // Copy each object immediately. Thousands of small buffers that stay alive cause long garbage collection pauses.
+  let chunk = new VarintWriter(0).bytes(encoder.encode(HEADER));
   for (const [key, bytes] of objects) {
     const prefix = bytes[0] === 0 || bytes[0] === 1 ? [bytes[0]] : [];
     const line = encoder.encode(`,${JSON.stringify([key, bytes.length - prefix.length, ...prefix])},\n`);
-    parts.push(line, bytes.subarray(prefix.length));
-    size += line.length + bytes.length;
-    if (size >= CHUNK_BYTES) {
-      yield joined(parts.splice(0));
-      size = 0;
+    chunk.bytes(line).bytes(bytes.subarray(prefix.length));
+    if (chunk.length >= CHUNK_BYTES) {
+      yield chunk.finish().slice();
+      chunk = new VarintWriter(CHUNK_BYTES);
     }
     const pause = pace();
     if (pause !== undefined) await pause;
   }
-  yield joined([...parts, encoder.encode(END)]);
+  yield chunk.bytes(encoder.encode(END)).finish().slice();
 }
 
 type AddObject = (key: string, bytes: Uint8Array) => void;
