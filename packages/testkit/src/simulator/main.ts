@@ -5,12 +5,12 @@ import { checkInteger, MAX_SEED } from './shared/options.js';
 
 const usage = `pnpm simulate [--level node|core|membership|recovery|directory|scratch|memory] [--seeds N] [--from SEED]
               [--nodes N] [--workers N] [--faults 0,1,…|none] [--demand-coverage] [--hashes] [--log]
-              [--brief] [--seed-timeout MS]
+              [--brief] [--seed-timeout MS] [--checkpoints]
 Runs one cluster per seed under simulated faults, and stops at the first failure. The clusters consist of whole nodes,
 or with --level core of bare Raft cores. With --level membership, applications run on a platform; directory,
 scratch and memory also select their storage. With --level recovery, they must serve a steady load again soon after
 each fault. Without --level, the seeds run at the node level and then at the recovery level; --faults, --hashes and
---log select only the node level.`;
+--log select only the node level. So does --checkpoints, which gives the state machines on-disk state and sync().`;
 
 function parse() {
   return parseArgs({
@@ -24,6 +24,7 @@ function parse() {
       workers: { type: 'string' },
       faults: { type: 'string' },
       'demand-coverage': { type: 'boolean', default: false },
+      checkpoints: { type: 'boolean', default: false },
       hashes: { type: 'boolean', default: false },
       log: { type: 'boolean', default: false },
       brief: { type: 'boolean', default: false },
@@ -60,13 +61,15 @@ async function main(): Promise<number> {
             ? []
             : faults.split(',').map((number) => whole('faults', number, 0, MAX_SEED)),
       demandCoverage: values['demand-coverage'],
+      checkpoints: values.checkpoints,
       hashes: values.hashes,
       printLog: values.log,
       brief: values.brief,
       seedTimeoutMs: whole('seed-timeout', values['seed-timeout'], 1, MAX_SEED),
       command: 'pnpm simulate',
     };
-    const isAboutOneLevel = values.level !== undefined || faults !== undefined || values.hashes || values.log;
+    const isAboutOneLevel =
+      values.level !== undefined || faults !== undefined || values.hashes || values.log || values.checkpoints;
     const code = await runBatch(batch, console.log);
     return code !== 0 || isAboutOneLevel ? code : await runBatch({ ...batch, level: 'recovery' }, console.log);
   } catch (error) {

@@ -356,6 +356,36 @@ export const cases: readonly StateMachineCase[] = [
     },
   },
   {
+    name: 'with sync, appliedIndex is the index of the last command or restore',
+    async run(fixture) {
+      const machine = fixture.create();
+      if (typeof machine.sync !== 'function') return;
+      assert.ok(machine.appliedIndex !== undefined, 'sync requires appliedIndex');
+      assert.equal(await machine.appliedIndex(), 0, 'appliedIndex must be 0 for a new state');
+      for (const entry of fixture.entries) {
+        await apply(machine, [entry]);
+        await machine.sync();
+        const message = `apply must store index ${entry.index}, even if the command changes nothing`;
+        assert.equal(await machine.appliedIndex(), entry.index, message);
+      }
+      const index = fixture.entries.at(-1)!.index + 1;
+      await machine.restore(inChunks(await collect(machine.snapshot()), 4096), index);
+      await machine.sync();
+      assert.equal(await machine.appliedIndex(), index, 'restore must store the index that it is given');
+    },
+  },
+  {
+    name: 'sync does not affect commands that are applied while it runs',
+    async run(fixture) {
+      const machine = fixture.create();
+      if (typeof machine.sync !== 'function') return;
+      const unsynced = fixture.create();
+      for (const entry of fixture.entries) await Promise.all([machine.sync(), apply(machine, [entry])]);
+      await apply(unsynced, fixture.entries);
+      assert.deepEqual(await runQueries(machine, fixture), await runQueries(unsynced, fixture), 'the states differ');
+    },
+  },
+  {
     name: 'resultCodec round-trips every result',
     async run(fixture) {
       const machine = fixture.create();

@@ -16,3 +16,14 @@ it.each([
   }
   expect(Object.entries(counts).filter(([, count]) => count === 0)).toEqual([]);
 });
+
+it('checkpoints survive power cuts and lost databases', { timeout: 300_000 }, async () => {
+  let losses = 0;
+  const log = (line: string): void => void (losses += Number(line.includes('its data was lost')));
+  for (let seed = 1; seed <= 40; seed++) {
+    const result = await simulate({ seed, checkpoints: true, log });
+    if (result.failure !== undefined) throw new Error(`seed ${seed} failed`, { cause: result.failure });
+    if (seed >= 10 && losses > 0) break;
+  }
+  expect(losses).toBeGreaterThan(0);
+});

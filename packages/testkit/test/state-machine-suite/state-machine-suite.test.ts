@@ -62,7 +62,26 @@ const options = (create: () => Sum): StateMachineSuiteOptions<string, number, 's
   queries: ['sum', 'all'],
 });
 
+function syncingMachine(): Sum {
+  const machine = correctMachine();
+  let applied = 0;
+  return {
+    ...machine,
+    appliedIndex: () => applied,
+    sync() {},
+    apply(entries) {
+      applied = entries.at(-1)?.index ?? applied;
+      return machine.apply(entries);
+    },
+    async restore(chunks, index = 0) {
+      await machine.restore(chunks);
+      applied = index;
+    },
+  };
+}
+
 testSuite(stateMachineSuite(options(correctMachine)));
+testSuite(stateMachineSuite({ ...options(syncingMachine), name: 'a sum with sync' }));
 
 testSuite(
   stateMachineSuite({
@@ -99,6 +118,16 @@ function skipping(shouldSkip: () => boolean): Sum {
 
 /** Faulty state machines, each with a pattern for the name of the case that must detect it. */
 const broken: [what: string, caught: RegExp, create: () => Sum][] = [
+  ['has sync without appliedIndex', /with sync, appliedIndex/, () => ({ ...correctMachine(), sync() {} })],
+  ['does not store its index', /with sync, appliedIndex/, () => ({ ...syncingMachine(), appliedIndex: () => 0 })],
+  [
+    'loses commands during sync',
+    /sync does not affect/,
+    () => {
+      const machine = correctMachine();
+      return { ...machine, sync: async () => void (machine.numbers = await Promise.resolve([...machine.numbers])) };
+    },
+  ],
   [
     'returns from apply before the commands take effect',
     /as soon as apply completes/,

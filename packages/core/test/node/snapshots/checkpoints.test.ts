@@ -128,6 +128,31 @@ test('a leader that cannot take a snapshot for a follower keeps running and retr
   expect(commandsOf('3')).toEqual(['a', 'b']);
 });
 
+test('no checkpoint replaces a snapshot that is being opened for a follower', async () => {
+  const { storage } = await start(['1', '2', '3'], { snapshotThresholdEntries: 1 });
+  await propose('a');
+  const open = storage.openSnapshot.bind(storage);
+  let proceed = (): void => {};
+  vi.spyOn(storage, 'openSnapshot').mockImplementationOnce(() =>
+    new Promise<void>((resolve) => (proceed = resolve)).then(open),
+  );
+  await restart('3', syncing());
+  await propose('b');
+  proceed();
+  await cluster.clock.advance(100);
+  expect([commandsOf('3'), await stored('1')]).toEqual([['a', 'b'], 'checkpoint']);
+});
+
+test("entries that a follower's snapshot covers do not count as its backlog", async () => {
+  const slow = { snapshotChunkBytes: 100, maxSnapshotBytesPerSecond: 500 };
+  const { log } = await start(['1', '2', '3'], { ...slow, snapshotThresholdEntries: 5, retainedBytes: 1000 });
+  await propose('a', 'b'.repeat(100_000), 'c'.repeat(100_000));
+  await restart('3', syncing());
+  await propose('d', 'e', 'f', 'g', 'h');
+  expect(await stored('1')).toBe('checkpoint');
+  expect(log.filter(({ level }) => level === 'warn')).toEqual([]);
+});
+
 test('a failed sync keeps the log and is retried', async () => {
   const { node, log } = await start(['1']);
   machineOf('1').sync.mockRejectedValueOnce(new Error('busy'));

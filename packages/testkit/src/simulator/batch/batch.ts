@@ -19,6 +19,8 @@ export interface BatchOptions {
   readonly level?: 'node' | 'core' | undefined;
   /** Number of nodes. Default: each seed determines its own, from 1 to 9. */
   readonly nodes?: number | undefined;
+  /** See {@link SimulationOptions.checkpoints}. Only for the node level. */
+  readonly checkpoints?: boolean | undefined;
   /**
    * Number of threads. Default: one per CPU. With 1, all runs use the calling thread, so a run that hangs cannot time
    * out.
@@ -76,6 +78,8 @@ export async function runBatch(options: Batch, print: (line: string) => void): P
     throw new RangeError(`the stateMachine and storage options are not supported at the ${level} level`);
   checkInteger('from', options.from, 0, MAX_SEED);
   checkInteger('seeds', options.seeds, 1, MAX_SEED + 1 - options.from);
+  if (options.checkpoints === true && (options.level ?? 'node') !== 'node')
+    throw new RangeError('checkpoints can be simulated only at the node level');
   if (options.nodes !== undefined) checkInteger('nodes', options.nodes, 1, 9);
   if (options.workers !== undefined) checkInteger('workers', options.workers, 1, 64);
   if (options.onlyFaults !== undefined) {
@@ -134,8 +138,11 @@ async function report(options: Batch, failed: RunResult | Unfinished, print: (li
   for (const line of lines as string[]) print(line);
 }
 
-function optionsOf({ level = 'node', nodes, onlyFaults, printLog, stateMachine, storage }: Batch, seed: number): Run {
-  return { level, seed, nodes, onlyFaults, log: printLog, stateMachine, storage };
+function optionsOf(
+  { level = 'node', nodes, checkpoints, onlyFaults, printLog, stateMachine, storage }: Batch,
+  seed: number,
+): Run {
+  return { level, seed, nodes, checkpoints, onlyFaults, log: printLog, stateMachine, storage };
 }
 
 /** Returns the first failure, if any. */

@@ -64,20 +64,21 @@ export function pageLink({ seed, nodes }: Run, faults: readonly number[]): strin
  * planned faults.
  */
 export function replay(
-  { level, seed, nodes }: Run,
+  { level, seed, nodes, checkpoints }: Run,
   faults: readonly number[] | undefined,
   command: string | undefined,
 ): string {
   if (command === undefined) {
-    const count = nodes === undefined ? '' : `nodes: ${nodes}, `;
+    const settings =
+      (nodes === undefined ? '' : `nodes: ${nodes}, `) + (checkpoints === true ? 'checkpoints: true, ' : '');
     const only = faults === undefined ? '' : `onlyFaults: [${faults.join(', ')}], `;
     if (level === 'core')
-      return `simulateMany({ level: 'core', from: ${seed}, seeds: 1, ${count}${only}printLog: true }, …)`;
-    return `simulate({ seed: ${seed}, ${count}${only}log: true, … })`;
+      return `simulateMany({ level: 'core', from: ${seed}, seeds: 1, ${settings}${only}printLog: true }, …)`;
+    return `simulate({ seed: ${seed}, ${settings}${only}log: true, … })`;
   }
-  const count = nodes === undefined ? '' : ` --nodes ${nodes}`;
+  const settings = (nodes === undefined ? '' : ` --nodes ${nodes}`) + (checkpoints === true ? ' --checkpoints' : '');
   const only = faults === undefined ? '' : ` --faults ${faults.join() || 'none'}`;
-  return `${command}${level === 'node' ? '' : ` --level ${level}`} --from ${seed} --seeds 1${count}${only}`;
+  return `${command}${level === 'node' ? '' : ` --level ${level}`} --from ${seed} --seeds 1${settings}${only}`;
 }
 
 /**

@@ -17,6 +17,8 @@ export interface SimulationOptions extends RunOptions {
    * commands applied since its last snapshot. Default: false, so the state is restored on every start.
    */
   readonly stateOnDisk?: boolean | undefined;
+  /** Like `stateOnDisk`, but the state machine also has `sync`, and a restart may lose its files. Default: false. */
+  readonly checkpoints?: boolean | undefined;
   /**
    * A storage backend to test alongside the simulated disks, with its test suite options. It receives every write that
    * becomes durable and must restore the same data after every crash; `supports.crash` enables real power failures. It

@@ -69,6 +69,7 @@ class Simulation implements World, NodeScene, LoadScene {
   readonly #acknowledgements: { readonly tick: number; readonly index: LogIndex }[] = [];
   readonly electionTimeoutMs: { readonly min: number; readonly max: number };
   readonly stateOnDisk: boolean;
+  readonly checkpoints: boolean;
   readonly #options: SimulationOptions;
   readonly #rng: Rng;
   readonly #views: Views | undefined;
@@ -92,7 +93,8 @@ class Simulation implements World, NodeScene, LoadScene {
 
   constructor(options: SimulationOptions) {
     this.#options = options;
-    this.stateOnDisk = options.stateOnDisk ?? false;
+    this.checkpoints = options.checkpoints ?? false;
+    this.stateOnDisk = this.checkpoints || (options.stateOnDisk ?? false);
     this.trace = new Trace({ log: options.log ?? false });
     const rng = new Rng(options.seed);
     this.application = options.stateMachine === undefined ? kvApplication() : new OwnApplication(options.stateMachine);
@@ -380,8 +382,9 @@ class Simulation implements World, NodeScene, LoadScene {
     return this.#foreignNodes.size === 0 && this.diskLosses.isDetectable(id) && this.diskLosses.shouldLoseData(id, rng);
   }
 
-  backUp({ disk }: NodeVictim, rng: Rng): void {
-    this.#backup = new Backup(this, disk, rng);
+  backUp({ id, disk }: NodeVictim, rng: Rng): void {
+    const state = this.checkpoints ? this.members.find((member) => member.id === id)?.stateDisk : undefined;
+    this.#backup = new Backup(this, disk, rng, state);
   }
 
   writeThrough({ id }: NodeVictim, rng: Rng): void {

@@ -56,6 +56,7 @@ export function watchMachine<Result, Query, Answer>(
   return {
     ...optionalMembers(machine),
     ...(machine.appliedIndex === undefined ? {} : { appliedIndex: () => machine.appliedIndex!() }),
+    ...(machine.sync && { sync: machine.sync.bind(machine) }),
     apply(entries) {
       const results = machine.apply(entries);
       return results instanceof Promise ? results.then((all) => report(entries, all)) : report(entries, results);

@@ -38,6 +38,8 @@ export interface World {
   readonly application: { createMachine(now?: () => number): Machine };
   /** Whether state machines keep their state across restarts. */
   readonly stateOnDisk: boolean;
+  /** Whether they also have `sync`. */
+  readonly checkpoints: boolean;
   readonly agenda: EventQueue;
   readonly coordination: CoordinationChecks | undefined;
   readonly coverage: Coverage;
@@ -96,7 +98,7 @@ export class NodeMember implements NodeVictim {
   #process: Process;
   #node: SimulatedNode | undefined;
   #machine: Machine;
-  #stateDisk: StateDisk | undefined;
+  readonly stateDisk: StateDisk | undefined;
   readonly #hangs = new MachineHangs();
   #health: HealthChecks | undefined;
   /** Callbacks that fail the calls in flight when the process ends. */
@@ -118,7 +120,7 @@ export class NodeMember implements NodeVictim {
     this.#clockRate = rng.between(1 - clockDrift, 1 + clockDrift);
     this.#process = this.#newProcess();
     this.#machine = world.application.createMachine();
-    if (world.stateOnDisk) this.#stateDisk = new StateDisk(rng.fork());
+    if (world.stateOnDisk) this.stateDisk = new StateDisk(rng.fork());
   }
 
   get address(): Address {
@@ -148,7 +150,9 @@ export class NodeMember implements NodeVictim {
   }
 
   get replica(): Replica {
-    const { durable, written, lost, hasCorruptSnapshot } = this.disk;
+    const { durable, written, lost } = this.disk;
+    // A checkpoint without its state is as useless as a corrupt snapshot.
+    const hasCorruptSnapshot = this.disk.hasCorruptSnapshot || this.stateDisk?.isLost === true;
     const logs = [durable, written].filter(({ lastIndex }) => lastIndex > 0 || this.#bootstraps);
     return { id: this.id, lostStores: [...lost.keys()], hasCorruptSnapshot, logs };
   }
@@ -165,8 +169,11 @@ export class NodeMember implements NodeVictim {
     this.#mustRestart = false;
     const process = this.#process;
     const machine = this.#world.application.createMachine(() => process.wallTime());
-    this.#stateDisk?.restart(this.disk.storeId);
-    this.#machine = this.#stateDisk?.attach(machine, (index) => invariants.continued(this.id, index)) ?? machine;
+    this.stateDisk?.restart(this.disk.storeId);
+    if (this.#world.checkpoints && kind !== 'first') this.#maybeLoseState();
+    const syncClock = this.#world.checkpoints ? process : undefined;
+    this.#machine =
+      this.stateDisk?.attach(machine, (index) => invariants.continued(this.id, index), syncClock) ?? machine;
     this.generation++;
     this.startedAt = agenda.now;
     if (this.disk.durable.snapshot !== undefined) this.#world.coverage.counts.startsFromSnapshot++;
@@ -193,7 +200,11 @@ export class NodeMember implements NodeVictim {
       priority: profile.priorities[this.id] ?? 1,
       clock: process,
       random: this.#rng.fork().random,
-      logger: (level, message) => this.#note(() => `${level}: ${message}`),
+      logger: (level, message, fields) => {
+        this.#note(() => `${level}: ${message}`);
+        if (fields?.['event'] === 'state_lost' && this.stateDisk?.isLost !== true)
+          this.#world.violated(new Violation(`the checkpoint of ${this.id} is ahead of its intact state: ${message}`));
+      },
     } satisfies RaftNodeOptions<Uint8Array, unknown, unknown, unknown>);
     this.#node = node;
     this.#world.leaderJobs.attach(this.id, node, process);
@@ -212,6 +223,17 @@ export class NodeMember implements NodeVictim {
         agenda.after(0, () => this.#exitedUnexpectedly(process, error));
       });
     });
+  }
+
+  #maybeLoseState(): void {
+    if (this.#rng.chance(0.15) && this.#world.diskLosses.shouldLoseData(this.id, this.#rng)) {
+      this.#note(() => 'loses its database');
+      this.stateDisk?.lose();
+    }
+    if (this.stateDisk?.isLost !== true || this.disk.durable.snapshot === undefined) return;
+    // The only voter must refuse to start.
+    const { voters, outgoing } = this.disk.durable.configuration();
+    this.#mayFail = [...voters, ...outgoing].every((id) => id === this.id);
   }
 
   #bootstrapOption(): Readonly<Record<NodeId, Address>> | undefined {

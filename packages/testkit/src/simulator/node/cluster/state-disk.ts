@@ -1,4 +1,4 @@
-import type { LogIndex } from '@raft/core';
+import type { Clock, LogIndex } from '@raft/core';
 import type { Rng } from '../../shared/rng.js';
 import { optionalMembers, replay } from './machine.js';
 import type { Machine, VersionedCommand } from './machine.js';
@@ -15,6 +15,8 @@ export class StateDisk {
   #syncedIndex: LogIndex = 0;
   /** Generation number of the current process. Operations by state machines of earlier processes are ignored. */
   #generation = 0;
+  /** Whether a fault has deleted the state, and the node has not begun to rebuild it. */
+  isLost = false;
 
   constructor(rng: Rng) {
     this.#rng = rng;
@@ -27,21 +29,42 @@ export class StateDisk {
   restart(storeId: string): void {
     this.#generation++;
     if (storeId !== this.#storeId) {
-      this.#copy = { index: 0, chunks: [] };
-      this.#commands = [];
-      this.#syncedIndex = 0;
+      this.lose();
+      this.isLost = false;
     }
     this.#storeId = storeId;
     const synced = this.#commands.filter(({ index }) => index <= this.#syncedIndex).length;
     this.#commands.length = this.#rng.whole(synced, this.#commands.length);
   }
 
-  /** Returns the state machine backed by this disk. `continued` is called with the index from which it resumes. */
-  attach(machine: Machine, continued: (index: LogIndex) => void): Machine {
+  lose(): void {
+    this.#copy = { index: 0, chunks: [] };
+    this.#commands = [];
+    this.#syncedIndex = 0;
+    this.isLost = true;
+  }
+
+  /** Returns a copy of the files, to be used next to the storage with this id. */
+  copy(storeId: string): StateDisk {
+    const disk = new StateDisk(this.#rng.fork());
+    disk.#storeId = storeId;
+    disk.#copy = this.#copy;
+    disk.#commands = [...this.#commands];
+    disk.#syncedIndex = this.#syncedIndex;
+    disk.isLost = this.isLost;
+    return disk;
+  }
+
+  /**
+   * Returns the state machine backed by this disk. `continued` is called with the index from which it resumes. With
+   * `syncClock`, the state machine has a `sync` method, which takes time on that clock and sometimes fails.
+   */
+  attach(machine: Machine, continued: (index: LogIndex) => void, syncClock?: Clock): Machine {
     const generation = this.#generation;
     let commandVersion = 0;
     return {
       ...optionalMembers(machine),
+      ...(syncClock && { sync: () => this.#sync(syncClock, generation) }),
       upgraded: (raised) => {
         if (raised > commandVersion) machine.upgraded?.((commandVersion = raised));
       },
@@ -56,8 +79,9 @@ export class StateDisk {
       },
       apply: async (entries) => {
         const results = await machine.apply(entries);
-        if (generation === this.#generation)
-          this.#commands.push(...entries.map((entry) => ({ ...entry, commandVersion })));
+        if (generation !== this.#generation) return results;
+        this.isLost = false;
+        this.#commands.push(...entries.map((entry) => ({ ...entry, commandVersion })));
         return results;
       },
       query: (query) => machine.query(query),
@@ -71,8 +95,16 @@ export class StateDisk {
         this.#copy = { index, chunks: copied };
         this.#commands = [];
         this.#syncedIndex = index;
+        this.isLost = false;
       },
     };
+  }
+
+  async #sync(clock: Clock, generation: number): Promise<void> {
+    const index = this.#commands.at(-1)?.index ?? this.#copy.index;
+    await new Promise<void>((resolve) => clock.setTimer(clock.now() + this.#rng.spread(0.1, 100), resolve));
+    if (this.#rng.chance(0.05)) throw new Error('the database is busy');
+    if (generation === this.#generation) this.#syncedIndex = index;
   }
 
   /**

@@ -6,6 +6,7 @@ import type { NodeDisk } from './disk.js';
 import { watchMachine } from './machine.js';
 import type { Machine, MachineWatcher } from './machine.js';
 import type { SimulatedNode, World } from './member.js';
+import type { StateDisk } from './state-disk.js';
 import { SimulatedStorage } from './storage.js';
 
 export interface UncheckedNode {
@@ -25,11 +26,14 @@ export function uncheckedNode(
   disk: NodeDisk,
   rng: Rng,
   watcher?: MachineWatcher,
+  stateDisk?: StateDisk,
 ): UncheckedNode {
   const { agenda, application, network, profile } = world;
   const process = new Process(agenda, rng.fork(), { clockRate: 1, turnDelayMs: profile.turnDelayMs });
   const transport = network.transport(id, address, process);
-  const machine = application.createMachine();
+  const created = application.createMachine();
+  stateDisk?.restart(disk.storeId);
+  const machine = stateDisk?.attach(created, () => {}, process) ?? created;
   const node = createNode<Uint8Array, unknown, unknown, unknown>({
     id,
     storage: new SimulatedStorage(disk, process, agenda),

@@ -6,6 +6,7 @@ import { NodeDisk } from '../cluster/disk.js';
 import { replay } from '../cluster/machine.js';
 import type { Machine } from '../cluster/machine.js';
 import type { SimulatedNode, World } from '../cluster/member.js';
+import type { StateDisk } from '../cluster/state-disk.js';
 import { uncheckedNode } from '../cluster/unchecked-node.js';
 import type { Rng } from '../../shared/rng.js';
 import { must } from '../../shared/violation.js';
@@ -33,13 +34,16 @@ interface Started {
 export class Backup {
   readonly #scene: Scene;
   readonly #content: Content;
+  /** A checkpoint can be recovered only together with the state machine's files. */
+  readonly #state: StateDisk | undefined;
   readonly #rng: Rng;
   /** The index that was passed to the restored state machine's `recovered`, once it has been called. */
   #recoveredIndex: LogIndex | undefined;
   /** The commands that the restored state machine has proposed itself, for example to expire leases. */
   readonly #later = new Map<LogIndex, Applied<Uint8Array>>();
 
-  constructor(scene: Scene, disk: NodeDisk, rng: Rng) {
+  constructor(scene: Scene, disk: NodeDisk, rng: Rng, state: StateDisk | undefined) {
+    this.#state = state?.copy(disk.storeId);
     this.#scene = scene;
     this.#content = disk.durable.copy();
     this.#rng = rng;
@@ -51,6 +55,7 @@ export class Backup {
     // Skip backups that the offline tool rejects: an empty log, or a corrupt or partly installed snapshot.
     if (lastIndex === 0 || snapshot?.corruption !== undefined) return;
     if (snapshot !== undefined && this.#content.termAt(snapshot.meta.index) !== snapshot.meta.term) return;
+    if (this.#state?.isLost === true) return;
     const sessions = entries.filter(({ type }) => type === EntryType.session).map(({ index }) => index);
     const used = Math.max(lastIndex, ...this.#scene.members.map(({ disk }) => disk.written.lastIndex));
     const first = await this.#restoreOnce(used, sessions.slice(-3));
@@ -62,15 +67,16 @@ export class Backup {
     const { agenda, coverage, profile, trace } = this.#scene;
     trace.note(agenda.now, () => `** the backup up to ${this.#content.lastIndex} is recovered`);
     const disk = this.#recoveredDisk();
+    const state = this.#state?.copy(disk.storeId);
     const restoredAt = agenda.now;
     this.#recoveredIndex = undefined;
     this.#later.clear();
     // A crash may interrupt the first start at any of its writes.
-    const interrupted = this.#start(disk);
+    const interrupted = this.#start(disk, state);
     interrupted.started.catch((error: unknown) => this.#scene.violated(error));
     await this.#scene.sleep(this.#rng.spread(0.1, 10 * profile.disk.syncMs.max));
     interrupted.kill();
-    const { node, machine, started, kill } = this.#start(disk);
+    const { node, machine, started, kill } = this.#start(disk, state);
     await started;
     await this.#checkState(machine);
     const options = { timeoutMs: 100 * profile.node.electionTimeoutMs.max };
@@ -115,14 +121,22 @@ export class Backup {
     return disk;
   }
 
-  #start(disk: NodeDisk): Started {
-    const { node, machine, process } = uncheckedNode(this.#scene, ID, ID, disk, this.#rng, {
-      applied: (entries) => {
-        for (const entry of entries.filter(({ index }) => index > this.#content.lastIndex))
-          this.#later.set(entry.index, entry);
+  #start(disk: NodeDisk, state: StateDisk | undefined): Started {
+    const { node, machine, process } = uncheckedNode(
+      this.#scene,
+      ID,
+      ID,
+      disk,
+      this.#rng,
+      {
+        applied: (entries) => {
+          for (const entry of entries.filter(({ index }) => index > this.#content.lastIndex))
+            this.#later.set(entry.index, entry);
+        },
+        recovered: (index) => void (this.#recoveredIndex = index),
       },
-      recovered: (index) => void (this.#recoveredIndex = index),
-    });
+      state,
+    );
     const kill = (): void => {
       process.kill();
       disk.crash();
