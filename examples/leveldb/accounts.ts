@@ -41,6 +41,9 @@ export class Accounts implements StateMachine<Command, number, string, number> {
     return results;
   }
 
+  /** Enables checkpoints. There is nothing to flush, because `#put` fsyncs every write. */
+  sync(): void {}
+
   async query(account: string): Promise<number> {
     return ((await this.#db.get(`${this.#head.copy}/${account}`)) as number | undefined) ?? 0;
   }
