@@ -140,7 +140,8 @@ test('no checkpoint replaces a snapshot that is being opened for a follower', as
   await propose('b');
   proceed();
   await cluster.clock.advance(100);
-  expect([commandsOf('3'), await stored('1')]).toEqual([['a', 'b'], 'checkpoint']);
+  expect(commandsOf('3')).toEqual(['a', 'b']);
+  expect(await stored('1')).toBe('checkpoint');
 });
 
 test("entries that a follower's snapshot covers do not count as its backlog", async () => {
