@@ -90,6 +90,17 @@ describe('a backup', () => {
     expect(progress.at(-1)).toEqual({ bytes: bytes.length, totalBytes: bytes.length });
   });
 
+  test('has the state that a checkpoint omits, and leaves no copy in storage', async () => {
+    cluster = testCluster({ options: () => ({ stateMachine: { ...durableRecorder(recorderDisk()), sync() {} } }) });
+    const { node, storage } = await cluster.elect();
+    await run(node.propose('latest'));
+    await cluster.clock.advance(100);
+    expect(String(await run(collect(node.backup())))).toContain('latest');
+    await cluster.clock.advance(6000);
+    const reader = (await storage.openSnapshot())!;
+    expect(String(await collect(reader.chunks()))).not.toContain('latest');
+  });
+
   test('is invalid after any truncation, addition or changed byte', async () => {
     const bytes = await backUp();
     const variants = [...bytes.keys()].flatMap((at) => [bytes.subarray(0, at), bytes.with(at, bytes[at]! ^ 1)]);

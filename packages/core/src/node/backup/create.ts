@@ -2,7 +2,7 @@ import { checkOptional, checkTimeout } from '../../check-arguments.js';
 import { callOptionNames, checkCallOptions, checkOptions } from '../../check-options.js';
 import type { Clock, Random } from '../../clock.js';
 import { AbortedError, StorageError } from '../../errors.js';
-import type { BackupOptions, RaftNode } from '../api.js';
+import type { BackupOptions, RaftNode, SnapshotInfo } from '../api.js';
 import { resized } from '../snapshots/chunks.js';
 import { isCorrupt } from '../snapshots/restore.js';
 import type { Snapshots } from '../snapshots/snapshots.js';
@@ -17,7 +17,7 @@ const MAX_BARRIER_MS = 10_000;
 type Limits = BackupOptions & { readonly timeoutMs: number };
 
 interface BackupHost {
-  readonly node: Pick<RaftNode<never, unknown, never, unknown>, 'barrier' | 'snapshot' | 'status'>;
+  readonly node: Pick<RaftNode<never, unknown, never, unknown>, 'barrier' | 'status'>;
   readonly snapshots: Snapshots;
   readonly clock: Clock;
   readonly random: Random;
@@ -53,10 +53,12 @@ export async function* createBackup(
   const deadline = clock.now() + timeoutMs;
   await node.barrier({ timeoutMs: Math.min(timeoutMs, MAX_BARRIER_MS), signal });
   const { appliedIndex } = node.status();
-  const take = async (): Promise<number> =>
-    (await node.snapshot({ timeoutMs: Math.max(1, deadline - clock.now()), signal })).index;
+  const take = (): Promise<SnapshotInfo> =>
+    new Promise((resolve, reject) =>
+      snapshots.request({ timeoutMs: Math.max(1, deadline - clock.now()), signal }, { resolve, reject }, true),
+    );
   // The first call may join a snapshot that began before the barrier.
-  if ((await take()) < appliedIndex) await take();
+  if ((await take()).index < appliedIndex) await take();
   const reader = await snapshots.open();
   if (reader === undefined) throw new StorageError('RAFT_STORAGE_IO', 'cannot back up: no snapshot could be stored');
   try {

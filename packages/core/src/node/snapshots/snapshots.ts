@@ -191,7 +191,7 @@ export class Snapshots {
 
   // Taking snapshots
 
-  request(options: CallOptions, caller: PendingCall<SnapshotInfo>): void {
+  request(options: CallOptions, caller: PendingCall<SnapshotInfo>, isForBackup: boolean = false): void {
     const call = this.#host.calls.add(caller, options, (why) =>
       why === 'abort'
         ? new AbortedError('the call was aborted; the snapshot may still be taken', { maybeDone: true })
@@ -202,7 +202,7 @@ export class Snapshots {
     this.#taker.request({
       resolve: (info) => {
         // The caller may want to copy the data directory, or to roll back to a release without checkpoints.
-        this.#taker.keep();
+        if (!isForBackup) this.#taker.keep();
         call.resolve(info);
       },
       reject: (error) => void (this.#isStopped || call.reject(error)),
