@@ -12,7 +12,7 @@ import { updateStoredPromise } from './lease.js';
 import type { Unwritten } from './log.js';
 import { reportRemoval } from './membership.js';
 import { requestReads, startReads } from './read-index.js';
-import { replyToLeader, sendAppends } from './replication.js';
+import { releaseApplied, replyToLeader, sendAppends } from './replication.js';
 import { requestMissingSnapshot, sendInstalledReplies } from './snapshot.js';
 import type { Leader, RaftState, RareEffects } from './state.js';
 import { continueTransfer, settleTransfer, stepDownAfterRemoval } from './transfer.js';
@@ -88,6 +88,8 @@ function flushLeader(state: Leader): void {
   startReads(state);
   sendAppends(state);
   sendHeartbeats(state);
+  // A follower can catch up or go down after the last entry was applied.
+  releaseApplied(state, state.appliedIndex);
   if (state.leader.removedFollowers > 0) dropRemovedFollowers(state);
   reviseHeartbeat(state);
   if (state.jobs !== 'none') keepLease(state);

@@ -229,10 +229,17 @@ export function sendAppend(state: Leader, to: NodeId, progress: Progress, entrie
     );
 }
 
-/** Evicts applied entries from the cache, except those that a follower still needs. */
-export function releaseApplied({ leader, log }: RaftState, appliedIndex: LogIndex): void {
+/**
+ * Evicts applied entries from the cache, except those that a responsive follower still needs. Keeping entries for a
+ * dead or hung process would fill the cache of every group that it belongs to.
+ */
+export function releaseApplied({ leader, log, now, options, quiescence }: RaftState, appliedIndex: LogIndex): void {
   let index = appliedIndex;
-  for (const { matchIndex } of leader?.progress.values() ?? []) index = Math.min(index, matchIndex);
+  for (const [id, { contactAt, matchIndex }] of leader?.progress ?? []) {
+    // `contactAt` alone is not enough, because it is reset whenever a quiescent group wakes up.
+    const isDown = quiescence.unreachable.has(id) || now - contactAt > options.electionTimeoutMs.max;
+    if (!isDown) index = Math.min(index, matchIndex);
+  }
   log.release(index);
 }
 

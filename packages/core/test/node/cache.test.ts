@@ -13,13 +13,16 @@ async function proposeMegabyte({ node }: Member): Promise<void> {
   }
 }
 
+/** Drops a member's messages without closing its connections. */
+const hang = (id: string) => cluster.network.block(({ from, to }) => from === id || to === id);
+
 test('entries stay cached while a follower still needs them', async () => {
   cluster = testCluster();
   const leader = await cluster.elect();
   const reads = leader.storage.reads.length;
-  cluster.network.isolate('3');
+  const resume = hang('3');
   await proposeMegabyte(leader);
-  cluster.network.heal();
+  resume();
   await cluster.clock.advance(1000);
   expect(cluster.member('3').node.status().appliedIndex).toBe(leader.node.status().lastIndex);
   expect(leader.storage.reads).toHaveLength(reads);
@@ -36,4 +39,23 @@ test('entries that every member has are evicted from the cache, and are read fro
   expect(joined.node.status().appliedIndex).toBe(leader.node.status().lastIndex);
   // The last two entries are not read, because the tail of the log always stays cached.
   expect(leader.storage.reads.at(-1)?.from).toBe(before + 8);
+});
+
+test.each([
+  { fault: 'disconnected', quiesce: false, waitMs: 0 },
+  { fault: 'hung', quiesce: false, waitMs: 5000 },
+  { fault: 'hung', quiesce: true, waitMs: 5000 },
+])('entries are not cached for a $fault follower (quiesce: $quiesce)', async ({ fault, quiesce, waitMs }) => {
+  cluster = testCluster({ options: { quiesce } });
+  const leader = await cluster.elect();
+  const reads = leader.storage.reads.length;
+  const resume = hang('3');
+  if (fault === 'disconnected') cluster.network.isolate('3');
+  await proposeMegabyte(leader);
+  await cluster.clock.advance(waitMs);
+  resume();
+  cluster.network.heal();
+  await cluster.clock.advance(5000);
+  expect(cluster.member('3').node.status().appliedIndex).toBe(leader.node.status().lastIndex);
+  expect(leader.storage.reads.length).toBeGreaterThan(reads);
 });
