@@ -51,7 +51,7 @@ export class Database {
   readonly records: Map<GroupId, GroupRecord>;
   /** The open groups. */
   readonly groups: Set<Group> = new Set();
-  readonly repairs: readonly string[];
+  readonly repairs: string[];
   readonly store: StoreRecord;
   readonly #opened: OpenedDatabase;
   readonly #recorder: DurabilityRecorder;
@@ -70,7 +70,7 @@ export class Database {
     this.store = store;
     this.salt = saltOf(store.databaseId);
     this.records = records;
-    this.repairs = repairs;
+    this.repairs = [...repairs];
     this.logger = options.logger;
     const failure = new FailStop((error) => options.logger('error', error.message, { event: 'storage_failed', error }));
     const space = new Space({ ...options, directory: path });

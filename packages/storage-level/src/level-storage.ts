@@ -16,6 +16,7 @@ import type {
 } from '@raft/core';
 import { bindContext, guard, guardLogger, logFailure } from '@raft/core/internal';
 import { checkIdentity } from '@raft/storage-common/internal';
+import { deleteGroup } from './compact/delete-group.js';
 import type { Database, DatabaseOptions } from './database.js';
 import { defaultReserveBytes } from './disk/space.js';
 import { GroupStorage } from './group-storage.js';
@@ -45,10 +46,21 @@ export interface LevelDatabase {
   storage(groupId?: GroupId): Storage;
 }
 
+/** The result of {@link levelDatabase}. If no group is open, each of these calls opens and closes the database. */
+export interface ManagedLevelDatabase extends LevelDatabase {
+  /** Returns the sorted ids of all stored groups, whether or not they are open. */
+  groups(): Promise<GroupId[]>;
+  /**
+   * Deletes a group's log, vote and snapshot, atomically and durably. Resolves to false if the group does not exist.
+   * Rejects with `RAFT_STORAGE_IN_USE` while the group is open.
+   */
+  deleteGroup(groupId: GroupId): Promise<boolean>;
+}
+
 /** Stores multiple groups of one node in a shared database. Throws {@link InvalidArgumentError} for invalid options. */
-export function levelDatabase(options: LevelStorageOptions): LevelDatabase {
+export function levelDatabase(options: LevelStorageOptions): ManagedLevelDatabase {
   const shared = new SharedDatabase(options);
-  return { storage: (groupId) => new LevelStorage(shared, groupId, false) };
+  return { storage: (groupId) => new LevelStorage(shared, groupId, false), groups: () => shared.groups(), deleteGroup: (groupId) => shared.deleteGroup(groupId) };
 }
 
 /** Stores one group in a dedicated database. Throws {@link InvalidArgumentError} for invalid options. */
@@ -64,7 +76,9 @@ class SharedDatabase {
   readonly #options: DatabaseOptions;
   #database: Database | undefined;
   readonly #groups = new Map<GroupId, OnFailure>();
-  /** Serializes open and close operations. */
+  /** Repairs that were made while no group was open. The next groups to be opened report them. */
+  readonly #unreportedRepairs = new Set<string>();
+  /** Serializes opening, closing, listing and deleting. */
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(options: LevelStorageOptions) {
@@ -100,6 +114,8 @@ class SharedDatabase {
       }
       if (this.#database === undefined) await database.watch((error) => this.#report(error));
       this.#database = database;
+      database.repairs.unshift(...this.#unreportedRepairs);
+      this.#unreportedRepairs.clear();
       this.#groups.set(groupId, onFailure && guard(onFailure, logFailure(this.#options.logger, 'onFailure')));
       return database;
     });
@@ -112,6 +128,30 @@ class SharedDatabase {
       const database = this.#database;
       this.#database = undefined;
       await database?.close();
+    });
+  }
+
+  groups(): Promise<GroupId[]> {
+    return this.#withDatabase(async (database) => [...(database?.records.keys() ?? [])].toSorted());
+  }
+
+  async deleteGroup(groupId: GroupId): Promise<boolean> {
+    if (typeof groupId !== 'string') throw new InvalidArgumentError('the group id must be a string');
+    return this.#withDatabase(async (database) => {
+      if (this.#groups.has(groupId))
+        throw new StorageError('RAFT_STORAGE_IN_USE', `cannot delete group ${groupId}: it is open; stop its node first`);
+      return database !== undefined && deleteGroup(database, groupId);
+    });
+  }
+
+  /** Passes undefined if the directory has no database yet. */
+  #withDatabase<T>(work: (database: Database | undefined) => Promise<T>): Promise<T> {
+    return this.#serialize(async () => {
+      this.#database?.failure.check();
+      if (this.#database !== undefined) return work(this.#database);
+      const database = await openDatabase(this.#options);
+      for (const repair of database?.repairs ?? []) this.#unreportedRepairs.add(repair);
+      return work(database).finally(() => database?.close());
     });
   }
 

@@ -1,5 +1,5 @@
 import type { ClassicLevel } from 'classic-level';
-import type { LogIndex, StorageError, Term } from '@raft/core';
+import type { GroupId, LogIndex, StorageError, Term } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import type { FailStop } from '@raft/storage-common';
 import type { Purpose, Space } from '../disk/space.js';
@@ -39,6 +39,8 @@ export interface WriterOptions {
   /** Called when changes are rejected because the disk is full. */
   readonly rejected: () => void;
 }
+
+type Batch = ReturnType<ClassicLevel<Buffer, Buffer>['batch']>;
 
 interface Pending {
   readonly group: Group;
@@ -106,16 +108,34 @@ export class Writer {
     await this.#writing;
   }
 
+  /** Writes `batch`, which deletes all keys of a closed group, and removes the group from the root record's checksum. */
+  deleteGroup(groupId: GroupId, batch: Batch, bytes: number): Promise<void> {
+    const { checksums, mark, path, salt, space, writeQueue, written } = this.#options;
+    const action = `delete group ${groupId} from ${path}`;
+    return this.#serialize(async () => {
+      if (!(await space.admits(bytes, 'control'))) throw space.full(action, 'control');
+      const root = { writes: this.writes + 1, sum: (this.#root.sum - checksums.get(groupId)!) >>> 0 };
+      batch.put(rootKey, encodeRecord(salt, rootKey, root));
+      await writeQueue.submit(action, () => batch.write({ sync: true }).then(() => mark(root.writes)));
+      this.#root = root;
+      checksums.delete(groupId);
+      written(bytes);
+    });
+  }
+
+  /** Runs one write at a time, because each derives its root record from the previous one. */
+  #serialize(write: () => Promise<void>): Promise<void> {
+    const step = this.#step.then(write);
+    this.#step = step.catch(() => undefined);
+    return step;
+  }
+
   async #writeAll(): Promise<void> {
     const { failure, path } = this.#options;
     try {
       // Yield so that changes enqueued synchronously after this one share the first write.
       await Promise.resolve();
-      while (this.#queue.length > 0) {
-        const step = this.#writeNext(this.#queue[0]!);
-        this.#step = step.catch(() => undefined);
-        await step;
-      }
+      while (this.#queue.length > 0) await this.#serialize(() => this.#writeNext(this.#queue[0]!));
     } catch (error) {
       const reason = failure.fail(storageError(error, `write ${path}`));
       for (const pending of this.#queue.splice(0)) pending.reject(reason);
@@ -174,7 +194,7 @@ export class Writer {
   }
 
   async #encode(
-    batch: ReturnType<ClassicLevel<Buffer, Buffer>['batch']>,
+    batch: Batch,
     some: readonly Pending[],
   ): Promise<{ root: RootRecord; checksums: Map<string, number> }> {
     const { salt, checksums: before } = this.#options;

@@ -8,7 +8,7 @@ import { storeKey } from '../format/keys.js';
 import { writeBufferBytes } from '../leveldb/options.js';
 
 /** The estimated size of a deletion in LevelDB's WAL. */
-const deletionBytes = 64;
+export const deletionBytes = 64;
 /** This many deletions justify a compaction, because iterators must skip their tombstones until then. */
 const manyDeletions = 100_000;
 /** The reclaimable bytes that justify a compaction: `manyBytes` normally, `someBytes` while the disk is full. */

@@ -18,17 +18,20 @@ export interface DatabaseContent {
   readonly checksums: Map<GroupId, number>;
 }
 
-/** Writes the first records of a new database. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` if it is not new. */
-export async function createContent(
-  path: string,
-  level: ClassicLevel<Buffer, Buffer>,
-  { clusterId, nodeId }: StorageIdentity,
-): Promise<DatabaseContent> {
+/** Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` if a database without a superblock has any group's data. */
+export async function checkNew(path: string, level: ClassicLevel<Buffer, Buffer>): Promise<void> {
   for await (const key of level.keys({ gt: rootKey, limit: 1 })) {
     throw corrupt(
       `${join(path, superblockName)} is missing, but ${databaseName} is not empty: it has key ${key.toString('hex')}`,
     );
   }
+}
+
+/** Writes the first records of a new database. */
+export async function createContent(
+  level: ClassicLevel<Buffer, Buffer>,
+  { clusterId, nodeId }: StorageIdentity,
+): Promise<DatabaseContent> {
   const store = { format: FORMAT_VERSION, databaseId: randomUUID(), clusterId, nodeId };
   const root = { writes: 0, sum: 0 };
   const batch = level.batch();

@@ -17,14 +17,17 @@ import { levelOptions, sizeOptions } from '../leveldb/options.js';
 import { removeOrphans } from '../leveldb/orphan-tables.js';
 import { cutTornEdit } from '../leveldb/torn-manifest.js';
 import { removeScratches } from '../offline/scratch.js';
-import { createContent, readContent } from './database-content.js';
+import { checkNew, createContent, readContent } from './database-content.js';
 import { finishInterrupted } from './finish-change.js';
 
 /**
  * Opens or creates a database. The caller must verify which node owns it. See `Storage.open` for errors. The steps
  * before and after opening LevelDB work around its known faults; see leveldb/README.md.
+ * Without `identity`, resolves to undefined instead of creating a database.
  */
-export async function openDatabase(options: DatabaseOptions, identity: StorageIdentity): Promise<Database> {
+export function openDatabase(options: DatabaseOptions, identity: StorageIdentity): Promise<Database>;
+export function openDatabase(options: DatabaseOptions): Promise<Database | undefined>;
+export async function openDatabase(options: DatabaseOptions, identity?: StorageIdentity): Promise<Database | undefined> {
   const { directory } = options;
   await withContext(`create ${directory}`, () => mkdir(directory, { recursive: true }));
   const path = await withContext(`resolve ${directory}`, () => realpath(directory));
@@ -38,16 +41,18 @@ export async function openDatabase(options: DatabaseOptions, identity: StorageId
       warn(`the file system of ${path} does not report its free space, so a full disk will stop the node`);
     }
     const opened = await openLocked(path, identity, freeBytes, options.logger);
-    return new Database(options, { ...opened, path, release });
+    if (opened !== undefined) return new Database(options, { ...opened, path, release });
   } catch (error) {
     await release();
     throw error;
   }
+  await release();
+  return undefined;
 }
 
 type Opened = Omit<OpenedDatabase, 'path' | 'release'>;
 
-async function openLocked(path: string, identity: StorageIdentity, freeBytes: number, logger: Logger): Promise<Opened> {
+async function openLocked(path: string, identity: StorageIdentity | undefined, freeBytes: number, logger: Logger): Promise<Opened | undefined> {
   const finished = await finishInterrupted(path);
   const known = await withContext(`open ${join(path, superblockName)}`, () => openSuperblock(path, 'write'));
   if (known === undefined) return createDatabase(path, identity, finished);
@@ -90,23 +95,25 @@ async function openExisting(
 }
 
 /** Creates a database. The superblock is written last; until it is durable, the next startup starts over. */
-async function createDatabase(path: string, identity: StorageIdentity, finished: readonly string[]): Promise<Opened> {
+async function createDatabase(path: string, identity: StorageIdentity | undefined, finished: readonly string[]): Promise<Opened | undefined> {
   await checkEmpty(path);
   const level = await openLevel(path, true);
   return closingOnError(path, level, async () => {
     await removeScratches(path);
-    const content = await createContent(path, level, identity);
+    await checkNew(path, level);
+    if (identity === undefined) return level.close().then(() => undefined);
+    const content = await createContent(level, identity);
     await rm(join(path, `${superblockName}.tmp`), { force: true });
     const superblock = await createSuperblock(path, content.store);
     return { level, superblock, content, repairs: finished };
   });
 }
 
-async function closingOnError(
+async function closingOnError<T>(
   path: string,
   level: ClassicLevel<Buffer, Buffer>,
-  work: () => Promise<Opened>,
-): Promise<Opened> {
+  work: () => Promise<T>,
+): Promise<T> {
   try {
     return await work();
   } catch (error) {
