@@ -1,18 +1,23 @@
 // The types of Node.js 20 do not include `node:sqlite`. Omit this file if your @types/node is newer.
 declare module 'node:sqlite' {
-  type Value = string | number | bigint | null | Uint8Array;
+  export type SQLOutputValue = string | number | bigint | null | Uint8Array;
+  type Row = Record<string, SQLOutputValue>;
+  export interface StatementSync {
+    get(...values: SQLOutputValue[]): Row | undefined;
+    all(...values: SQLOutputValue[]): Row[];
+    iterate(...values: SQLOutputValue[]): Iterable<Row>;
+    run(...values: SQLOutputValue[]): { changes: number | bigint };
+    columns(): unknown[];
+    setReadBigInts(enabled: boolean): void;
+  }
   export class DatabaseSync {
-    constructor(path: string, options?: { readOnly?: boolean });
+    constructor(path: string, options?: { readOnly?: boolean; timeout?: number });
+    readonly isOpen: boolean;
+    readonly isTransaction: boolean;
     exec(sql: string): void;
-    prepare(sql: string): {
-      get(...values: Value[]): Record<string, Value> | undefined;
-      all(...values: Value[]): Record<string, Value>[];
-      iterate(): Iterable<Record<string, Value>>;
-      setReadBigInts(enabled: boolean): void;
-      run(...values: Value[]): { changes: number };
-    };
-    function(name: string, options: { varargs: boolean }, run: (...values: Value[]) => Value): void;
+    prepare(sql: string): StatementSync;
+    function(name: string, options: { varargs: boolean; deterministic: boolean }, run: () => SQLOutputValue): void;
     close(): void;
   }
-  export function backup(from: DatabaseSync, path: string): Promise<number>;
+  export function backup(from: DatabaseSync, path: string, options?: { progress: () => void }): Promise<number>;
 }

@@ -1,15 +1,18 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stateMachineSuite } from '@raft/testkit';
 import { testSuite } from '@raft/testkit/vitest';
 import { afterAll, expect, test } from 'vitest';
+import { run as runProgram } from '../../tests/process/support/programs.js';
 import { prepareExample } from '../../tests/support/examples.js';
-import type { Database, Statement } from './database.ts';
+import type { Database } from './database.ts';
+import type { Command, Statement } from './protocol.ts';
 
 if (isBuiltin('node:sqlite')) {
   const { Database } = await import('./database.ts');
+  const { DatabaseSync } = await import('node:sqlite');
   const directory = mkdtempSync(join(tmpdir(), 'raft-sqlite-'));
   const opened: Database[] = [];
   afterAll(() => {
@@ -28,10 +31,17 @@ if (isBuiltin('node:sqlite')) {
     { sql: 'COMMIT' },
     { sql: insert, values: ['f'] },
   ];
-  const create = () => {
-    const database = new Database(join(directory, `${opened.length}.sqlite`));
+  const createWith = (options: { maxWalBytes?: number }) => {
+    const database = new Database(join(directory, `${opened.length}.sqlite`), options);
     opened.push(database);
     return database;
+  };
+  const create = () => createWith({});
+  const latestPath = () => join(directory, `${opened.length - 1}.sqlite`);
+  const apply = (database: Database, ...batch: unknown[]) => {
+    const first = database.appliedIndex() + 1;
+    const parsed = batch.map((each) => (typeof each === 'string' ? { sql: each } : each) as Command);
+    return database.apply(parsed.map((command, at) => ({ index: first + at, term: 1, command })));
   };
   const queries = [{ sql: 'SELECT name FROM sqlite_schema' }];
   testSuite(stateMachineSuite({ name: 'the database', create, commands, queries }));
@@ -60,29 +70,167 @@ if (isBuiltin('node:sqlite')) {
     whole.apply(entries);
     for (const entry of entries) single.apply([entry]);
     await restored.restore(whole.snapshot(), 99);
-    expect([single.digest(), restored.digest()]).toEqual([whole.digest(), whole.digest()]);
+    expect([await single.digest(), await restored.digest()]).toEqual([await whole.digest(), await whole.digest()]);
     single.apply([{ index: 100, term: 1, command: { sql: insert, values: ['g'] } }]);
-    expect(single.digest()).not.toBe(whole.digest());
+    expect(await single.digest()).not.toBe(await whole.digest());
   });
 
-  test('throws a local error instead of returning it as a result', async () => {
-    const { DatabaseSync } = await import('node:sqlite');
+  test('throws a local error instead of returning it as a result', () => {
     const database = create();
     const entry = (sql: string) => [{ index: 1, term: 1, command: { sql } }];
     expect(database.apply(entry('CREATE TABLE t (a UNIQUE)'))).toEqual([{ changes: 0 }]);
-    const other = new DatabaseSync(join(directory, `${opened.length - 1}.sqlite`));
+    const other = new DatabaseSync(latestPath());
     other.exec('BEGIN IMMEDIATE');
     expect(() => database.apply(entry('INSERT INTO t VALUES (1)'))).toThrow('database is locked');
     other.close();
   });
 
-  test('notes survive a restart on every node', { timeout: 300_000 }, async () => {
-    const { start } = await prepareExample('sqlite/main.ts');
-    for (const times of [1, 2]) {
-      const { code, stdout } = await start().ended;
-      expect(code).toBe(0);
-      expect(stdout).toMatch(/random is not deterministic/);
-      expect(stdout).toContain(`{ text: 'hello', times: ${times} }`);
-    }
+  const schema = `CREATE TABLE t (id INTEGER PRIMARY KEY AUTOINCREMENT, a UNIQUE ON CONFLICT ROLLBACK); -- ;
+    CREATE TABLE child (parent REFERENCES t DEFERRABLE INITIALLY DEFERRED);
+    CREATE TRIGGER veto AFTER INSERT ON t BEGIN SELECT CASE new.a WHEN ';' THEN raise(ROLLBACK, 'veto') END; END;;`;
+  const endless = 'WITH n (i) AS (SELECT 1 UNION ALL SELECT i FROM n) SELECT max(i) FROM n';
+
+  test.each<[unknown, RegExp]>([
+    ['INSERT INTO child VALUES (2)', /FOREIGN KEY/],
+    ['INSERT INTO t (a) VALUES (1)', /UNIQUE/],
+    ['INSERT OR FAIL INTO t (a) VALUES (5), (1)', /UNIQUE/],
+    ["INSERT INTO t (a) VALUES (';')", /veto/],
+    ['DROP TABLE t; DELETE FROM missing', /no such table/],
+    [[{ sql: 'DELETE FROM t' }, { sql: 'DELETE FROM missing' }], /no such table/],
+    ['DELETE FROM t; COMMIT', /COMMIT is not allowed/],
+    ['/**/;PRAGMA query_only = on', /PRAGMA is not allowed/],
+    ["ATTACH ':memory:' AS other", /ATTACH is not allowed/],
+    ["DELETE FROM main.'RAFT'", /not allowed/],
+    ['DELETE FROM \uFEFFraft', /not allowed/],
+    ['UPDATE sqlite_sequence SET seq = 9223372036854775807', /not allowed/],
+    ['INSERT OR IGNORE INTO t VALUES (9223372036854775807, 1)', /rowid/],
+    ["UPDATE t SET id = '9223372036854775807'", /rowid/],
+    ['INSERT INTO t (a) VALUES (1) ON CONFLICT DO UPDATE SET id = 9223372036854775807', /rowid/],
+    ['CREATE TABLE u AS SELECT a, a, a, a, a, a FROM t', /same name/],
+    ['CREATE TABLE u (a CHECK (random(1)))', /wrong number/],
+    ['CREATE INDEX i ON child (random())', /non-deterministic/],
+    ['CREATE TABLE u (a DEFAULT current_time); INSERT INTO u DEFAULT VALUES', /not deterministic/],
+    ['UPDATE t SET a = date(9223372036854775807)', /too large/],
+    ['CREATE VIRTUAL TABLE u USING fts5 (a)', /virtual/],
+    ['CREATE TEMP TRIGGER u AFTER INSERT ON t BEGIN SELECT 1; END', /temporary/],
+    [`UPDATE t SET a = (${endless})`, /recursive/],
+    [`CREATE VIEW u AS ${endless}`, /WITH/],
+    ['WITH n AS (SELECT 1) SELECT * FROM n', /cannot return rows/],
+    ['UPDATE t SET a = zeroblob(2e9)', /too big/],
+    ['UPDATE t SET a = :a', /named parameters/],
+    ['DELETE FROM t\0 WHERE 0', /NUL/],
+    ['-- nothing', /does not contain/],
+    [null, /must be a string/],
+    [{ sql: 'UPDATE t SET a = ?', values: [{}] }, /values must be/],
+    [{ sql: 'UPDATE t SET a = ?', values: [1, 2] }, /out of range/],
+    [{ sql: 'UPDATE t SET a = ?; DELETE FROM t', values: [1] }, /cannot share/],
+  ])('rejects %j without affecting the rest of its batch', async (command, error) => {
+    const [database, control] = [create(), create()];
+    const [before, after] = ['INSERT INTO t (a) VALUES (1)', 'INSERT INTO t (a) VALUES (2)'];
+    const outcomes = apply(database, schema, before, command, after, 'VACUUM');
+    expect(outcomes.slice(1, 4)).toEqual([{ changes: 1 }, { error: expect.stringMatching(error) }, { changes: 1 }]);
+    expect(database.appliedIndex()).toBe(5);
+    apply(control, schema, before, after);
+    expect(await database.digest()).toBe(await control.digest());
   });
-} else test('a replicated SQLite', (context) => context.skip('needs Node.js 22.16, which has SQLite'));
+
+  test('checks deferred keys at the end of a transaction, and migrates a schema', () => {
+    const transaction = [{ sql: 'INSERT INTO child VALUES (?)', values: [7] }, { sql: 'INSERT INTO t VALUES (7, 0)' }];
+    const migration = 'ALTER TABLE t RENAME TO u; ALTER TABLE u ADD b CHECK (b > 0); UPDATE u SET b = 1';
+    expect(apply(create(), schema, transaction, migration)).toEqual([{ changes: 0 }, { changes: 2 }, { changes: 1 }]);
+  });
+
+  test('a query cannot change or pin its connection', () => {
+    const database = create();
+    apply(database, 'CREATE TABLE t (a); INSERT INTO t VALUES (1), (2)');
+    const refused = ['BEGIN', 'PRAGMA locking_mode = exclusive', "ATTACH ':memory:' AS other", 'SELECT 1; SELECT 2'];
+    refused.push(endless, 'SELECT zeroblob(1e6) FROM t', 'WITH n AS (SELECT 1) DELETE FROM t', 'SELECT b FROM t');
+    refused.push("SELECT json(iif(a = 1, 1, '{')) FROM t");
+    for (const sql of refused)
+      expect(() => database.query({ sql })).toThrow(expect.objectContaining({ code: 'RAFT_INVALID_ARGUMENT' }));
+    apply(database, "DELETE FROM t; INSERT INTO t VALUES (x'00'), (9007199254740993)");
+    expect(database.query({ sql: 'SELECT a FROM t' })).toEqual([{ a: 'AA==' }, { a: '9007199254740993' }]);
+  });
+
+  const large = 'CREATE TABLE IF NOT EXISTS t (a); INSERT INTO t VALUES (zeroblob(1e7))';
+
+  test.each([false, true])('a snapshot excludes later writes (during a digest: %s)', async (isDuringDigest) => {
+    const [restored, control, database] = [create(), create(), create()];
+    apply(control, large);
+    apply(database, large);
+    const original = await control.digest();
+    const digest = isDuringDigest ? database.digest() : original;
+    for (const each of [control, database]) apply(each, 'INSERT INTO t VALUES (1)');
+    const stream = database.snapshot();
+    const first = stream.next();
+    apply(database, 'UPDATE t SET a = 2', large);
+    async function* chunks() {
+      yield (await first).value;
+      expect(readdirSync(`${latestPath()}-scratch`)).toHaveLength(isDuringDigest ? 1 : 0);
+      yield* stream;
+    }
+    await restored.restore(chunks(), 2e15 + 1);
+    expect([await digest, await restored.digest()]).toEqual([original, await control.digest()]);
+    expect(restored.appliedIndex()).toBe(2e15 + 1);
+  });
+
+  test('a stalled snapshot fails instead of growing the WAL forever', async () => {
+    const database = createWith({ maxWalBytes: 9e6 });
+    const stream = database.snapshot();
+    await stream.next();
+    apply(database, large);
+    // Only the worker thread can have moved the pages, because nothing else is applied.
+    await expect.poll(() => statSync(latestPath()).size, { timeout: 30_000 }).toBeGreaterThan(1e7);
+    await expect(stream.next()).rejects.toThrow('maxWalBytes');
+    apply(database, 'INSERT INTO t VALUES (1)');
+    expect(statSync(`${latestPath()}-wal`).size).toBeLessThan(9e6);
+  });
+
+  test('a restore aborts an unfinished snapshot', async () => {
+    const database = create();
+    const stream = database.snapshot();
+    await stream.next();
+    apply(database, large);
+    await database.restore(create().snapshot(), 9);
+    await expect(stream.next()).rejects.toThrow('replaced');
+    expect(() => database.query({ sql: 'SELECT * FROM t' })).toThrow('no such table');
+  });
+
+  test('processes import a file, add a member, restart and restore a backup', { timeout: 300_000 }, async () => {
+    const { launch, port } = await prepareExample('sqlite/server.ts');
+    const founders = ['1', '2', '3'];
+    const addressOf = (id: string) => `127.0.0.1:${port + Number(id)}`;
+    const env = { RAFT_PEERS: founders.map(addressOf).join(), RAFT_TRANSPORT: 'tcp', RAFT_TIMEOUT: '60000' };
+    const admin = async (...args: string[]) => expect(await runProgram('client', args, { env })).toMatchObject({ code: 0 });
+    const client = (...args: string[]) => launch('client', args).ended;
+    const total = async () => (await client('query', 'SELECT sum(a) AS total FROM t')).stdout;
+    async function withServers(ids: string[], name: string, args: string[], work: () => Promise<void>) {
+      const servers = ids.map((id) => launch('server', [id, ...args], { DATA: join(directory, name) }));
+      await Promise.all(servers.map(({ says }) => says(/is ready/, 60_000)));
+      await work();
+      for (const { kill } of servers) kill('SIGKILL');
+      await Promise.all(servers.map(({ ended }) => ended));
+    }
+    for (const id of founders) {
+      mkdirSync(join(directory, 'old', id), { recursive: true });
+      const existing = new DatabaseSync(join(directory, 'old', id, 'database.sqlite'));
+      existing.exec('CREATE TABLE t (a INTEGER); INSERT INTO t VALUES (1)');
+      existing.close();
+    }
+
+    await withServers([...founders, '4'], 'old', [], async () => {
+      expect(await client('run', 'INSERT INTO t VALUES (?)', '10')).toMatchObject({ stdout: '{"changes":1}\n' });
+      expect(await client('query', 'SELECT b FROM t')).toMatchObject({ code: 1, stderr: expect.stringContaining('no such column') });
+      await admin('members', 'add', `4=${addressOf('4')}`);
+      await admin('check');
+      expect(await client('backup', 'saved')).toMatchObject({ code: 0 });
+      await client('run', 'INSERT INTO t VALUES (100)');
+    });
+    await withServers(founders, 'old', [], async () => expect(await total()).toBe('{"total":111}\n'));
+    await withServers(founders, 'new', ['saved'], async () => {
+      await client('run', 'INSERT INTO t VALUES (1000)');
+      expect(await total()).toBe('{"total":1011}\n');
+      await admin('check');
+    });
+  });
+} else test('a replicated SQLite', (context) => context.skip('needs Node.js 22.18 or newer'));
