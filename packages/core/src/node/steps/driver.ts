@@ -9,6 +9,7 @@ import type { Transport } from '../../transport.js';
 import type { Configuration, Entry, LogIndex, NodeId } from '../../types.js';
 import { Admin } from '../admin/admin.js';
 import type { CallOptions, NodeEvents, NodeStatus } from '../api.js';
+import type { VerifiedBackup } from '../backup/restore.js';
 import { notLeaderError } from '../calls/errors.js';
 import type { PendingCalls } from '../calls/pending-calls.js';
 import { validateMemberVersion } from '../commands/command-versions.js';
@@ -37,11 +38,14 @@ import { WakeThrottle } from './wake-throttle.js';
 export interface DriverHost<Command, Result, Query, Answer> {
   readonly options: ResolvedOptions;
   readonly storage: Storage;
+  readonly backup: VerifiedBackup | undefined;
   readonly transport: Transport;
   /** `transport` without this node's instruments: the same object for all groups that share it. */
   readonly sharedTransport: Transport;
   readonly machine: StateMachine<Command, Result, Query, Answer>;
   readonly sessions: SessionTable;
+  /** See `snapshots/checkpoint.ts`. */
+  stateIndex(): LogIndex;
   readonly calls: PendingCalls;
   readonly events: EventEmitter;
   readonly incidents: Incidents;
@@ -80,7 +84,10 @@ export class Driver<Command, Result, Query, Answer> {
   #block: LoopBlock | undefined;
   #isStopped = false;
 
-  constructor(host: DriverHost<Command, Result, Query, Answer>, { restored, initial, appliedIndex }: Startup) {
+  constructor(
+    host: DriverHost<Command, Result, Query, Answer>,
+    { restored, initial, appliedIndex, baseline }: Startup,
+  ) {
     const { options, storage, transport, machine, sessions, calls, events, incidents, failed } = host;
     const { clock, forward, groupId, logger } = options;
     const { heartbeatIntervalMs: retryDelayMs, electionTimeoutMs } = options.raft;
@@ -91,7 +98,11 @@ export class Driver<Command, Result, Query, Answer> {
     this.#host = host;
     this.steps = new StepScheduler(clock, () => this.step());
     const { standalone } = host.sharedTransport;
-    this.raft = new Raft({ ...options.raft, storeId: restored.storeId }, { ...initial, standalone }, clock.now());
+    this.raft = new Raft(
+      { ...options.raft, storeId: restored.storeId },
+      { ...initial, standalone, isNew: options.isNew, backupId: host.backup?.id },
+      clock.now(),
+    );
     this.#announced = { role: 'follower', term: this.raft.term, leaderId: undefined };
     this.proposals = new Proposals(calls, {
       commandNames: options.raft.commandNames,
@@ -169,10 +180,12 @@ export class Driver<Command, Result, Query, Answer> {
         send: (message) => transport.send(groupId, [message]),
         skippedTo: (index) => this.#skippedTo(index),
         validateVersion: (configuration) => this.#validateVersion(configuration),
+        stateIndex: host.stateIndex,
         emit: (name, event) => events.emit(name, event),
       },
       options.snapshots,
       initial,
+      baseline,
     );
     this.admin = new Admin({
       options,
@@ -192,6 +205,7 @@ export class Driver<Command, Result, Query, Answer> {
     this.control = new MembershipControl({
       options,
       storeId,
+      backup: host.backup,
       raft,
       transport,
       steps,
