@@ -33,6 +33,7 @@ const benchmarks = {
   memory: 'peak memory and event-loop pauses with many keys, large values and churn',
   micro: 'the Raft core, the message codec and the log encoder in isolation',
   storage: 'append rate and recovery time of a storage backend',
+  sqlite: 'compaction, a backup, a new member and a restore with a large SQLite database',
   connections: 'write latency next to thousands of idle and stalled connections',
   'idle-groups': 'CPU time, memory and messages of thousands of idle Raft groups',
 };

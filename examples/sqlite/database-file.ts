@@ -100,7 +100,7 @@ export class DatabaseFile {
     // End the view even if the consumer has stopped reading.
     signal.addEventListener('abort', finish);
     try {
-      for (let position = 0; ; ) {
+      for (let position = 0; ;) {
         signal.throwIfAborted();
         const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
         const { bytesRead } = await this.#track(promisify(read)(this.#descriptor, chunk, 0, CHUNK_BYTES, position));
@@ -124,7 +124,8 @@ export class DatabaseFile {
   async #endView(view: AbortController, connection: DatabaseSync): Promise<void> {
     try {
       connection.close();
-      if (this.writer.isOpen && this.#walBytes > SMALL_WAL_BYTES) await checkpointInThread(this.#path, this.#descriptor);
+      if (this.writer.isOpen && this.#walBytes > SMALL_WAL_BYTES)
+        await checkpointInThread(this.#path, this.#descriptor);
     } finally {
       this.#views.delete(view);
       if (this.writer.isOpen && this.#views.size === 0)

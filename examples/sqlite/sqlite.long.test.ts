@@ -201,7 +201,8 @@ if (isBuiltin('node:sqlite')) {
     const founders = ['1', '2', '3'];
     const addressOf = (id: string) => `127.0.0.1:${port + Number(id)}`;
     const env = { RAFT_PEERS: founders.map(addressOf).join(), RAFT_TRANSPORT: 'tcp', RAFT_TIMEOUT: '60000' };
-    const admin = async (...args: string[]) => expect(await runProgram('client', args, { env })).toMatchObject({ code: 0 });
+    const admin = async (...args: string[]) =>
+      expect(await runProgram('client', args, { env })).toMatchObject({ code: 0 });
     const client = (...args: string[]) => launch('client', args).ended;
     const total = async () => (await client('query', 'SELECT sum(a) AS total FROM t')).stdout;
     async function withServers(ids: string[], name: string, args: string[], work: () => Promise<void>) {
@@ -220,7 +221,10 @@ if (isBuiltin('node:sqlite')) {
 
     await withServers([...founders, '4'], 'old', [], async () => {
       expect(await client('run', 'INSERT INTO t VALUES (?)', '10')).toMatchObject({ stdout: '{"changes":1}\n' });
-      expect(await client('query', 'SELECT b FROM t')).toMatchObject({ code: 1, stderr: expect.stringContaining('no such column') });
+      expect(await client('query', 'SELECT b FROM t')).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining('no such column'),
+      });
       await admin('members', 'add', `4=${addressOf('4')}`);
       await admin('check');
       expect(await client('backup', 'saved')).toMatchObject({ code: 0 });

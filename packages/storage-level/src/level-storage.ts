@@ -60,7 +60,11 @@ export interface ManagedLevelDatabase extends LevelDatabase {
 /** Stores multiple groups of one node in a shared database. Throws {@link InvalidArgumentError} for invalid options. */
 export function levelDatabase(options: LevelStorageOptions): ManagedLevelDatabase {
   const shared = new SharedDatabase(options);
-  return { storage: (groupId) => new LevelStorage(shared, groupId, false), groups: () => shared.groups(), deleteGroup: (groupId) => shared.deleteGroup(groupId) };
+  return {
+    storage: (groupId) => new LevelStorage(shared, groupId, false),
+    groups: () => shared.groups(),
+    deleteGroup: (groupId) => shared.deleteGroup(groupId),
+  };
 }
 
 /** Stores one group in a dedicated database. Throws {@link InvalidArgumentError} for invalid options. */
@@ -139,7 +143,10 @@ class SharedDatabase {
     if (typeof groupId !== 'string') throw new InvalidArgumentError('the group id must be a string');
     return this.#withDatabase(async (database) => {
       if (this.#groups.has(groupId))
-        throw new StorageError('RAFT_STORAGE_IN_USE', `cannot delete group ${groupId}: it is open; stop its node first`);
+        throw new StorageError(
+          'RAFT_STORAGE_IN_USE',
+          `cannot delete group ${groupId}: it is open; stop its node first`,
+        );
       return database !== undefined && deleteGroup(database, groupId);
     });
   }

@@ -193,10 +193,7 @@ export class Writer {
     return some;
   }
 
-  async #encode(
-    batch: Batch,
-    some: readonly Pending[],
-  ): Promise<{ root: RootRecord; checksums: Map<string, number> }> {
+  async #encode(batch: Batch, some: readonly Pending[]): Promise<{ root: RootRecord; checksums: Map<string, number> }> {
     const { salt, checksums: before } = this.#options;
     const records = new Map<Group, GroupRecord>();
     for (const { group, change, previousTerm, erase, after } of some) {

@@ -27,7 +27,10 @@ import { finishInterrupted } from './finish-change.js';
  */
 export function openDatabase(options: DatabaseOptions, identity: StorageIdentity): Promise<Database>;
 export function openDatabase(options: DatabaseOptions): Promise<Database | undefined>;
-export async function openDatabase(options: DatabaseOptions, identity?: StorageIdentity): Promise<Database | undefined> {
+export async function openDatabase(
+  options: DatabaseOptions,
+  identity?: StorageIdentity,
+): Promise<Database | undefined> {
   const { directory } = options;
   await withContext(`create ${directory}`, () => mkdir(directory, { recursive: true }));
   const path = await withContext(`resolve ${directory}`, () => realpath(directory));
@@ -52,7 +55,12 @@ export async function openDatabase(options: DatabaseOptions, identity?: StorageI
 
 type Opened = Omit<OpenedDatabase, 'path' | 'release'>;
 
-async function openLocked(path: string, identity: StorageIdentity | undefined, freeBytes: number, logger: Logger): Promise<Opened | undefined> {
+async function openLocked(
+  path: string,
+  identity: StorageIdentity | undefined,
+  freeBytes: number,
+  logger: Logger,
+): Promise<Opened | undefined> {
   const finished = await finishInterrupted(path);
   const known = await withContext(`open ${join(path, superblockName)}`, () => openSuperblock(path, 'write'));
   if (known === undefined) return createDatabase(path, identity, finished);
@@ -95,7 +103,11 @@ async function openExisting(
 }
 
 /** Creates a database. The superblock is written last; until it is durable, the next startup starts over. */
-async function createDatabase(path: string, identity: StorageIdentity | undefined, finished: readonly string[]): Promise<Opened | undefined> {
+async function createDatabase(
+  path: string,
+  identity: StorageIdentity | undefined,
+  finished: readonly string[],
+): Promise<Opened | undefined> {
   await checkEmpty(path);
   const level = await openLevel(path, true);
   return closingOnError(path, level, async () => {
