@@ -21,12 +21,14 @@ or a diskRatio of 1.3 while compacting 1,000 MB or more. Needs Linux and Node.js
 
 export const flags = {
   megabytes: counts([100, 1000], 'database sizes'),
-  rate: count(400, 'target writes per second'),
+  rate: count(100, 'target writes per second during the backup and while the member joins'),
   compactions: count(3, 'compactions to wait for on each member'),
 };
 
 const rowBytes = 16_000;
 const writers = 16;
+/** Writes per second that reach the default snapshot threshold every few seconds. */
+const compactionRate = 1000;
 const founders = ['1', '2', '3'];
 
 /**
@@ -127,7 +129,7 @@ async function measureSize(megabytes, { rate, compactions }, directory) {
   };
   const results = [];
   for (const [phase, work] of Object.entries(phases)) {
-    const stopWrites = startWrites(write, rate);
+    const stopWrites = startWrites(write, phase === 'compaction' ? compactionRate : rate);
     results.push({ ...(await measure(phase, work)), ...(await stopWrites()) });
   }
   client.close();
