@@ -164,7 +164,11 @@ async function createDatabases(directories, rows) {
     await cp(first, copy);
     // Otherwise the first fsync of the measurement would write the whole copy.
     const handle = await open(copy, 'r+');
-    await handle.sync().finally(() => handle.close());
+    try {
+      await handle.sync();
+    } finally {
+      await handle.close();
+    }
   }
   return statSync(first).size;
 }
@@ -205,5 +209,5 @@ function bytesIn(directory) {
   return 512 * sum(names.map((name) => statSync(join(directory, name), { throwIfNoEntry: false })?.blocks ?? 0));
 }
 
-/** @type {(options: MemberOptions) => Promise<Member>} */
+/** @type {(options: MemberOptions) => ReturnType<typeof startWorker<Commands>>} */
 const startMember = (options) => startWorker('sqlite-member', options);

@@ -13,7 +13,11 @@ const SMALL_WAL_BYTES = 8 * 2 ** 20;
 
 export async function syncPath(path: string, flags: 'r' | 'r+'): Promise<void> {
   const handle = await open(path, flags);
-  await handle.sync().finally(() => handle.close());
+  try {
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
 }
 
 export class DatabaseFile {
@@ -53,7 +57,14 @@ export class DatabaseFile {
     this.writer.exec('PRAGMA wal_autocheckpoint = 0');
     const view = new AbortController();
     this.#views.add(view);
-    return this.#track(work(connection, view.signal).finally(() => this.#endView(view, connection)));
+    const run = async () => {
+      try {
+        return await work(connection, view.signal);
+      } finally {
+        await this.#endView(view, connection);
+      }
+    };
+    return this.#track(run());
   }
 
   /** Aborts the open views if they have let the WAL grow too large. */

@@ -158,7 +158,11 @@ class SharedDatabase {
       if (this.#database !== undefined) return work(this.#database);
       const database = await openDatabase(this.#options);
       for (const repair of database?.repairs ?? []) this.#unreportedRepairs.add(repair);
-      return work(database).finally(() => database?.close());
+      try {
+        return await work(database);
+      } finally {
+        await database?.close();
+      }
     });
   }
 
