@@ -1,11 +1,10 @@
 import { type CallOptions, CommandVersionError, RaftError, TimeoutError } from '@raft/core';
-import { type Dispatcher, type PreparedRequest, protoRequest } from '@raft/service/internal';
+import { type Dispatcher, LongPolls, type PreparedRequest, protoRequest } from '@raft/service/internal';
 import type { KeyValueResponse } from '../wire/response.js';
 import { LockBatcher } from './lock-batcher.js';
 import { attemptMsFor, maxOutageMs } from './lease-requests.js';
 import type { HeldLease } from './lease.js';
 import type { GrantOptions, Leases } from './leases.js';
-import { LongPolls } from './long-polls.js';
 import type { Shutdown } from './shutdown.js';
 import { abortedError, LinkedController } from './signals.js';
 

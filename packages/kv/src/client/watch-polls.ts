@@ -1,8 +1,7 @@
 import { TimeoutError } from '@raft/core';
-import type { Dispatcher, History } from '@raft/service/internal';
+import { type Dispatcher, type History, type LongPoll, LongPolls } from '@raft/service/internal';
 import type { KvChanges } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';
-import { type LongPoll, LongPolls } from './long-polls.js';
 import { abortedError, unlessAborted } from './signals.js';
 
 interface SharedPoll {

@@ -1,12 +1,9 @@
 import { AbortedError, type RaftError, TimeoutError } from '@raft/core';
-import type { Dispatcher, PreparedRequest } from '@raft/service/internal';
-import type { KeyValueResponse } from '../wire/response.js';
-import { LinkedController } from './signals.js';
+import type { Dispatcher } from './dispatcher.js';
+import { LinkedController } from './linked-controller.js';
+import type { Answer, PreparedRequest } from './request.js';
 
-type PollType = 'watch' | 'waitForLock';
-type PollResponse<Type> = KeyValueResponse & { readonly type: Type };
-
-export interface LongPoll<Type extends PollType> {
+export interface LongPoll<Type extends string> {
   /** Builds the request, which the server holds for at most `waitMs`. */
   readonly request: (waitMs: number) => PreparedRequest<Type>;
   readonly waitMs: number;
@@ -24,35 +21,35 @@ interface Outage {
 /** After one of these errors, the server would fail every other poll too. */
 const outageCodes: ReadonlySet<string> = new Set(['RAFT_NOT_LEADER', 'RAFT_CHANNEL_LOST', 'RAFT_NODE_STOPPED']);
 
-const instances = new WeakMap<Dispatcher<KeyValueResponse>, LongPolls>();
+const instances = new WeakMap<object, unknown>();
 
 /**
  * Sends a client's long polls. A server without a leader rejects them immediately, so that the client can leave it. If no
  * server has a leader, thousands of idle polls would each retry several times per second, so one retries for all.
  */
-export class LongPolls {
-  readonly #dispatcher: Dispatcher<KeyValueResponse>;
+export class LongPolls<Own extends Answer> {
+  readonly #dispatcher: Dispatcher<Own>;
   /** By request type and timeout, because a probe with a longer timeout would be slower to leave a server that hangs. */
   readonly #outages = new Map<string, Outage>();
 
-  static of(dispatcher: Dispatcher<KeyValueResponse>): LongPolls {
+  static of<Own extends Answer>(dispatcher: Dispatcher<Own>): LongPolls<Own> {
     if (!instances.has(dispatcher)) instances.set(dispatcher, new LongPolls(dispatcher));
-    return instances.get(dispatcher)!;
+    return instances.get(dispatcher) as LongPolls<Own>;
   }
 
-  private constructor(dispatcher: Dispatcher<KeyValueResponse>) {
+  private constructor(dispatcher: Dispatcher<Own>) {
     this.#dispatcher = dispatcher;
   }
 
   /** Like `Dispatcher.call`, and exempt from `maxInFlight`. After an outage, it may resolve before `waitMs` without news. */
-  async send<Type extends PollType>(
+  async send<Type extends Own['type']>(
     poll: LongPoll<Type>,
     deadline: number = this.#dispatcher.options.clock.now() + poll.timeoutMs,
-  ): Promise<PollResponse<Type>> {
+  ): Promise<Own & { readonly type: Type }> {
     try {
       for (;;) {
         const response = (await this.#tryServers(poll, deadline)) ?? (await this.#awaitServer(poll, deadline));
-        if (response !== undefined) return response as PollResponse<Type>;
+        if (response !== undefined) return response as Own & { readonly type: Type };
       }
     } catch (error) {
       if (!(error instanceof TimeoutError) || error.reason === undefined) throw error;
@@ -63,7 +60,7 @@ export class LongPolls {
   }
 
   /** Resolves with undefined if all servers have failed and there is time to pause. */
-  async #tryServers(poll: LongPoll<PollType>, deadline: number): Promise<KeyValueResponse | undefined> {
+  async #tryServers(poll: LongPoll<Own['type']>, deadline: number): Promise<Answer | undefined> {
     const { servers, options } = this.#dispatcher;
     const controller = new LinkedController(poll.signal);
     let failures = 0;
@@ -82,7 +79,7 @@ export class LongPolls {
   }
 
   /** Pauses while another poll is probing, and resolves with undefined. Otherwise, this poll becomes the probe. */
-  async #awaitServer(poll: LongPoll<PollType>, deadline: number): Promise<KeyValueResponse | undefined> {
+  async #awaitServer(poll: LongPoll<Own['type']>, deadline: number): Promise<Answer | undefined> {
     // A server that has recovered would hold a long poll, and the paused polls would not learn of it.
     const probe = poll.request(0);
     const key = `${probe.type} ${poll.timeoutMs}`;
@@ -112,11 +109,11 @@ export class LongPolls {
   }
 
   /** The probe may be stuck, so a poll leaves itself time to try again before its deadline. */
-  #pauseMs({ waitMs }: LongPoll<PollType>, deadline: number): number {
+  #pauseMs({ waitMs }: LongPoll<Own['type']>, deadline: number): number {
     return Math.min(waitMs, (deadline - this.#dispatcher.options.clock.now()) / 2);
   }
 
-  #call(request: PreparedRequest<PollType>, deadline: number, signal: AbortSignal): Promise<KeyValueResponse> {
+  #call(request: PreparedRequest<Own['type']>, deadline: number, signal: AbortSignal): Promise<Answer> {
     const timeoutMs = Math.max(1, Math.round(deadline - this.#dispatcher.options.clock.now()));
     return this.#dispatcher.call(request, { timeoutMs, signal }, 'own');
   }
