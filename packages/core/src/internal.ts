@@ -7,6 +7,7 @@ export type { HistogramCounts, Instruments, MachineMetric } from './observe/inst
 export { describeMembers } from './observe/members.js';
 export type { LeaderContacts, MemberReport } from './observe/members.js';
 export { newUuid } from './consensus/extensions/uuid.js';
+export { deepEqual } from './functions/deep-equal.js';
 export { Heap } from './heap.js';
 export { packageVersion, requireCoreVersion } from './package-version.js';
 export { realTime } from './real-time.js';

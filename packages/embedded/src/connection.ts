@@ -1,6 +1,7 @@
 import type { Address, Logger } from '@raft/core';
 import type { KvClient } from '@raft/kv';
 import type { Discover, TlsConfig } from '@raft/net';
+import type { AppStateMachine } from './app/types.js';
 import type { Cron } from './cron.js';
 import type { JoinOptions } from './options.js';
 
@@ -15,6 +16,8 @@ export interface ConnectOptions {
   readonly tls?: TlsConfig | false | undefined;
   /** Rejects the instances of other clusters. Default: any cluster is accepted. */
   readonly clusterId?: string | undefined;
+  /** The state machine that the members run, which adds `app`. The client uses only its codecs and types. */
+  readonly stateMachine?: AppStateMachine | undefined;
   /** The timeout of each call in milliseconds. Default 5000. */
   readonly timeoutMs?: number | undefined;
   /** Milliseconds that `close` gives running jobs to finish. Default 5000. */

@@ -3,6 +3,7 @@ import type { Address } from '@raft/core';
 import { checkInteger, checkObject, checkOptional, checkOptions, guardLogger, MAX_TIMER_MS } from '@raft/core/internal';
 import { KvClient } from '@raft/kv';
 import { tlsForDiscovery } from '@raft/net/internal';
+import type { ClientOptions } from '@raft/service';
 import { tcpConnector } from '@raft/transport-tcp';
 import { cronOf } from './cron.js';
 import { discoveringConnector, noInstance } from './discovering-connector.js';
@@ -16,6 +17,7 @@ const optionNames: Readonly<Record<keyof ConnectOptions, true>> = {
   token: true,
   tls: true,
   clusterId: true,
+  stateMachine: true,
   timeoutMs: true,
   closeGraceMs: true,
   owner: true,
@@ -25,7 +27,7 @@ const optionNames: Readonly<Record<keyof ConnectOptions, true>> = {
 /** Implements `connectCluster`. */
 export async function openConnection(options: ConnectOptions): Promise<ClusterConnection> {
   checkOptions('connectCluster', options, Object.keys(optionNames));
-  const { discover, peers, token, clusterId, timeoutMs, closeGraceMs = 5000, tls = false } = options;
+  const { discover, peers, token, clusterId, stateMachine, timeoutMs, closeGraceMs = 5000, tls = false } = options;
   if ((discover === undefined) === (peers === undefined)) {
     throw new InvalidArgumentError('connectCluster requires either discover or peers');
   }
@@ -40,16 +42,17 @@ export async function openConnection(options: ConnectOptions): Promise<ClusterCo
     ...(tls !== false && { tls: discover === undefined ? tls : tlsForDiscovery(tls, discover) }),
   });
   const closed = new AbortController();
-  const servers =
+  const servers = (): Pick<ClientOptions, 'peers' | 'connector'> =>
     discover === undefined
       ? { peers: parseServers(peers!), connector: tcp }
       : { peers: [noInstance], connector: discoveringConnector(tcp, discover, closed.signal) };
-  const kv = new KvClient({ ...servers, token, timeoutMs, logger, owner: options.owner });
+  const own = stateMachine === undefined ? undefined : (await import('./app/client.js')).remoteAppClient(stateMachine, { ...servers(), token, timeoutMs, logger });
+  const kv = new KvClient({ ...servers(), token, timeoutMs, logger, owner: options.owner });
 
   const shutDown = async (): Promise<void> => {
     try {
       await kv.drain({ graceMs: closeGraceMs });
-      await kv[Symbol.asyncDispose]();
+      await Promise.all([kv[Symbol.asyncDispose](), own?.client[Symbol.asyncDispose]()]);
     } finally {
       closed.abort();
     }
@@ -57,7 +60,7 @@ export async function openConnection(options: ConnectOptions): Promise<ClusterCo
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => (closing ??= shutDown());
   const cron = cronOf(kv, closeGraceMs, logger, () => closing !== undefined);
-  return { kv, cron, close, [Symbol.asyncDispose]: close };
+  return { kv, ...(own && { app: own.app }), cron, close, [Symbol.asyncDispose]: close };
 }
 
 /** A client needs no ids, so it also accepts a list of plain addresses. */

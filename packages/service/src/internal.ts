@@ -19,6 +19,7 @@ export type { CommandType } from './server/commands.js';
 export { ServiceContext } from './server/context.js';
 export type { Route, RouteOptions, Routes } from './server/route.js';
 export { proposeType, readRoute } from './server/state-machine-routes.js';
+export { subscribeRoute } from './server/subscribe-route.js';
 export { ResponseThrottle, whenRoom } from './server/throttle.js';
 export { findToken, hashToken } from './server/token-hash.js';
 export { nextIteration } from './event-loop.js';

@@ -5070,6 +5070,7 @@ export const kv = $root.kv = (() => {
             Request.prototype.listLocks = null;
             Request.prototype.setTtl = null;
             Request.prototype.autopilot = null;
+            Request.prototype.subscribe = null;
             Request.prototype.session = null;
             Request.prototype.forward = false;
             Request.prototype.historyId = null;
@@ -5077,7 +5078,7 @@ export const kv = $root.kv = (() => {
             let $oneOfFields;
 
             $Object.defineProperty(Request.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "grantPermit", "listLocks", "setTtl", "autopilot"]),
+                get: $util.oneOfGetter($oneOfFields = ["get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "grantPermit", "listLocks", "setTtl", "autopilot", "subscribe"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -5164,6 +5165,8 @@ export const kv = $root.kv = (() => {
                     $root.kv.v1.SetTtlRequest.encode(message.setTtl, writer.uint32(306).fork(), _depth + 1).ldelim();
                 if (message.autopilot != null && $Object.hasOwnProperty.call(message, "autopilot"))
                     $root.kv.v1.InstanceReport.encode(message.autopilot, writer.uint32(322).fork(), _depth + 1).ldelim();
+                if (message.subscribe != null && $Object.hasOwnProperty.call(message, "subscribe"))
+                    $root.kv.v1.SubscribeRequest.encode(message.subscribe, writer.uint32(330).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -5422,6 +5425,13 @@ export const kv = $root.kv = (() => {
                             message.body = "autopilot";
                             continue;
                         }
+                    case 41: {
+                            if (wireType !== 2)
+                                break;
+                            message.subscribe = $root.kv.v1.SubscribeRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.subscribe);
+                            message.body = "subscribe";
+                            continue;
+                        }
                     case 15: {
                             if (wireType !== 2)
                                 break;
@@ -5500,11 +5510,12 @@ export const kv = $root.kv = (() => {
             Response.prototype.listLocks = null;
             Response.prototype.setTtl = null;
             Response.prototype.autopilot = null;
+            Response.prototype.subscribe = null;
 
             let $oneOfFields;
 
             $Object.defineProperty(Response.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["error", "get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "listLocks", "setTtl", "autopilot"]),
+                get: $util.oneOfGetter($oneOfFields = ["error", "get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "listLocks", "setTtl", "autopilot", "subscribe"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -5577,6 +5588,8 @@ export const kv = $root.kv = (() => {
                     $root.kv.v1.SetTtlResponse.encode(message.setTtl, writer.uint32(306).fork(), _depth + 1).ldelim();
                 if (message.autopilot != null && $Object.hasOwnProperty.call(message, "autopilot"))
                     $root.kv.v1.InstanceReport.encode(message.autopilot, writer.uint32(322).fork(), _depth + 1).ldelim();
+                if (message.subscribe != null && $Object.hasOwnProperty.call(message, "subscribe"))
+                    $root.kv.v1.SubscribeResponse.encode(message.subscribe, writer.uint32(330).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -5824,6 +5837,13 @@ export const kv = $root.kv = (() => {
                                 break;
                             message.autopilot = $root.kv.v1.InstanceReport.decode(reader, reader.size(), $undefined, _depth + 1, message.autopilot);
                             message.body = "autopilot";
+                            continue;
+                        }
+                    case 41: {
+                            if (wireType !== 2)
+                                break;
+                            message.subscribe = $root.kv.v1.SubscribeResponse.decode(reader, reader.size(), $undefined, _depth + 1, message.subscribe);
+                            message.body = "subscribe";
                             continue;
                         }
                     }
@@ -12266,6 +12286,232 @@ export const kv = $root.kv = (() => {
             };
 
             return ReadResponse;
+        })();
+
+        v1.SubscribeRequest = (function() {
+
+            const SubscribeRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SubscribeRequest.prototype.query = null;
+            SubscribeRequest.prototype.cursor = "";
+            SubscribeRequest.prototype.waitMs = 0;
+            SubscribeRequest.prototype.restart = false;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SubscribeRequest.prototype, "_query", {
+                get: $util.oneOfGetter($oneOfFields = ["query"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            SubscribeRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.query != null && $Object.hasOwnProperty.call(message, "query"))
+                    writer.uint32(10).bytes(message.query);
+                if (message.cursor != null && $Object.hasOwnProperty.call(message, "cursor") && message.cursor !== "")
+                    writer.uint32(18).string(message.cursor);
+                if (message.waitMs != null && $Object.hasOwnProperty.call(message, "waitMs") && message.waitMs !== 0)
+                    writer.uint32(24).uint32(message.waitMs);
+                if (message.restart != null && $Object.hasOwnProperty.call(message, "restart") && message.restart !== false)
+                    writer.uint32(32).bool(message.restart);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
+                return writer;
+            };
+
+            SubscribeRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.kv.v1.SubscribeRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.query = reader.bytes();
+                            message._query = "query";
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.cursor = value;
+                            else
+                                delete message.cursor;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.waitMs = value;
+                            else
+                                delete message.waitMs;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.restart = value;
+                            else
+                                delete message.restart;
+                            continue;
+                        }
+                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SubscribeRequest;
+        })();
+
+        v1.SubscribeResponse = (function() {
+
+            const SubscribeResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SubscribeResponse.prototype.answer = null;
+            SubscribeResponse.prototype.cursor = "";
+            SubscribeResponse.prototype.unchanged = false;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SubscribeResponse.prototype, "_answer", {
+                get: $util.oneOfGetter($oneOfFields = ["answer"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            SubscribeResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.answer != null && $Object.hasOwnProperty.call(message, "answer"))
+                    writer.uint32(10).bytes(message.answer);
+                if (message.cursor != null && $Object.hasOwnProperty.call(message, "cursor") && message.cursor !== "")
+                    writer.uint32(18).string(message.cursor);
+                if (message.unchanged != null && $Object.hasOwnProperty.call(message, "unchanged") && message.unchanged !== false)
+                    writer.uint32(24).bool(message.unchanged);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
+                return writer;
+            };
+
+            SubscribeResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.kv.v1.SubscribeResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.answer = reader.bytes();
+                            message._answer = "answer";
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.cursor = value;
+                            else
+                                delete message.cursor;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.unchanged = value;
+                            else
+                                delete message.unchanged;
+                            continue;
+                        }
+                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SubscribeResponse;
         })();
 
         v1.StatusRequest = (function() {

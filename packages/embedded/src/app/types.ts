@@ -13,7 +13,7 @@ export type App<Machine> = Machine extends () => infer Instance
   ? App<Instance>
   : 'functions' extends keyof Machine
     ? Machine extends FunctionsStateMachine<infer Commands, infer Queries>
-      ? Pick<FunctionsClient<Commands, Queries>, 'propose' | 'read'>
+      ? Pick<FunctionsClient<Commands, Queries>, 'propose' | 'read' | 'subscribe'>
       : never
     : Machine extends {
           apply(entries: readonly { command: infer Command; index: number; term: number }[]): infer Results;
@@ -21,7 +21,7 @@ export type App<Machine> = Machine extends () => infer Instance
         }
       ? Pick<
           Client<Command, Awaited<Results> extends readonly (infer Result)[] ? Result : never, Query, Awaited<Answer>>,
-          'propose' | 'read'
+          'propose' | 'read' | 'subscribe'
         >
       : never;
 

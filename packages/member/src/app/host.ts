@@ -1,6 +1,6 @@
 import type { KvStateMachine } from '@raft/kv';
 import { extendedKvService } from '@raft/kv/internal';
-import { proposeType, readRoute } from '@raft/service/internal';
+import { proposeType, readRoute, subscribeRoute } from '@raft/service/internal';
 import type { Hosted } from '../options.js';
 import { AppCall, ComposedMachine } from './composed-machine.js';
 import type { AppMachine } from './composed-machine.js';
@@ -16,7 +16,7 @@ export function hostApp(store: KvStateMachine, app: AppMachine, versions?: AppMa
     serve: (node, options) =>
       extendedKvService(node, options, {
         commands: { propose: proposeType(formats.command, wrap) },
-        routes: (context) => ({ read: readRoute(context, formats, (query, limits) => node.read(wrap(query), limits)) }),
+        routes: (context) => ({ read: readRoute(context, formats, (query, limits) => node.read(wrap(query), limits)), subscribe: subscribeRoute(context, formats, node, wrap) }),
       }),
   };
 }

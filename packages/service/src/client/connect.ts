@@ -18,19 +18,20 @@ import {
   isArrayCallback,
   noOptions,
 } from '@raft/core/internal';
-import { decodeMessage, kvV1 } from '@raft/proto';
 import { bytesFieldBytes, varintBytes, writeVarint } from '@raft/proto/wire';
 import { resultLost } from '../errors.js';
 import { readLevelToProto } from '../wire/read-level.js';
 import { protoRequest } from '../wire/request.js';
-import { clusterResponseFrom } from '../wire/response.js';
 import { valueFormats } from '../wire/values.js';
 import type { Command } from './batch.js';
 import { ClusterClient } from './cluster-client.js';
 import { Dispatcher } from './dispatcher.js';
 import type { History } from './known-history.js';
 import { checkCall, clientOptionNames, type ClientOptions } from './options.js';
-import type { Answer as Response, Protocol } from './request.js';
+import type { Answer as Response } from './request.js';
+import { protocol, type StateMachineAnswer } from './state-machine-protocol.js';
+import type { Listener } from './subscriptions/subscriber.js';
+import { Subscriptions } from './subscriptions/subscriptions.js';
 
 const readOptionNames = [...callOptionNames, 'level'];
 
@@ -47,6 +48,15 @@ export interface Client<Command, Result, Query, Answer> extends ClusterClient {
    * `RAFT_INVALID_ARGUMENT` if the query throws.
    */
   read(query: Query, options?: ReadOptions): Promise<Answer>;
+  /**
+   * Calls `listener` with a result that reflects every write acknowledged before the call, and again whenever the result
+   * changes (by deep comparison). `previous` is undefined in the first call. Results can be skipped, but never go
+   * backward within a cluster history. If the listener returns a promise, its next call waits for that promise.
+   *
+   * Errors are logged, and the subscription continues until the returned function is called or the client is closed.
+   * Throws `RAFT_INVALID_ARGUMENT`, or `RAFT_ABORTED` if the client is closed.
+   */
+  subscribe(query: Query, listener: (value: Answer, previous: Answer | undefined) => unknown): () => void;
   /** A read at the level `{ atLeast: lastWriteIndex }` sees every command that has succeeded on this client. */
   readonly lastWriteIndex: LogIndex;
 }
@@ -64,6 +74,11 @@ export interface FunctionsClient<Commands, Queries>
     query: readonly [Name, ...ArgumentsOf<Queries[Name]>],
     options?: ReadOptions,
   ): Promise<FunctionResult<Queries, Name>>;
+  /** See {@link Client.subscribe}. */
+  subscribe<Name extends keyof Queries>(
+    query: readonly [Name, ...ArgumentsOf<Queries[Name]>],
+    listener: (value: FunctionResult<Queries, Name>, previous: FunctionResult<Queries, Name> | undefined) => unknown,
+  ): () => void;
 }
 
 export interface StateMachineClientOptions<Machine> extends ClientOptions {
@@ -99,22 +114,6 @@ export function connect(options: StateMachineClientOptions<object>): ClusterClie
   return new StateMachineClient(dispatcher, codecs);
 }
 
-type StateMachineAnswer =
-  | { readonly type: 'propose'; readonly result: Uint8Array | null | undefined; readonly index: LogIndex }
-  | { readonly type: 'read'; readonly answer: Uint8Array | null | undefined };
-
-const protocol: Protocol<StateMachineAnswer> = {
-  decode(bytes) {
-    const response = decodeMessage(kvV1.Response, bytes, 'response');
-    const { propose, read } = response;
-    if (propose) return { type: 'propose', result: propose.result, index: propose.index ?? 0 };
-    return read ? { type: 'read', answer: read.answer } : clusterResponseFrom(response);
-  },
-  observe(answer, seen) {
-    if (answer.type === 'propose') seen.note(answer.index);
-  },
-};
-
 const proposeTag = 0xaa;
 const commandTag = 0x0a;
 
@@ -145,6 +144,7 @@ class Proposal implements Command {
 class StateMachineClient extends ClusterClient implements Client<unknown, unknown, unknown, unknown> {
   readonly #dispatcher: Dispatcher<StateMachineAnswer>;
   readonly #formats: ReturnType<typeof valueFormats>;
+  readonly #subscriptions: Subscriptions;
   #lastWriteIndex: LogIndex = 0;
   #lastWriteHistory: History | undefined;
 
@@ -152,6 +152,7 @@ class StateMachineClient extends ClusterClient implements Client<unknown, unknow
     super(dispatcher);
     this.#dispatcher = dispatcher;
     this.#formats = valueFormats(codecs);
+    this.#subscriptions = new Subscriptions(dispatcher, this.#formats);
   }
 
   get lastWriteIndex(): LogIndex {
@@ -188,5 +189,9 @@ class StateMachineClient extends ClusterClient implements Client<unknown, unknow
     const history = this.#dispatcher.history.ofLevel(options.level);
     const request = { type: 'read', encode: protoRequest({ read }), kind: 'read', history } as const;
     return this.#formats.answer.decode((await this.#dispatcher.call(request, options)).answer);
+  }
+
+  subscribe(query: unknown, listener: Listener): () => void {
+    return this.#subscriptions.add(query, listener);
   }
 }

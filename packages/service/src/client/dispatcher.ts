@@ -119,6 +119,10 @@ export class Dispatcher<Own extends Answer> {
     return this.#lifetime.pause(pauseMs, signal, unless);
   }
 
+  get isClosed(): boolean {
+    return this.#lifetime.isClosed;
+  }
+
   get sessionId(): LogIndex | undefined {
     return this.#keeper.current?.id;
   }

@@ -10,11 +10,12 @@ import { ServiceContext } from './context.js';
 import type { ClusterNode } from './node.js';
 import type { ServiceOptions } from './options.js';
 import { proposeType, readRoute } from './state-machine-routes.js';
+import { subscribeRoute } from './subscribe-route.js';
 
 /** The part of a node that {@link nodeService} uses. Every node has it, whatever its state machine. */
 export type ServedNode = ClusterNode &
   Pick<RaftNode<never, unknown, never, unknown>, 'propose' | 'read' | 'barrier' | 'codecs'> &
-  Partial<Pick<RaftNode<never, unknown, never, unknown>, 'proposeMany'>>;
+  Partial<Pick<RaftNode<never, unknown, never, unknown>, 'proposeMany' | 'subscribe'>>;
 
 /**
  * Serves a node's state machine, sessions and administration to remote clients. Pass it as `service` to `startNode`, or
@@ -49,5 +50,6 @@ export function nodeService(node: ServedNode, options: ServiceOptions = {}): Cal
     ...routes,
     batch,
     read: readRoute(context, formats, (query, readOptions) => node.read(query as never, readOptions)),
+    subscribe: subscribeRoute(context, formats, node, (query) => query as never),
   });
 }

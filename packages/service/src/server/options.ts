@@ -1,5 +1,5 @@
 import { type Connector, InvalidArgumentError, type Logger } from '@raft/core';
-import { checkFlag, checkObject, checkOptional, checkType } from '@raft/core/internal';
+import { checkFlag, checkInteger, checkObject, checkOptional, checkType } from '@raft/core/internal';
 import type { ServerStatus } from '../status.js';
 import type { Tokens } from './access.js';
 
@@ -21,6 +21,8 @@ export interface ServiceOptions {
    * allowed.
    */
   readonly tokens?: Tokens | undefined;
+  /** The most subscriptions that the server keeps. Clients poll for any others once per second. Default: 10,000. */
+  readonly maxSubscriptions?: number | undefined;
   /** The server version reported in the status. Default: empty. */
   readonly version?: string | undefined;
   /** Returns the p99 latency of recent writes in milliseconds. Default: the node's own measurement. */
@@ -40,6 +42,7 @@ export function checkServiceOptions(options: ServiceOptions): void {
     checkOptional(name, options[name] ?? undefined, 'function');
   }
   checkOptional('version', options.version ?? undefined, 'string');
+  checkInteger('maxSubscriptions', options.maxSubscriptions ?? 0, 0);
   checkFlag('leaseReads', options.leaseReads, false);
   if (options.connector)
     checkType('connector.connect', (options.connector as { connect?: unknown }).connect, 'function');

@@ -41,10 +41,7 @@ export function readRoute(
       .read(level, request, (readOptions) => read(query, readOptions))
       .then(
         (answer) => ({ read: { answer: formats.answer.encode(answer) } }),
-        (error: unknown) => {
-          // The node's own errors are RaftErrors, so the query threw this one, and would do so on every other server.
-          throw error instanceof RaftError ? error : invalid('the query failed', error);
-        },
+        rethrowReadError,
       );
   }
 
@@ -58,6 +55,11 @@ export function readRoute(
     // A local read suffices, because the first read met the read level.
     reread: (body, request) => perform(body, request, 'local'),
   };
+}
+
+export function rethrowReadError(error: unknown): never {
+  // The node's own errors are RaftErrors, so the query threw any other, and would do so on every other server.
+  throw error instanceof RaftError ? error : invalid('the query failed', error);
 }
 
 /**

@@ -1,0 +1,23 @@
+import type { LogIndex } from '@raft/core';
+import { decodeMessage, kvV1 } from '@raft/proto';
+import { clusterResponseFrom } from '../wire/response.js';
+import type { Protocol } from './request.js';
+
+export type StateMachineAnswer =
+  | { readonly type: 'propose'; readonly result: Uint8Array | null | undefined; readonly index: LogIndex }
+  | ({ readonly type: 'subscribe' } & kvV1.SubscribeResponse.$Properties)
+  | { readonly type: 'read'; readonly answer: Uint8Array | null | undefined };
+
+export const protocol: Protocol<StateMachineAnswer> = {
+  decode(bytes) {
+    const response = decodeMessage(kvV1.Response, bytes, 'response');
+    const { propose, read, subscribe } = response;
+    if (propose) return { type: 'propose', result: propose.result, index: propose.index ?? 0 };
+    if (subscribe) return { type: 'subscribe', ...subscribe };
+    return read ? { type: 'read', answer: read.answer } : clusterResponseFrom(response);
+  },
+  observe(answer, seen) {
+    if (answer.type === 'propose') seen.note(answer.index);
+  },
+};
+

@@ -1,0 +1,128 @@
+import { RaftError } from '@raft/core';
+import { deepEqual, describeThrown } from '@raft/core/internal';
+import type { kvV1 } from '@raft/proto';
+import { protoRequest } from '../../wire/request.js';
+import type { ValueFormat } from '../../wire/values.js';
+import type { Dispatcher } from '../dispatcher.js';
+import { LongPolls } from '../long-polls.js';
+import type { PreparedRequest } from '../request.js';
+import type { StateMachineAnswer } from '../state-machine-protocol.js';
+import type { SharedResult, Subscriber } from './subscriber.js';
+
+/** How long a server holds a poll while the result does not change, in milliseconds. */
+const pollWaitMs = 10_000;
+
+/** The pause after an error, and between requests to a server that does not keep the subscription, in milliseconds. */
+const pauseMs = 1000;
+
+export interface FeedHost {
+  readonly dispatcher: Dispatcher<StateMachineAnswer>;
+  readonly formats: { readonly answer: ValueFormat };
+  warn(message: string, fields: { readonly event: string; readonly error?: unknown }): void;
+}
+
+/** Polls for the results of one query, with one request at a time, until it has no subscribers. */
+export class QueryFeed {
+  readonly #host: FeedHost;
+  readonly #query: Uint8Array | null;
+  readonly #subscribers = new Set<Subscriber>();
+  /** Added after the current request was sent. Its result may lack writes that they have seen, so they wait for the next. */
+  readonly #joining = new Set<Subscriber>();
+  #controller = new AbortController();
+  /** A linearizable result is on its way. If new subscribers could abort that request, they could starve the others. */
+  #isStarting = true;
+  #isFailing = false;
+  #cursor = '';
+  #latest: SharedResult | undefined;
+
+  constructor(host: FeedHost, query: Uint8Array | null) {
+    this.#host = host;
+    this.#query = query;
+    // The subscribers of this tick share the first request.
+    void Promise.resolve().then(() => this.#run());
+  }
+
+  get isEmpty(): boolean {
+    return this.#subscribers.size + this.#joining.size === 0;
+  }
+
+  add(subscriber: Subscriber): void {
+    this.#joining.add(subscriber);
+    if (!this.#isStarting) this.#controller.abort();
+  }
+
+  delete(subscriber: Subscriber): void {
+    this.#joining.delete(subscriber);
+    this.#subscribers.delete(subscriber);
+    if (this.isEmpty) this.#controller.abort();
+  }
+
+  async #run(): Promise<void> {
+    const { dispatcher } = this.#host;
+    while (!this.isEmpty && !dispatcher.isClosed) {
+      if (this.#controller.signal.aborted) this.#controller = new AbortController();
+      const { signal } = this.#controller;
+      this.#isStarting = this.#joining.size > 0 || this.#cursor === '';
+      for (const subscriber of this.#joining) this.#subscribers.add(subscriber);
+      this.#joining.clear();
+      try {
+        const { answer, cursor, unchanged } = await this.#poll(signal);
+        this.#cursor = cursor ?? '';
+        if (unchanged !== true) this.#publish(answer);
+        this.#isFailing = false;
+        if (!cursor) {
+          const reason = 'the server runs an earlier release, or has too many subscriptions';
+          this.#host.warn(`a subscription is polling once per second: ${reason}`, { event: 'subscription_polling' });
+        }
+      } catch (error) {
+        if (signal.aborted || dispatcher.isClosed) continue;
+        this.#cursor = '';
+        this.#report(error);
+      }
+      this.#isStarting = false;
+      if (this.#cursor === '' && this.#joining.size === 0) await dispatcher.pause(pauseMs, signal);
+    }
+  }
+
+  async #poll(signal: AbortSignal): Promise<kvV1.SubscribeResponse.$Properties> {
+    const { dispatcher } = this.#host;
+    const { timeoutMs } = dispatcher.options;
+    const polls = LongPolls.of(dispatcher);
+    const limits = { waitMs: pollWaitMs, timeoutMs: Math.max(60_000, timeoutMs), signal };
+    const subscribe = (waitMs: number): PreparedRequest<'subscribe'> => ({
+      type: 'subscribe',
+      kind: 'read',
+      encode: protoRequest({ subscribe: { query: this.#query, cursor: this.#cursor, restart: this.#isStarting, waitMs } }),
+      attemptMs: timeoutMs + (this.#isStarting ? 0 : waitMs),
+      cancelsOnTimeout: true,
+      needsUpgrade: true,
+      hasFallback: true,
+    });
+    try {
+      return await polls.send({ ...limits, request: subscribe });
+    } catch (error) {
+      if (!(error instanceof RaftError) || error.code !== 'RAFT_CHANNEL_REFUSED') throw error;
+      // The server is too old for the request. Successive linearizable reads cannot go backward either.
+      const encode = protoRequest({ read: { query: this.#query } });
+      return polls.send({ ...limits, request: () => ({ type: 'read', kind: 'read', encode, attemptMs: timeoutMs }) });
+    }
+  }
+
+  #publish(answer: Uint8Array | null | undefined): void {
+    const bytes = answer && new Uint8Array(answer);
+    // A decoded value may be a view of its bytes, so each copy needs its own.
+    const copy = (): unknown => this.#host.formats.answer.decode(bytes?.slice());
+    const value = copy();
+    if (this.#latest === undefined || !deepEqual(this.#latest.value, value)) this.#latest = { value, copy };
+    for (const subscriber of this.#subscribers) void subscriber.offer(this.#latest);
+  }
+
+  #report(error: unknown): void {
+    const message = `a subscription failed, and will be retried: ${describeThrown(error)}`;
+    if (!(error instanceof RaftError) || error.code !== 'RAFT_INVALID_ARGUMENT')
+      return this.#host.warn(message, { event: 'subscription_retry', error });
+    // Like the node, log only the first of a query's consecutive failures.
+    if (!this.#isFailing) this.#host.dispatcher.options.logger('error', message, { event: 'query_failed', error });
+    this.#isFailing = true;
+  }
+}

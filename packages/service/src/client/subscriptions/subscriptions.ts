@@ -1,0 +1,49 @@
+import { AbortedError } from '@raft/core';
+import { checkType } from '@raft/core/internal';
+import type { ValueFormat } from '../../wire/values.js';
+import type { Dispatcher } from '../dispatcher.js';
+import type { StateMachineAnswer } from '../state-machine-protocol.js';
+import { type FeedHost, QueryFeed } from './query-feed.js';
+import { type Listener, Subscriber } from './subscriber.js';
+
+/** An outage affects every query, so each kind of warning is logged at most this often, in milliseconds. */
+const warningIntervalMs = 60_000;
+
+/** A client's subscriptions. Those with the same encoded query share a feed. */
+export class Subscriptions implements FeedHost {
+  readonly dispatcher: Dispatcher<StateMachineAnswer>;
+  readonly formats: Record<'query' | 'answer', ValueFormat>;
+  readonly #feeds = new Map<string | undefined, QueryFeed>();
+  readonly #warnedAt = new Map<string, number>();
+
+  constructor(dispatcher: Dispatcher<StateMachineAnswer>, formats: Record<'query' | 'answer', ValueFormat>) {
+    this.dispatcher = dispatcher;
+    this.formats = formats;
+  }
+
+  add(query: unknown, listener: Listener): () => void {
+    const { dispatcher } = this;
+    checkType('listener', listener, 'function');
+    if (dispatcher.isClosed) throw new AbortedError('cannot subscribe: the client was closed');
+    const bytes = this.formats.query.encode(query);
+    const key = bytes?.join();
+    const feed = this.#feeds.get(key) ?? new QueryFeed(this, bytes);
+    this.#feeds.set(key, feed);
+    let hasEnded = false;
+    const subscriber = new Subscriber(listener, dispatcher.options.logger, () => !hasEnded && !dispatcher.isClosed);
+    feed.add(subscriber);
+    return () => {
+      if (hasEnded) return;
+      hasEnded = true;
+      feed.delete(subscriber);
+      if (feed.isEmpty) this.#feeds.delete(key);
+    };
+  }
+
+  warn(message: string, fields: { readonly event: string; readonly error?: unknown }): void {
+    const { clock, logger } = this.dispatcher.options;
+    if (clock.now() < (this.#warnedAt.get(fields.event) ?? -Infinity) + warningIntervalMs) return;
+    this.#warnedAt.set(fields.event, clock.now());
+    logger('warn', message, fields);
+  }
+}

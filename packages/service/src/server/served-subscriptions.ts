@@ -1,0 +1,98 @@
+import { onAbort, type Timer } from '@raft/core';
+import { newUuid } from '@raft/core/internal';
+import type { ServiceContext } from './context.js';
+import { ResponseThrottle } from './throttle.js';
+
+/** How long a subscription is kept for its client's next poll, in milliseconds. */
+const parkedMs = 5000;
+
+/** Maximum polls ended per event-loop iteration. Thousands can end together, and must not delay an election. */
+const endsPerIteration = 256;
+
+/** One `node.subscribe` on behalf of a client. */
+export interface ServedSubscription {
+  /** The latest result, until it is sent. */
+  unsent?: { readonly answer: Uint8Array | null } | { readonly error: unknown } | undefined;
+  /** Ends the wait of the current poll. */
+  wake?: () => void;
+  unsubscribe?: () => void;
+  /** Set between two polls. */
+  parked?: { readonly cursor: string; readonly expiry: Timer } | undefined;
+}
+
+/** Keeps the subscriptions of a server's clients, during and between their polls. */
+export class ServedSubscriptions {
+  readonly #context: ServiceContext;
+  readonly #all = new Set<ServedSubscription>();
+  readonly #parked = new Map<string, ServedSubscription>();
+  readonly #ends = new ResponseThrottle(endsPerIteration);
+  /** Distinguishes this server's cursors from those of other servers and earlier processes. */
+  #prefix: string | undefined;
+  #cursors = 0;
+
+  constructor(context: ServiceContext) {
+    this.#context = context;
+  }
+
+  /** Returns undefined if the server is at capacity. */
+  add(): ServedSubscription | undefined {
+    if (this.#all.size >= (this.#context.options.maxSubscriptions ?? 10_000)) return undefined;
+    if (this.#prefix === undefined) this.#start();
+    const subscription = {};
+    this.#all.add(subscription);
+    return subscription;
+  }
+
+  /** Resolves when there is a result to send, after `waitMs`, on an abort, or when the node loses its leader. */
+  async wait(subscription: ServedSubscription, waitMs: number, signal: AbortSignal): Promise<void> {
+    if (subscription.unsent !== undefined || signal.aborted) return;
+    const { clock } = this.#context;
+    const woken = new Promise<void>((resolve) => (subscription.wake = resolve));
+    const timer = clock.setTimer(clock.now() + waitMs, subscription.wake!);
+    const stopListening = onAbort(signal, subscription.wake!);
+    await woken;
+    timer.cancel();
+    stopListening();
+    await new Promise<void>((resolve) => this.#ends.schedule(undefined, 1, resolve));
+  }
+
+  cancel(poll: AbortController): void {
+    this.#ends.schedule(undefined, 1, () => poll.abort());
+  }
+
+  /** Keeps the subscription for the next poll, and returns the cursor with which to {@link take} it. */
+  park(subscription: ServedSubscription): string {
+    const { clock } = this.#context;
+    const cursor = `${this.#prefix}:${++this.#cursors}`;
+    subscription.parked = { cursor, expiry: clock.setTimer(clock.now() + parkedMs, () => this.end(subscription)) };
+    this.#parked.set(cursor, subscription);
+    return cursor;
+  }
+
+  take(cursor: string): ServedSubscription | undefined {
+    const subscription = this.#parked.get(cursor);
+    if (subscription === undefined) return undefined;
+    this.#parked.delete(cursor);
+    subscription.parked?.expiry.cancel();
+    subscription.parked = undefined;
+    return subscription;
+  }
+
+  end(subscription: ServedSubscription): void {
+    if (subscription.parked !== undefined) this.take(subscription.parked.cursor);
+    subscription.unsubscribe?.();
+    this.#all.delete(subscription);
+  }
+
+  /** Waits for the first subscription, because a server creates the service before its node. */
+  #start(): void {
+    this.#prefix = newUuid(Math.random);
+    const release = (): void => {
+      for (const subscription of this.#parked.values()) this.end(subscription);
+      for (const subscription of this.#all) subscription.wake?.();
+    };
+    // A node that stops also reports that it has no leader, so no timer outlives it.
+    this.#context.node.on('role', ({ leaderId }) => void (leaderId === undefined && release()));
+    this.#context.node.on('removed', release);
+  }
+}

@@ -1,0 +1,93 @@
+import { AbortedError, type RaftNode, TimeoutError } from '@raft/core';
+import { decodeMessage, kvV1 } from '@raft/proto';
+import { encodeResponse } from '../wire/response.js';
+import type { ValueFormat } from '../wire/values.js';
+import type { ServiceContext } from './context.js';
+import { noLeaderError } from './node-role.js';
+import type { Route, RouteOptions } from './route.js';
+import { type ServedSubscription, ServedSubscriptions } from './served-subscriptions.js';
+import { rethrowReadError } from './state-machine-routes.js';
+
+/** Limits how long a subscription can outlive its client, in milliseconds. */
+const maxWaitMs = 60_000;
+
+type AnyNode = RaftNode<never, unknown, never, unknown>;
+type Reply = kvV1.SubscribeResponse.$Properties;
+
+/**
+ * The `subscribe` request. `wrap` turns a query into the one that the node takes.
+ *
+ * Results cannot go backward, although they carry no log index. A cursor is valid once, so a poll continues a
+ * subscription only if its client has received that subscription's latest response. After a failover or a lost response,
+ * the poll starts a new subscription, whose first result is linearizable.
+ */
+export function subscribeRoute(
+  context: ServiceContext,
+  formats: Record<'query' | 'answer', ValueFormat>,
+  node: Pick<AnyNode, 'read'> & Partial<Pick<AnyNode, 'subscribe'>>,
+  wrap: (query: unknown) => never,
+): Route<Reply> {
+  const subscriptions = new ServedSubscriptions(context);
+
+  /** Sends the client to another server if this node is not receiving changes. */
+  function checkFollows(): void {
+    context.role.checkMember();
+    if (!context.role.hearsLeader) throw noLeaderError(context.node);
+  }
+
+  function follow(query: unknown, subscription: ServedSubscription): void {
+    subscription.unsubscribe = node.subscribe!(wrap(query), (value) => {
+      try {
+        // Encode it now, because it may be a part of the state that later commands mutate.
+        subscription.unsent = { answer: formats.answer.encode(value) };
+      } catch (error) {
+        subscription.unsent = { error };
+      }
+      subscription.wake?.();
+    });
+  }
+
+  async function perform(body: Uint8Array, options: RouteOptions): Promise<Reply> {
+    const { timeoutMs = maxWaitMs, signal, call, caller } = options;
+    const request = decodeMessage(kvV1.SubscribeRequest, body, 'subscribe request');
+    checkFollows();
+    const mayWait = node.subscribe !== undefined && call?.mayWait?.() !== false;
+    let subscription = subscriptions.take(request.cursor);
+    const isNew = request.restart || !mayWait || subscription === undefined;
+    try {
+      if (isNew || subscription === undefined) {
+        if (subscription !== undefined) subscriptions.end(subscription);
+        const query = formats.query.decode(request.query);
+        // Read first, so that the client learns of a failing query, which `node.subscribe` would only log here.
+        const value = await context.read('linearizable', options, (limits) => node.read(wrap(query), limits)).catch(rethrowReadError);
+        checkFollows();
+        subscription = mayWait ? subscriptions.add() : undefined;
+        if (subscription === undefined) return { answer: formats.answer.encode(value) };
+        follow(query, subscription);
+      }
+      await subscriptions.wait(subscription, Math.min(isNew ? maxWaitMs : request.waitMs, maxWaitMs, timeoutMs), signal!);
+      if (signal!.aborted) throw new AbortedError('the poll was canceled');
+      checkFollows();
+      // The token may have been revoked during the wait.
+      context.access.check({ role: 'read' }, caller);
+      const { unsent } = subscription;
+      subscription.unsent = undefined;
+      if (unsent === undefined && isNew) throw new TimeoutError('the subscription had no result in time');
+      if (unsent !== undefined && 'error' in unsent) throw unsent.error;
+      return { ...(unsent ?? { unchanged: true }), cursor: subscriptions.park(subscription) };
+    } catch (error) {
+      if (subscription !== undefined) subscriptions.end(subscription);
+      throw error;
+    }
+  }
+
+  return {
+    tag: 0x14a,
+    role: 'read',
+    kind: 'read',
+    perform,
+    encode: (subscribe) => encodeResponse({ subscribe }),
+    bytesOf: ({ answer }) => answer?.length ?? 0,
+    abort: (controller) => subscriptions.cancel(controller),
+  };
+}
