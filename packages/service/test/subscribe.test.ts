@@ -1,4 +1,4 @@
-import { type Connector, defineStateMachine, seededRandom, startNode } from '@raft/core';
+import { defineStateMachine, seededRandom, startNode } from '@raft/core';
 import { kvV1 } from '@raft/proto';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
@@ -21,7 +21,7 @@ async function setUp(options: ServiceOptions = {}) {
       positive: (state) => state.value || expect.unreachable('not set'),
     },
   });
-  const clock = virtualClock();
+  const clock = virtualClock({ holdDeferred: true });
   const network = memoryNetwork({ clock });
   const faults = { isOld: false, isSilent: false, mayWait: true };
   async function done<T>(promise: Promise<T>): Promise<T> {
@@ -57,10 +57,9 @@ async function setUp(options: ServiceOptions = {}) {
   };
   await set(0);
   const events: unknown[] = [];
-  const connector: Connector = network.connector({ name: 'client' });
   const client = connect({
     peers,
-    connector,
+    connector: network.connector(),
     clock,
     token: 'token',
     refreshMs: 0,
@@ -139,10 +138,10 @@ it.each([0, 1])('does not go backward on a server that lags, with maxSubscriptio
   await set(1);
   const seen = await view();
   for (const id of ['1', '3']) network.cut('client', id);
-  await clock.advance(2000);
+  await clock.advance(17_000);
   catchUp();
   await set(2);
-  await clock.until(() => seen.includes(2), 'the new result');
+  await clock.until(() => seen.includes(2), 'the new result', 60_000);
   expect(seen).toEqual([1, 2]);
 });
 

@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import * as current from '@raft/embedded';
-import type { ClusterConnection, JoinOptions, SharedCluster } from '@raft/embedded';
+import type { ClusterConnection, ConnectOptions, JoinOptions, SharedCluster } from '@raft/embedded';
 import { afterAll, expect, vi } from 'vitest';
 import { knowsCommit } from '../../../../scripts/earlier.mjs';
 import { memoryRoot } from '../../../../tests/support/memory-directory.js';
@@ -19,6 +19,8 @@ export interface Instance extends ClusterConnection {
   readonly logs: { readonly event: unknown; readonly message: string }[];
   /** Closes this process and everything else on its machine. */
   readonly stopMachine: () => Promise<void>;
+  /** If another worker hosts the node, closes that worker, so that this process takes over. */
+  readonly stopHost: () => Promise<void>;
 }
 
 export interface TestCluster {
@@ -99,6 +101,8 @@ async function startCluster(setup: Setup, options: JoinOptions): Promise<TestClu
   const token = 'a-client-token-for-tests';
   const other = isMixed ? previous! : current;
   const started: Instance[] = [];
+  const machine = options.stateMachine;
+  const stateMachine: ConnectOptions['stateMachine'] = machine instanceof URL ? (await import(machine.href)).default : machine;
 
   async function start(id: string): Promise<Instance> {
     const logs: Instance['logs'] = [];
@@ -119,11 +123,11 @@ async function startCluster(setup: Setup, options: JoinOptions): Promise<TestClu
     };
     const host = shared && id === 'a' ? await other.joinCluster({ ...all, logger() {} }) : undefined;
     const member = await (id === 'c' ? other : current).joinCluster(all);
-    const application = isClient && id !== 'c' ? await current.connectCluster({ ...common, peers, token }) : member;
+    const application = isClient && id !== 'c' ? await current.connectCluster({ ...common, peers, token, stateMachine }) : member;
     const stopMachine = async (): Promise<void> => {
       for (const part of [application, member, host]) await part?.close();
     };
-    const instance = { ...application, id, member, logs, stopMachine };
+    const instance = { ...application, id, member, logs, stopMachine, stopHost: async () => host?.close() };
     started.push(instance);
     if (id === 'd') await c.kv.changeMembers({ add: [id], addresses: { d: addressOf(id) } }, { timeoutMs: 60_000 });
     await member.ready({ timeoutMs: 60_000 });

@@ -6,7 +6,7 @@ import type { Protocol } from './request.js';
 export type StateMachineAnswer =
   | { readonly type: 'propose'; readonly result: Uint8Array | null | undefined; readonly index: LogIndex }
   | ({ readonly type: 'subscribe' } & kvV1.SubscribeResponse.$Properties)
-  | { readonly type: 'read'; readonly answer: Uint8Array | null | undefined };
+  | { readonly type: 'read'; readonly answer: Uint8Array | null };
 
 export const protocol: Protocol<StateMachineAnswer> = {
   decode(bytes) {
@@ -14,7 +14,7 @@ export const protocol: Protocol<StateMachineAnswer> = {
     const { propose, read, subscribe } = response;
     if (propose) return { type: 'propose', result: propose.result, index: propose.index ?? 0 };
     if (subscribe) return { type: 'subscribe', ...subscribe };
-    return read ? { type: 'read', answer: read.answer } : clusterResponseFrom(response);
+    return read ? { type: 'read', answer: read.answer ?? null } : clusterResponseFrom(response);
   },
   observe(answer, seen) {
     if (answer.type === 'propose') seen.note(answer.index);

@@ -1,0 +1,27 @@
+import type { Client } from '@raft/service';
+import { describe, expect, it, vi } from 'vitest';
+import { type Instance, modes } from './modes.js';
+
+const appOf = (instance: Instance) => (instance as Instance & { app: Client<['add'], number, ['count'], number> }).app;
+
+describe.each(modes)('$name', ({ start, isMixed }) => {
+  it.concurrent('a subscription reports each result once, across a takeover and a deploy, until close', async () => {
+    await using cluster = await start({ stateMachine: new URL('counter-machine.mjs', import.meta.url) });
+    const { a, b, c } = cluster;
+    await appOf(c).propose(['add'], { timeoutMs: 60_000 });
+    const seen: [number, number | undefined][] = [];
+    const untilSeen = (count: number) => vi.waitFor(() => expect(seen.at(-1)?.[0]).toBe(count));
+    const add = async () => untilSeen(await appOf(a).propose(['add'], { timeoutMs: 60_000 }));
+    appOf(a).subscribe(['count'], (...values) => seen.push(values));
+    await untilSeen(1);
+    await add();
+    await a.stopHost();
+    await add();
+    await (isMixed ? c : b).stopMachine();
+    await add();
+    expect(seen).toEqual([1, 2, 3, 4].map((count) => [count, count - 1 || undefined]));
+    if (!isMixed) expect(a.logs.map(({ event }) => event)).not.toContain('subscription_polling');
+    await a.close();
+    expect(() => appOf(a).subscribe(['count'], () => {})).toThrow('the client was closed');
+  });
+});
