@@ -24,7 +24,9 @@ test('viewers follow their room through a rolling deploy and a leader crash, and
     expect(await response.text()).toBe(`{"total":${++total}}`);
   }
   const caughtUp = () =>
-    expect.poll(() => viewers.map((viewer) => totalsOf(viewer).at(-1)), { timeout: 60_000 }).toEqual([total, total, total]);
+    expect
+      .poll(() => viewers.map((viewer) => totalsOf(viewer).at(-1)), { timeout: 60_000 })
+      .toEqual([total, total, total]);
 
   async function replace(id: number, signal: 'SIGTERM' | 'SIGKILL') {
     const old = instances[id - 1] ?? expect.unreachable();

@@ -46,7 +46,10 @@ export async function openConnection(options: ConnectOptions): Promise<ClusterCo
     discover === undefined
       ? { peers: parseServers(peers!), connector: tcp }
       : { peers: [noInstance], connector: discoveringConnector(tcp, discover, closed.signal) };
-  const own = stateMachine === undefined ? undefined : (await import('./app/client.js')).remoteAppClient(stateMachine, { ...servers(), token, timeoutMs, logger });
+  const own =
+    stateMachine === undefined
+      ? undefined
+      : (await import('./app/client.js')).remoteAppClient(stateMachine, { ...servers(), token, timeoutMs, logger });
   const kv = new KvClient({ ...servers(), token, timeoutMs, logger, owner: options.owner });
 
   const shutDown = async (): Promise<void> => {

@@ -33,6 +33,10 @@ export function remoteAppClient(stateMachine: AppStateMachine, options: ClientOp
 }
 
 function appOf(client: AnyClient): AppClient {
-  const app = { propose: client.propose.bind(client), read: client.read.bind(client), subscribe: client.subscribe.bind(client) };
+  const app = {
+    propose: client.propose.bind(client),
+    read: client.read.bind(client),
+    subscribe: client.subscribe.bind(client),
+  };
   return { app, client };
 }

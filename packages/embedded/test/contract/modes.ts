@@ -102,7 +102,8 @@ async function startCluster(setup: Setup, options: JoinOptions): Promise<TestClu
   const other = isMixed ? previous! : current;
   const started: Instance[] = [];
   const machine = options.stateMachine;
-  const stateMachine: ConnectOptions['stateMachine'] = machine instanceof URL ? (await import(machine.href)).default : machine;
+  const stateMachine: ConnectOptions['stateMachine'] =
+    machine instanceof URL ? (await import(machine.href)).default : machine;
 
   async function start(id: string): Promise<Instance> {
     const logs: Instance['logs'] = [];
@@ -123,7 +124,8 @@ async function startCluster(setup: Setup, options: JoinOptions): Promise<TestClu
     };
     const host = shared && id === 'a' ? await other.joinCluster({ ...all, logger() {} }) : undefined;
     const member = await (id === 'c' ? other : current).joinCluster(all);
-    const application = isClient && id !== 'c' ? await current.connectCluster({ ...common, peers, token, stateMachine }) : member;
+    const application =
+      isClient && id !== 'c' ? await current.connectCluster({ ...common, peers, token, stateMachine }) : member;
     const stopMachine = async (): Promise<void> => {
       for (const part of [application, member, host]) await part?.close();
     };

@@ -1,7 +1,14 @@
 import { type CallOptions, type LogIndex, RaftError } from '@raft/core';
 import { checkInteger, checkTimeout, fromDecimal } from '@raft/core/internal';
 import { allocatePooled } from '@raft/proto/wire';
-import { type Dispatcher, type History, HistoryChangedError, LongPolls, type PreparedRequest, protoRequest } from '@raft/service/internal';
+import {
+  type Dispatcher,
+  type History,
+  HistoryChangedError,
+  LongPolls,
+  type PreparedRequest,
+  protoRequest,
+} from '@raft/service/internal';
 import { toBinary } from '../bytes.js';
 import { HistoryGoneError } from '../errors.js';
 import type { KvChange, KvChanges, KvSelection } from '../types.js';

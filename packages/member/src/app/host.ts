@@ -16,7 +16,10 @@ export function hostApp(store: KvStateMachine, app: AppMachine, versions?: AppMa
     serve: (node, options) =>
       extendedKvService(node, options, {
         commands: { propose: proposeType(formats.command, wrap) },
-        routes: (context) => ({ read: readRoute(context, formats, (query, limits) => node.read(wrap(query), limits)), subscribe: subscribeRoute(context, formats, node, wrap) }),
+        routes: (context) => ({
+          read: readRoute(context, formats, (query, limits) => node.read(wrap(query), limits)),
+          subscribe: subscribeRoute(context, formats, node, wrap),
+        }),
       }),
   };
 }

@@ -20,4 +20,3 @@ export const protocol: Protocol<StateMachineAnswer> = {
     if (answer.type === 'propose') seen.note(answer.index);
   },
 };
-

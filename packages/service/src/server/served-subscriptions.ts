@@ -7,7 +7,7 @@ import { ResponseThrottle } from './throttle.js';
 const parkedMs = 5000;
 
 /** Maximum polls ended per event-loop iteration. Thousands can end together, and must not delay an election. */
-const endsPerIteration = 256;
+const endsPerIteration = 128;
 
 /** One `node.subscribe` on behalf of a client. */
 export interface ServedSubscription {

@@ -39,10 +39,7 @@ export function readRoute(
     if (!request.forward) context.role.checkHasLeader(level);
     return context
       .read(level, request, (readOptions) => read(query, readOptions))
-      .then(
-        (answer) => ({ read: { answer: formats.answer.encode(answer) } }),
-        rethrowReadError,
-      );
+      .then((answer) => ({ read: { answer: formats.answer.encode(answer) } }), rethrowReadError);
   }
 
   return {

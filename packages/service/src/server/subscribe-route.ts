@@ -59,13 +59,19 @@ export function subscribeRoute(
         if (subscription !== undefined) subscriptions.end(subscription);
         const query = formats.query.decode(request.query);
         // Read first, so that the client learns of a failing query, which `node.subscribe` would only log here.
-        const value = await context.read('linearizable', options, (limits) => node.read(wrap(query), limits)).catch(rethrowReadError);
+        const value = await context
+          .read('linearizable', options, (limits) => node.read(wrap(query), limits))
+          .catch(rethrowReadError);
         checkFollows();
         subscription = mayWait ? subscriptions.add() : undefined;
         if (subscription === undefined) return { answer: formats.answer.encode(value) };
         follow(query, subscription);
       }
-      await subscriptions.wait(subscription, Math.min(isNew ? maxWaitMs : request.waitMs, maxWaitMs, timeoutMs), signal!);
+      await subscriptions.wait(
+        subscription,
+        Math.min(isNew ? maxWaitMs : request.waitMs, maxWaitMs, timeoutMs),
+        signal!,
+      );
       if (signal!.aborted) throw new AbortedError('the poll was canceled');
       checkFollows();
       // The token may have been revoked during the wait.

@@ -7,6 +7,7 @@ import type { Dispatcher } from '../dispatcher.js';
 import { LongPolls } from '../long-polls.js';
 import type { PreparedRequest } from '../request.js';
 import type { StateMachineAnswer } from '../state-machine-protocol.js';
+import type { StartQueue } from './start-queue.js';
 import type { SharedResult, Subscriber } from './subscriber.js';
 
 /** How long a server holds a poll while the result does not change, in milliseconds. */
@@ -15,7 +16,11 @@ const pollWaitMs = 10_000;
 /** The pause after an error, and between requests to a server that does not keep the subscription, in milliseconds. */
 const pauseMs = 1000;
 
+/** How long a request is retried before its error is logged, in milliseconds. */
+const retryMs = 60_000;
+
 export interface FeedHost {
+  readonly starts: StartQueue;
   readonly dispatcher: Dispatcher<StateMachineAnswer>;
   readonly formats: { readonly answer: ValueFormat };
   warn(message: string, fields: { readonly event: string; readonly error?: unknown }): void;
@@ -58,15 +63,14 @@ export class QueryFeed {
   }
 
   async #run(): Promise<void> {
-    const { dispatcher } = this.#host;
+    const { dispatcher, starts } = this.#host;
     while (!this.isEmpty && !dispatcher.isClosed) {
       if (this.#controller.signal.aborted) this.#controller = new AbortController();
       const { signal } = this.#controller;
       this.#isStarting = this.#joining.size > 0 || this.#cursor === '';
-      for (const subscriber of this.#joining) this.#subscribers.add(subscriber);
-      this.#joining.clear();
       try {
-        const { answer, cursor, unchanged } = await this.#poll(signal);
+        const request = this.#isStarting ? starts.run(signal, () => this.#start(signal)) : this.#continue(signal);
+        const { answer, cursor, unchanged } = await request;
         this.#cursor = cursor ?? '';
         if (unchanged !== true) this.#publish(answer);
         this.#isFailing = false;
@@ -84,28 +88,40 @@ export class QueryFeed {
     }
   }
 
-  async #poll(signal: AbortSignal): Promise<kvV1.SubscribeResponse.$Properties> {
+  /** Gets a linearizable result from any server. */
+  async #start(signal: AbortSignal): Promise<kvV1.SubscribeResponse.$Properties> {
+    for (const subscriber of this.#joining) this.#subscribers.add(subscriber);
+    this.#joining.clear();
     const { dispatcher } = this.#host;
     const { timeoutMs } = dispatcher.options;
     const polls = LongPolls.of(dispatcher);
-    const limits = { waitMs: pollWaitMs, timeoutMs: Math.max(60_000, timeoutMs), signal };
-    const subscribe = (waitMs: number): PreparedRequest<'subscribe'> => ({
-      type: 'subscribe',
-      kind: 'read',
-      encode: protoRequest({ subscribe: { query: this.#query, cursor: this.#cursor, restart: this.#isStarting, waitMs } }),
-      attemptMs: timeoutMs + (this.#isStarting ? 0 : waitMs),
-      cancelsOnTimeout: true,
-      needsUpgrade: true,
-      hasFallback: true,
-    });
+    const limits = { waitMs: pollWaitMs, timeoutMs: Math.max(retryMs, timeoutMs), signal };
     try {
-      return await polls.send({ ...limits, request: subscribe });
+      return await polls.send({
+        ...limits,
+        request: () => ({ ...this.#request(0), needsUpgrade: true, hasFallback: true }),
+      });
     } catch (error) {
       if (!(error instanceof RaftError) || error.code !== 'RAFT_CHANNEL_REFUSED') throw error;
       // The server is too old for the request. Successive linearizable reads cannot go backward either.
       const encode = protoRequest({ read: { query: this.#query } });
       return polls.send({ ...limits, request: () => ({ type: 'read', kind: 'read', encode, attemptMs: timeoutMs }) });
     }
+  }
+
+  /** Waits for the next result. A failed attempt is not retried, because that would bypass the {@link StartQueue}. */
+  #continue(signal: AbortSignal): Promise<kvV1.SubscribeResponse.$Properties> {
+    const onRetry = (error: RaftError): void => {
+      this.#cursor = '';
+      this.#controller.abort(error);
+    };
+    return this.#host.dispatcher.call({ ...this.#request(pollWaitMs), onRetry }, { timeoutMs: retryMs, signal }, 'own');
+  }
+
+  #request(waitMs: number): PreparedRequest<'subscribe'> {
+    const subscribe = { query: this.#query, cursor: this.#cursor, restart: this.#isStarting, waitMs };
+    const attemptMs = waitMs + this.#host.dispatcher.options.timeoutMs;
+    return { type: 'subscribe', kind: 'read', encode: protoRequest({ subscribe }), attemptMs, cancelsOnTimeout: true };
   }
 
   #publish(answer: Uint8Array | null | undefined): void {

@@ -4,6 +4,7 @@ import type { ValueFormat } from '../../wire/values.js';
 import type { Dispatcher } from '../dispatcher.js';
 import type { StateMachineAnswer } from '../state-machine-protocol.js';
 import { type FeedHost, QueryFeed } from './query-feed.js';
+import { StartQueue } from './start-queue.js';
 import { type Listener, Subscriber } from './subscriber.js';
 
 /** An outage affects every query, so each kind of warning is logged at most this often, in milliseconds. */
@@ -13,6 +14,7 @@ const warningIntervalMs = 60_000;
 export class Subscriptions implements FeedHost {
   readonly dispatcher: Dispatcher<StateMachineAnswer>;
   readonly formats: Record<'query' | 'answer', ValueFormat>;
+  readonly starts: StartQueue = new StartQueue();
   readonly #feeds = new Map<string | undefined, QueryFeed>();
   readonly #warnedAt = new Map<string, number>();
 

@@ -95,7 +95,10 @@ it('reports each change with the previous result, in copies that a listener may 
   client.subscribe(['list'], (...values) => seen.push(values));
   await clock.advance(11_000);
   for (const value of [1, 1]) await set(value);
-  expect(seen).toEqual([[[0], undefined], [[1], [0]]]);
+  expect(seen).toEqual([
+    [[0], undefined],
+    [[1], [0]],
+  ]);
   expect(events).toEqual(['callback_failed', 'callback_failed']);
 });
 
@@ -124,12 +127,18 @@ it('gives a slow listener only the latest result', async () => {
   let finish!: () => void;
   client.subscribe(['plus', 0], (value) => new Promise<void>((resolve) => (slow.push(value), (finish = resolve))));
   const fast = await view();
-  for (const values of [[1, 2], [3, 2]]) {
+  for (const values of [
+    [1, 2],
+    [3, 2],
+  ]) {
     for (const value of values) await set(value);
     finish();
     await clock.settle();
   }
-  expect([slow, fast]).toEqual([[0, 2], [0, 1, 2, 3, 2]]);
+  expect([slow, fast]).toEqual([
+    [0, 2],
+    [0, 1, 2, 3, 2],
+  ]);
 });
 
 it.each([0, 1])('does not go backward on a server that lags, with maxSubscriptions %i', async (maxSubscriptions) => {
@@ -187,6 +196,20 @@ it('keeps idle subscriptions cheap with and without a leader', async () => {
   await clock.advance(3000);
   await set(1);
   expect(calls).toBe(100);
+});
+
+it('starts at most 64 subscriptions at a time, also after a failover', async () => {
+  const { client, set, cost, lag, network, clock } = await setUp();
+  let calls = 0;
+  for (let offset = 0; offset < 100; offset++) client.subscribe(['plus', offset], () => calls++);
+  await clock.until(() => calls === 100, 'the first results');
+  const catchUp = lag('2');
+  await set(1);
+  network.isolate('1');
+  expect((await cost(() => clock.advance(3000))).requests).toBe(64);
+  catchUp();
+  await set(2);
+  await clock.until(() => calls === 300, 'the results after the failover');
 });
 
 it.each([
