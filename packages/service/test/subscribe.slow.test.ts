@@ -121,6 +121,14 @@ it('starts a later viewer with every acknowledged write', async () => {
   expect([first, second]).toEqual([[0, 1], [1]]);
 });
 
+it('starts a viewer that joins between two polls', async () => {
+  const { client, clock } = await setUp();
+  const seen: number[] = [];
+  client.subscribe(['plus', 0], () => client.subscribe(['plus', 0], (value) => seen.push(value)));
+  await clock.advance(100);
+  expect(seen).toEqual([0]);
+});
+
 it('gives a slow listener only the latest result', async () => {
   const { client, view, set, clock } = await setUp();
   const slow: number[] = [];
@@ -248,7 +256,7 @@ it('sends nothing after the token was revoked', async () => {
 
 it('frees the server of subscriptions that have ended', async () => {
   const { client, view, set, cost, clock, events } = await setUp();
-  const betweenPolls = client.subscribe(['plus', 1], () => betweenPolls());
+  const betweenPolls: () => void = client.subscribe(['plus', 1], () => betweenPolls());
   const duringPoll = client.subscribe(['plus', 2], () => {});
   const seen = await view();
   await clock.advance(5000);
