@@ -5,6 +5,7 @@ import {
   type Dispatcher,
   type History,
   HistoryChangedError,
+  LongPolls,
   type PreparedRequest,
   protoRequest,
 } from '@raft/service/internal';
@@ -12,7 +13,6 @@ import { toBinary } from '../bytes.js';
 import { HistoryGoneError } from '../errors.js';
 import type { KvChange, KvChanges, KvSelection } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';
-import { LongPolls } from './long-polls.js';
 import { sharePoll } from './watch-polls.js';
 
 /**
