@@ -10,6 +10,8 @@ import { CHECKPOINT_PAGES, checkpointInThread } from './wal-checkpoint.ts';
 
 const CHUNK_BYTES = 2 ** 20;
 const SMALL_WAL_BYTES = 8 * 2 ** 20;
+/** Node.js crashes on a value or error message that is too long for a JavaScript string. */
+const limits = { length: 16 * 2 ** 20 };
 
 export async function syncPath(path: string, flags: 'r' | 'r+'): Promise<void> {
   const handle = await open(path, flags);
@@ -31,7 +33,7 @@ export class DatabaseFile {
 
   constructor(path: string) {
     this.#path = path;
-    this.writer = new DatabaseSync(path, { timeout: 1000 });
+    this.writer = new DatabaseSync(path, { timeout: 1000, limits });
     try {
       // Commits skip fsync. A power failure loses only the latest ones, which the Raft log replays.
       this.writer.exec(`PRAGMA journal_mode = wal; PRAGMA synchronous = normal; PRAGMA foreign_keys = on;
@@ -41,7 +43,9 @@ export class DatabaseFile {
       this.writer.close();
       throw error;
     }
-    this.reader = new DatabaseSync(path, { readOnly: true });
+    this.reader = new DatabaseSync(path, { readOnly: true, limits });
+    // Node.js 22 ignores `limits`. This process-wide limit turns its crash into an out-of-memory error.
+    if (this.reader.limits === undefined) this.reader.exec('PRAGMA hard_heap_limit = 500000000');
     this.#descriptor = openSync(path, 'r+');
   }
 

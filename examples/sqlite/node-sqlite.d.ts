@@ -11,7 +11,8 @@ declare module 'node:sqlite' {
     setReadBigInts(enabled: boolean): void;
   }
   export class DatabaseSync {
-    constructor(path: string, options?: { readOnly?: boolean; timeout?: number });
+    constructor(path: string, options?: { readOnly?: boolean; timeout?: number; limits?: { length: number } });
+    readonly limits?: { length: number };
     readonly isOpen: boolean;
     readonly isTransaction: boolean;
     exec(sql: string): void;

@@ -152,6 +152,19 @@ if (isBuiltin('node:sqlite')) {
     expect(database.query({ sql: 'SELECT a FROM t' })).toEqual([{ a: 'AA==' }, { a: '9007199254740993' }]);
   });
 
+  const hugeText = 'CAST(zeroblob(6e8) AS TEXT)';
+
+  test('a query cannot build a string that is too long for JavaScript', () => {
+    expect(() => create().query({ sql: `SELECT ${hugeText}` })).toThrow(/too big|out of memory/);
+  });
+
+  test('a command cannot build such a string either', ({ skip }) => {
+    skip(new DatabaseSync(':memory:').limits === undefined, 'this version of Node.js cannot set limits');
+    expect(apply(create(), `CREATE TABLE t AS SELECT date(${hugeText})`)).toEqual([
+      { error: 'string or blob too big' },
+    ]);
+  });
+
   const large = 'CREATE TABLE IF NOT EXISTS t (a); INSERT INTO t VALUES (zeroblob(1e7))';
 
   test.each([false, true])('a snapshot excludes later writes (during a digest: %s)', async (isDuringDigest) => {
