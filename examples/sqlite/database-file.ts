@@ -10,7 +10,7 @@ import { CHECKPOINT_PAGES, checkpointInThread } from './wal-checkpoint.ts';
 
 const CHUNK_BYTES = 2 ** 20;
 const SMALL_WAL_BYTES = 8 * 2 ** 20;
-/** Node.js crashes on a value or error message that is too long for a JavaScript string. */
+/** A value or error message that is too long for a string crashes Node.js. Version 22 ignores this option. */
 const limits = { length: 16 * 2 ** 20 };
 
 export async function syncPath(path: string, flags: 'r' | 'r+'): Promise<void> {
@@ -44,8 +44,6 @@ export class DatabaseFile {
       throw error;
     }
     this.reader = new DatabaseSync(path, { readOnly: true, limits });
-    // Node.js 22 ignores `limits`. This process-wide limit turns its crash into an out-of-memory error.
-    if (this.reader.limits === undefined) this.reader.exec('PRAGMA hard_heap_limit = 500000000');
     this.#descriptor = openSync(path, 'r+');
   }
 

@@ -154,12 +154,9 @@ if (isBuiltin('node:sqlite')) {
 
   const hugeText = 'CAST(zeroblob(6e8) AS TEXT)';
 
-  test('a query cannot build a string that is too long for JavaScript', () => {
-    expect(() => create().query({ sql: `SELECT ${hugeText}` })).toThrow(/too big|out of memory/);
-  });
-
-  test('a command cannot build such a string either', ({ skip }) => {
+  test('rejects a string that is too long for JavaScript', ({ skip }) => {
     skip(new DatabaseSync(':memory:').limits === undefined, 'this version of Node.js cannot set limits');
+    expect(() => create().query({ sql: `SELECT ${hugeText}` })).toThrow('too big');
     expect(apply(create(), `CREATE TABLE t AS SELECT date(${hugeText})`)).toEqual([
       { error: 'string or blob too big' },
     ]);
