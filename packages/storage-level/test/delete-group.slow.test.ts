@@ -2,6 +2,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ClassicLevel } from 'classic-level';
 import { expect, test } from 'vitest';
+import { SLOT_BYTES } from '@raft/storage-common/internal';
 import { levelDatabase } from '@raft/storage-level';
 import type { LevelDatabase } from '@raft/storage-level';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
@@ -62,7 +63,7 @@ test('keeps the group if the disk is too full to delete it', async () => {
 test('listing hides neither a repair nor corruption', async () => {
   const { directory, database } = await withGroups(['a']);
   const superblock = join(directory, superblockName);
-  writeFileSync(superblock, readFileSync(superblock).fill(1, 0, 16));
+  writeFileSync(superblock, readFileSync(superblock).fill(1, 2 * SLOT_BYTES));
   await database.groups();
   const { storage, restored } = await open(database, 'a');
   await storage.close();
