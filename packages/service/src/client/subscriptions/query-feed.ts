@@ -23,7 +23,7 @@ export interface FeedHost {
   readonly starts: StartQueue;
   readonly dispatcher: Dispatcher<StateMachineAnswer>;
   readonly formats: { readonly answer: ValueFormat };
-  warn(message: string, fields: { readonly event: string; readonly error?: unknown }): void;
+  mayWarn(kind: 'polling' | 'retry'): boolean;
 }
 
 /** Polls for the results of one query, with one request at a time, until it has no subscribers. */
@@ -74,9 +74,11 @@ export class QueryFeed {
         this.#cursor = cursor ?? '';
         if (unchanged !== true) this.#publish(answer);
         this.#isFailing = false;
-        if (!cursor) {
+        if (!cursor && this.#host.mayWarn('polling')) {
           const reason = 'the server runs an earlier release, or has too many subscriptions';
-          this.#host.warn(`a subscription is polling once per second: ${reason}`, { event: 'subscription_polling' });
+          dispatcher.options.logger('warn', `a subscription is polling once per second: ${reason}`, {
+            event: 'subscription_polling',
+          });
         }
       } catch (error) {
         if (signal.aborted || dispatcher.isClosed) continue;
@@ -135,10 +137,11 @@ export class QueryFeed {
 
   #report(error: unknown): void {
     const message = `a subscription failed, and will be retried: ${describeThrown(error)}`;
-    if (!(error instanceof RaftError) || error.code !== 'RAFT_INVALID_ARGUMENT')
-      return this.#host.warn(message, { event: 'subscription_retry', error });
-    // Like the node, log only the first of a query's consecutive failures.
-    if (!this.#isFailing) this.#host.dispatcher.options.logger('error', message, { event: 'query_failed', error });
-    this.#isFailing = true;
+    const { logger } = this.#host.dispatcher.options;
+    if (error instanceof RaftError && error.code === 'RAFT_INVALID_ARGUMENT') {
+      // Like the node, log only the first of a query's consecutive failures.
+      if (!this.#isFailing) logger('error', message, { event: 'query_failed', error });
+      this.#isFailing = true;
+    } else if (this.#host.mayWarn('retry')) logger('warn', message, { event: 'subscription_retry', error });
   }
 }

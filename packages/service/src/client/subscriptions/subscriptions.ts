@@ -42,10 +42,10 @@ export class Subscriptions implements FeedHost {
     };
   }
 
-  warn(message: string, fields: { readonly event: string; readonly error?: unknown }): void {
-    const { clock, logger } = this.dispatcher.options;
-    if (clock.now() < (this.#warnedAt.get(fields.event) ?? -Infinity) + warningIntervalMs) return;
-    this.#warnedAt.set(fields.event, clock.now());
-    logger('warn', message, fields);
+  mayWarn(kind: 'polling' | 'retry'): boolean {
+    const now = this.dispatcher.options.clock.now();
+    if (now < (this.#warnedAt.get(kind) ?? -Infinity) + warningIntervalMs) return false;
+    this.#warnedAt.set(kind, now);
+    return true;
   }
 }
