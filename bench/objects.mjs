@@ -28,12 +28,9 @@ export const flags = {
  */
 export async function run(values, directory) {
   const bootstrap = Object.fromEntries((await freeAddresses(3)).map((address, at) => [at + 1, address]));
-  /** @type {Member[]} */
-  const members = await Promise.all(
-    Object.keys(bootstrap).map((id) =>
-      startWorker('objects-member', { ...values, id, bootstrap, directory: join(directory, id) }),
-    ),
-  );
+  /** @type {(id: string) => Promise<Member>} */
+  const start = (id) => startWorker('objects-member', { ...values, id, bootstrap, directory: join(directory, id) });
+  const members = await Promise.all(Object.keys(bootstrap).map(start));
   const megabytes = await members[0].call('fill');
   await Promise.all(members.map(({ call }) => call('view')));
   await Promise.all(members.map(({ call }) => call('startWriting')));

@@ -293,6 +293,15 @@ function comparable(text, specifier) {
 }
 
 /**
+ * The compiler cannot relate two copies of the mapped types of `defineObjects` while they are generic.
+ * @param {string} name
+ */
+function instantiated(name) {
+  const functions = '{ one(state: number[], text: string): boolean; two(state: number[]): number }';
+  return name === 'defineObjects' ? `${name}<number[], ${functions}, ${functions}>` : name;
+}
+
+/**
  * Returns the breaking changes from the recorded API to the current one: compiler errors, and removed flags, exit codes
  * and error codes.
  * @param {ReadonlyMap<string, string>} recorded
@@ -319,7 +328,7 @@ export function missing(recorded, present) {
       const uses = [...text.matchAll(/^export (type )?\{ (\w+) \};$/gm)].map(([, isType, other]) =>
         isType
           ? `export type { ${other} } from '${specifier}';`
-          : `export const ${other}: typeof recorded.${other} = present.${other};`,
+          : `export const ${other}: typeof recorded.${instantiated(other)} = present.${instantiated(other)};`,
       );
       const imports = [
         `import type * as recorded from './${name}.js';`,

@@ -172,6 +172,7 @@ const adminRows = (owner: string): Record<string, Row[]> => ({
   [`${owner}.changeMembers`]: applyChangeRows,
   [`${owner}.transferLeadership`]: transferRows,
   [`${owner}.check`]: callRows(),
+  [`${owner}.backup`]: callRows(),
 });
 
 /** Rows for a function whose only argument is `valid` with some properties replaced. */
@@ -223,6 +224,10 @@ const whileLeaderRows: Row[] = [
 const table: Record<string, Row[]> = {
   createNode: nodeRows,
   startNode: [...nodeRows, ['invalid service', { ...nodeOptions, service: {} }]],
+  defineObjects: optionRows({ initial: {}, commands: {}, queries: {} }, [
+    ['commands is required', { commands: undefined }],
+    ['are reserved', { commands: { $delete() {} } }],
+  ]),
   defineStateMachine: optionRows({ initial: {}, commands: {}, queries: {} }, [
     ['commands is required', { commands: undefined }],
     ['queries.total is not a function', { queries: { total: 1 } }],
@@ -265,6 +270,7 @@ const table: Record<string, Row[]> = {
   'node.transferLeadership': transferRows,
   'node.snapshot': callRows(),
   'node.check': callRows(),
+  'node.backup': [...callRows(), ['invalid onProgress', { onProgress: 1 }]],
   'node.configure': [
     ['invalid changes', 5],
     ['invalid heartbeatIntervalMs', { heartbeatIntervalMs: '50' }],
@@ -277,6 +283,7 @@ const table: Record<string, Row[]> = {
   nodeService: serviceRows,
   ...adminRows('client'),
   'client.propose': [...callRows(command), ['cannot encode the command', secret]],
+  'client.subscribe': [['invalid listener', command]],
   'client.read': readRows(command),
 
   KvClient: [...clientRows, ['invalid maxKeyBytes', { ...clientOptions, maxKeyBytes: '1' }]],
@@ -483,7 +490,7 @@ async function call(name: string, args: unknown[]): Promise<unknown> {
   const callee = (method === undefined ? target : Reflect.get(target as object, method)) as () => unknown;
   const result: unknown = /^[A-Z]/.test(name) ? Reflect.construct(callee, args) : Reflect.apply(callee, target, args);
   // A generator runs no code before its first step.
-  return name === 'kv.list' || name === 'kv.leases' ? (result as AsyncGenerator).next() : result;
+  return name === 'kv.list' || name === 'kv.leases' || method === 'backup' ? (result as AsyncGenerator).next() : result;
 }
 
 test.each(Object.entries(table))('%s rejects invalid arguments before doing anything', async (name, rows) => {

@@ -95,6 +95,8 @@ beforeAll(async () => {
     '@types/express-session',
     'express-rate-limit',
     'keyv',
+    'fastify',
+    '@fastify',
     'pino',
     'vitest',
   ]);

@@ -110,6 +110,7 @@ export class Ttls {
       needsUpgrade: true,
       hasFallback: true,
     } as const;
+    let fallback: Promise<ExpireResult>;
     order.pause();
     try {
       const answer = await this.#dispatcher.callNow(request, limits);
@@ -122,19 +123,17 @@ export class Ttls {
       const now = options.clock.now();
       this.#fallbackUntil = now + fallbackMs;
       // Not awaited, because the writes of other keys may resume as soon as this key is reserved.
-      const result = this.#fallback.expire(key, ttlMs, {
-        ...limits,
-        timeoutMs: Math.max(1, Math.ceil(deadline - now)),
-      });
-      return isUncertain
-        ? result.catch((cause: Error) =>
-            Promise.reject(new UnknownOutcomeError(`a response was lost, and then: ${cause.message}`, { cause })),
-          )
-        : result;
+      fallback = this.#fallback.expire(key, ttlMs, { ...limits, timeoutMs: Math.max(1, Math.ceil(deadline - now)) });
+      if (isUncertain) fallback = fallback.catch(throwUncertain);
     } finally {
       order.resume();
     }
+    return fallback;
   }
+}
+
+function throwUncertain(cause: Error): never {
+  throw new UnknownOutcomeError(`a response was lost, and then: ${cause.message}`, { cause });
 }
 
 function setTtlCommand(key: Uint8Array, ttlMs: number): Command<ExpireResult> {

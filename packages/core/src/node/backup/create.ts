@@ -28,8 +28,8 @@ export async function* streamBackup(
   options: BackupOptions,
   open: (limits: Limits) => AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array, void> {
-  checkOptions('backup', options, [...callOptionNames, 'onProgress']);
   const { timeoutMs = DEFAULT_TIMEOUT_MS, signal, onProgress } = checkCallOptions(options);
+  checkOptions('backup', options, [...callOptionNames, 'onProgress']);
   checkTimeout(timeoutMs);
   checkOptional('onProgress', onProgress, 'function');
   const check = new BackupCheck();

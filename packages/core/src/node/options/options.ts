@@ -50,7 +50,7 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
   /**
    * Declares that this group has never existed, so that a majority of `bootstrap` forms it immediately. Do not pass it on
    * every start: members that have lost their disks would form a second group.
-   * @defaultValue false
+   * @defaultValue false: the group waits for every voter, as `bootstrap` describes.
    */
   readonly isNew?: boolean | undefined;
   /**
