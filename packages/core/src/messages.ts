@@ -47,6 +47,8 @@ export interface RequestVote extends Header {
   readonly fromClock?: boolean | undefined;
   /** The sender's log is empty, and its option `restoreFrom` provides this backup. */
   readonly backupId?: number | undefined;
+  /** The sender's log is empty, and this is a hash of the data in its state machine. */
+  readonly stateHash?: number | undefined;
   /** This pre-vote only asks the leader for a heartbeat. The sender will not campaign even if it is granted. */
   readonly leaderQuery?: boolean | undefined;
 }

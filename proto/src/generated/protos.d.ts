@@ -292,6 +292,9 @@ export namespace raft {
             /** RequestVote backupId. */
             backupId: number;
 
+            /** RequestVote stateHash. */
+            stateHash: number;
+
             /**
              * Encodes the specified RequestVote message. Does not implicitly {@link raft.v1.RequestVote.verify|verify} messages.
              * @param message RequestVote message or plain object to encode
@@ -342,6 +345,9 @@ export namespace raft {
 
                 /** RequestVote backupId */
                 backupId?: (number|null);
+
+                /** RequestVote stateHash */
+                stateHash?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -411,6 +411,7 @@ export const raft = $root.raft = (() => {
             RequestVote.prototype.fromClock = false;
             RequestVote.prototype.leaderQuery = false;
             RequestVote.prototype.backupId = 0;
+            RequestVote.prototype.stateHash = 0;
 
             RequestVote.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -438,6 +439,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(64).bool(message.leaderQuery);
                 if (message.backupId != null && $Object.hasOwnProperty.call(message, "backupId") && (typeof message.backupId === "object" ? message.backupId.low || message.backupId.high : message.backupId !== 0))
                     writer.uint32(72).uint64(message.backupId);
+                if (message.stateHash != null && $Object.hasOwnProperty.call(message, "stateHash") && (typeof message.stateHash === "object" ? message.stateHash.low || message.stateHash.high : message.stateHash !== 0))
+                    writer.uint32(80).uint64(message.stateHash);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -548,6 +551,15 @@ export const raft = $root.raft = (() => {
                                 message.backupId = value;
                             else
                                 delete message.backupId;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.stateHash = value;
+                            else
+                                delete message.stateHash;
                             continue;
                         }
                     }

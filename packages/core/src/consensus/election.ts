@@ -199,6 +199,7 @@ export function requestVote(state: RaftState, to: NodeId, preVote: boolean): voi
     ...initialVersions(state),
     ...(state.founding?.fromClock !== undefined && { fromClock: true }),
     ...(state.founding?.backupId !== undefined && { backupId: state.founding.backupId }),
+    ...(state.founding?.stateHash !== undefined && { stateHash: state.founding.stateHash }),
     ...(state.founding === undefined && !state.isCandidate() && { leaderQuery: true }),
   });
 }

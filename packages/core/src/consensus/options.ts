@@ -81,6 +81,8 @@ export interface InitialState {
   readonly isNew?: boolean | undefined;
   /** Identifies the backup that the cluster must be founded from. */
   readonly backupId?: number | undefined;
+  /** A hash of the data that this founder starts with, if it can be compared. */
+  readonly stateHash?: number | undefined;
   /** Set if no other node can ever reach this one (`Transport.standalone`). */
   readonly standalone?: boolean | undefined;
 }

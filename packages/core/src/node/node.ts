@@ -212,6 +212,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     const { restoreFrom } = this.#given;
     if (restoreFrom && restored.lastIndex === 0 && restored.snapshot === undefined)
       this.#backup = await this.#verifyBackup(restoreFrom);
+    else if (restoreFrom) logger('info', 'not restoring the backup, because this node already has a log');
     this.#lease.acquire(restored.snapshot !== undefined);
     const { commandVersion } = this.#options.raft;
     const restorable = { clock, machine: this.#machine, sessions: this.#sessions, commandVersion };

@@ -186,6 +186,28 @@ describe('state that the founders had before the first entry', () => {
   });
   const empty = () => ({ stateMachine: durableRecorder(recorderDisk()) });
 
+  test.each([{}, { sync() {} }])('returns from the snapshot if only the database is lost (%#)', async (sync) => {
+    cluster = testCluster({ ids: ['1'], options: { stateMachine: { ...imported().stateMachine, ...sync } } });
+    await cluster.elect();
+    await run(collect(nodeOf('1').backup()));
+    await cluster.clock.advance(6000);
+    await cluster.recreate('1', { stateMachine: { ...empty().stateMachine, ...sync } });
+    await run(nodeOf('1').start());
+    expect(await read('1')).toEqual(['old']);
+  });
+
+  test('must be the same on all founders that have a digest', async () => {
+    const withDigest = ({ stateMachine }: ReturnType<typeof empty>) => ({
+      stateMachine: { ...stateMachine, digest: () => JSON.stringify(stateMachine.applied) },
+    });
+    await backUp();
+    await wipe(ids, (id) => withDigest(id === '1' ? imported() : empty()));
+    await cluster.clock.advance(125_000);
+    for (const { log } of cluster.members) expect(log.at(-1)?.message).toContain('have different data');
+    await wipe(['2', '3'], (id) => (id === '2' ? withDigest(imported()) : imported()));
+    expect(await read('3')).toEqual(['old']);
+  });
+
   test('reaches a new member and a member that has lost its disk', async () => {
     cluster = testCluster({ options: imported });
     await cluster.elect();

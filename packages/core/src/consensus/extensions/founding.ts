@@ -40,7 +40,8 @@ export function startFounding(state: RaftState, configuration: Configuration, in
     majorityFoundsAt,
     isNew,
     backupId,
-    otherBackups: new Set(),
+    stateHash: backupId === undefined ? initial.stateHash : undefined,
+    mismatches: new Map(),
     fromClock: fromClock ? new Map([[state.id, true]]) : undefined,
     firstSnapshot: undefined,
     rounds: 0,
@@ -56,13 +57,13 @@ export function startFounding(state: RaftState, configuration: Configuration, in
 /** Polls the other members once per election timeout. */
 export function continueFounding(state: RaftState, founding: Founding): void {
   if (state.now < state.electionDeadline) return;
-  const { established, majorityFoundsAt, otherBackups } = founding;
+  const { established, majorityFoundsAt, mismatches } = founding;
   if (foundsFromClock(state, founding)) return state.drawElectionTimeout();
-  if (isMajorityNew(founding) && !awaitsBackup(founding) && state.now >= majorityFoundsAt) return found(state);
+  if (isMajorityNew(founding) && !forbidsFirstEntry(founding) && state.now >= majorityFoundsAt) return found(state);
   state.drawElectionTimeout();
   requestVotes(state, true);
   if (++founding.rounds < ROUNDS_UNTIL_NOTICE) return;
-  const notice = established !== undefined ? 'cluster' : otherBackups.size > 0 ? 'backup' : 'silence';
+  const notice = established !== undefined ? 'cluster' : mismatches.size > 0 ? 'mismatch' : 'silence';
   if (notice !== founding.notice) explainWait(state, founding);
   founding.notice = notice;
 }
@@ -71,7 +72,8 @@ function isMajorityNew({ configuration, established, newcomers }: Founding): boo
   return newcomers.size > configuration.voters.length / 2 && established === undefined;
 }
 
-const awaitsBackup = ({ backupId, otherBackups }: Founding): boolean => backupId !== undefined || otherBackups.size > 0;
+const forbidsFirstEntry = ({ backupId, mismatches }: Founding): boolean =>
+  backupId !== undefined || mismatches.size > 0;
 
 /** Polls a member that has just become reachable, because earlier requests to it were probably dropped. */
 export function pollMember(state: RaftState, id: NodeId): void {
@@ -85,7 +87,7 @@ export function receiveWhileFounding(state: RaftState, founding: Founding, messa
   if (message.type === 'requestVote' && message.lastLogIndex === 0) {
     recordPoll(state, founding, message);
     // A response would tell the sender that it may bootstrap.
-    if (founding.otherBackups.has(message.from)) return true;
+    if (founding.mismatches.has(message.from)) return true;
   }
   // Only a node that is polling asks about term 1. Its response makes it a newcomer, which ends the exchange.
   if (message.type === 'requestVote' && message.term === 1) pollMember(state, message.from);
@@ -94,13 +96,14 @@ export function receiveWhileFounding(state: RaftState, founding: Founding, messa
   return message.type === 'requestVoteResponse';
 }
 
-function recordPoll(state: RaftState, founding: Founding, { from, fromClock, backupId }: RequestVote): void {
+function recordPoll(state: RaftState, founding: Founding, { from, fromClock, backupId, stateHash }: RequestVote): void {
   if (!founding.configuration.voters.includes(from)) return;
-  const isSameBackup = backupId === founding.backupId;
-  if (isSameBackup) founding.otherBackups.delete(from);
-  else founding.otherBackups.add(from);
+  const { mismatches, stateHash: ownHash = stateHash } = founding;
+  if (backupId !== founding.backupId) mismatches.set(from, 'backup');
+  else if (stateHash !== undefined && stateHash !== ownHash) mismatches.set(from, 'state');
+  else mismatches.delete(from);
   if (founding.fromClock === undefined) return;
-  founding.fromClock.set(from, fromClock === true && isSameBackup);
+  founding.fromClock.set(from, fromClock === true && !mismatches.has(from));
   if (!foundsFromClock(state, founding)) foundIfAllAreNew(state, founding);
 }
 
@@ -134,7 +137,7 @@ function recordBootstrapResponse(state: RaftState, founding: Founding, message: 
 function foundIfAllAreNew(state: RaftState, founding: Founding): void {
   const { configuration, fromClock, isNew, newcomers } = founding;
   const areAllNew = configuration.voters.every((id) => newcomers.has(id)) || (isNew && isMajorityNew(founding));
-  if (!areAllNew || awaitsBackup(founding)) return;
+  if (!areAllNew || forbidsFirstEntry(founding)) return;
   if (fromClock !== undefined && ![...fromClock.values()].includes(false)) return;
   found(state);
   campaignSoon(state);
@@ -177,7 +180,7 @@ function found(state: RaftState): void {
 }
 
 function explainWait(state: RaftState, founding: Founding): void {
-  const { configuration, established, newcomers, majorityFoundsAt, otherBackups } = founding;
+  const { configuration, established, newcomers, majorityFoundsAt, mismatches } = founding;
   const { addresses, voters } = configuration;
   const label = (id: NodeId): string => (addresses[id] ? `${id} (${addresses[id]})` : id);
   if (established !== undefined) {
@@ -191,8 +194,12 @@ function explainWait(state: RaftState, founding: Founding): void {
     return;
   }
   const missing = voters.filter((id) => !newcomers.has(id));
-  if (otherBackups.size > 0) {
-    state.rareEffects.founding = `cannot bootstrap the cluster: this node and ${[...otherBackups].map(label).join(', ')} were not given the same backup to restore`;
+  if (mismatches.size > 0) {
+    const members = `this node and ${[...mismatches.keys()].map(label).join(', ')}`;
+    const problem = [...mismatches.values()].includes('backup')
+      ? 'were not given the same backup to restore'
+      : 'have different data in their state machines; give every founder the same copy';
+    state.rareEffects.founding = `cannot bootstrap the cluster: ${members} ${problem}`;
     return;
   }
   if (founding.backupId !== undefined) {

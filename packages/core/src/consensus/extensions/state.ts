@@ -65,12 +65,13 @@ export interface Founding {
   readonly majorityFoundsAt: number;
   readonly isNew: boolean;
   readonly backupId: number | undefined;
-  /** The members whose latest poll disagrees with `backupId`. */
-  readonly otherBackups: Set<NodeId>;
+  readonly stateHash: number | undefined;
+  /** The members whose latest poll disagrees with `backupId` or `stateHash`, with the kind of difference. */
+  readonly mismatches: Map<NodeId, 'backup' | 'state'>;
   /** Whether each member that has polled this node wants to start from the clock. Undefined if this node does not. */
   readonly fromClock: Map<NodeId, boolean> | undefined;
   /** What the host must store as the first snapshot, once this node has decided to start the log from the clock. */
   firstSnapshot: Configuration | undefined;
   rounds: number;
-  notice: 'silence' | 'cluster' | 'backup' | undefined;
+  notice: 'silence' | 'cluster' | 'mismatch' | undefined;
 }

@@ -32,9 +32,9 @@ export class CheckpointPolicy {
   }
 
   get isDue(): boolean {
-    if (this.#isExpired) return true;
+    if (!this.#host.canSync) return this.#isExpired;
     // Until a checkpoint covers a command, a lost database looks like a new one.
-    return this.#host.canSync && (this.#stored === 'none' || this.#stored === 0) && this.#host.stateIndex() > 0;
+    return this.#host.stateIndex() > 0 && (this.#isExpired || this.#stored === 'none' || this.#stored === 0);
   }
 
   /**

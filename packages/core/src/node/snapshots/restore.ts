@@ -14,7 +14,7 @@ const SLICE_BYTES = 64 * 1024;
 
 export interface Restorable {
   readonly clock: Clock;
-  readonly machine: Pick<StateMachine, 'appliedIndex' | 'restore' | 'upgraded'>;
+  readonly machine: Pick<StateMachine, 'appliedIndex' | 'digest' | 'restore' | 'upgraded'>;
   readonly sessions: SessionTable;
 }
 

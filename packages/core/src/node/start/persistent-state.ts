@@ -1,9 +1,12 @@
 import { StorageError } from '../../errors.js';
+import type { Logger } from '../../logger.js';
 import type { StateMachine } from '../../state-machine.js';
 import type { Restored, Storage } from '../../storage.js';
+import { describeThrown } from '../../thrown.js';
 import { EntryType } from '../../types.js';
 import type { Entry, LogIndex } from '../../types.js';
 import type { SessionTable } from '../sessions/table.js';
+import { crc32 } from '../snapshots/crc32.js';
 import type { OwnState } from '../snapshots/restore.js';
 
 /** Maximum bytes of entries per storage read. */
@@ -30,12 +33,32 @@ export async function persistentState(
   }
   const state = { appliedIndex: index, isCurrent: index >= (snapshot?.index ?? 0) };
   if (snapshot === undefined || state.isCurrent || index < firstIndex - 1) return state;
+  // A lost database also has index 0, and the snapshot may have imported data even if it covers no command.
+  if (index === 0 && machine.appliedIndex !== undefined) return state;
   // The state machine only sees commands. If no command lies between its index and the snapshot's, it is as current as
   // the snapshot.
   for await (const entry of entriesBetween(storage, index + 1, snapshot.index)) {
     if (entry.type === EntryType.command || entry.type === EntryType.sessionCommand) return state;
   }
   return { ...state, isCurrent: true };
+}
+
+/** Returns a positive hash of a persistent state, if it has a digest. Snapshots of equal databases may differ. */
+export async function hashState(
+  machine: Pick<StateMachine, 'appliedIndex' | 'digest'>,
+  logger: Logger,
+): Promise<number | undefined> {
+  if (machine.appliedIndex === undefined || machine.digest === undefined) return undefined;
+  try {
+    const digest = await machine.digest();
+    return 1 + crc32(typeof digest === 'string' ? new TextEncoder().encode(digest) : digest);
+  } catch (error) {
+    logger('warn', `cannot compare the initial state with the other founders: ${describeThrown(error)}`, {
+      event: 'check_failed',
+      error,
+    });
+    return undefined;
+  }
 }
 
 /**

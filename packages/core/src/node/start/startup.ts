@@ -9,7 +9,7 @@ import type { Address, Configuration, LogIndex, NodeId } from '../../types.js';
 import type { CommandNames } from '../commands/command-names.js';
 import { validateMemberVersion } from '../commands/command-versions.js';
 import { checkLoggedCommands } from './missing-commands.js';
-import { entriesBetween, persistentState, replaySessions } from './persistent-state.js';
+import { entriesBetween, hashState, persistentState, replaySessions } from './persistent-state.js';
 import { StaleStateError } from '../snapshots/checkpoint.js';
 import { dropConflictingLog, isCorrupt, restoreSnapshot } from '../snapshots/restore.js';
 import type { Restorable, StoredSnapshot } from '../snapshots/restore.js';
@@ -64,6 +64,8 @@ export async function prepareStartup(storage: Storage, opened: Restored, options
   }
   // Applied entries are committed, even if the stored commit index lags behind.
   const commitIndex = Math.max(hardState.commitIndex, appliedIndex);
+  const founding = newClusterOf(restored, options);
+  const hasCofounders = founding !== undefined && founding.voters.length > 1;
   return {
     restored,
     initial: {
@@ -74,7 +76,8 @@ export async function prepareStartup(storage: Storage, opened: Restored, options
       configurations,
       snapshot,
       needsSnapshot: !isRestored,
-      founding: newClusterOf(restored, options),
+      founding,
+      stateHash: hasCofounders ? await hashState(options.machine, options.logger) : undefined,
       foundsFromClock: options.bootstrapFromClock,
     },
     appliedIndex: isRestored ? appliedIndex : 0,
@@ -94,7 +97,7 @@ function newClusterOf(
   // still be running, so do not bootstrap a second one.
   logger(
     'warn',
-    'the log is empty but the storage is not new; waiting for the existing leader instead of bootstrapping a cluster',
+    'the log is empty but the storage is not new; waiting for the existing leader instead of bootstrapping a cluster (after a failed restore, retry it, or delete the log and the state)',
     { event: 'bootstrap_skipped' },
   );
   return undefined;
