@@ -67,6 +67,34 @@ function $writeUnknowns(writer, message) {
 }
 `;
 
+// Likewise for the checks at the start and end of each message.
+const boundsChecks = `
+function $checkDepth(depth = 0, limits) {
+    if (depth > limits.recursionLimit)
+        throw $Error("max depth exceeded");
+    return depth;
+}
+
+function $endOfMessage(reader, length) {
+    const end = reader.pos + length;
+    if (end > reader.len)
+        throw $RangeError("index out of range");
+    return end;
+}
+
+function $leaveMessage(reader, outerLength, end, endTag) {
+    if (outerLength !== $undefined) {
+        if (reader.pos !== end)
+            throw $RangeError("index out of range");
+        reader.len = outerLength;
+    }
+    if (endTag !== $undefined)
+        throw $Error("missing end group");
+}
+
+const $hasOwn = $Object.hasOwnProperty;
+`;
+
 function run(script, args) {
   const result = spawnSync(process.execPath, [join(cli, 'bin', script), ...args], { cwd: root, encoding: 'utf8' });
   if (result.status !== 0) throw new Error(`${script} failed: ${result.stderr || result.stdout}`);
@@ -109,6 +137,24 @@ function withSharedUnknowns(code) {
   return replaceAll(text, '\nconst $root =', `${unknownFields}\nconst $root =`);
 }
 
+function withSharedChecks(code) {
+  const text = code
+    .replaceAll(
+      /if \(_depth === \$undefined\)\s+_depth = 0;\s+if \(_depth > (\$\w+)\.recursionLimit\)\s+throw .+/g,
+      '_depth = $$checkDepth(_depth, $1);',
+    )
+    .replaceAll(
+      /end = reader\.pos \+ length;\s+if \(end > reader\.len\)\s+throw .+/g,
+      'end = $$endOfMessage(reader, length);',
+    )
+    .replaceAll(
+      /if \(length !== \$undefined\) \{[^}]+\}\s+if \(_end !== \$undefined\)\s+throw .+/g,
+      '$$leaveMessage(reader, length, end, _end);',
+    )
+    .replaceAll('$Object.hasOwnProperty.call(', '$$hasOwn.call(');
+  return replaceAll(text, '\nconst $root =', `${boundsChecks}\nconst $root =`);
+}
+
 // Exports a short alias for each package, such as kvV1, both as a value and as a type namespace.
 function shortNames(keyword) {
   return ['raft', 'kv'].map((name) => `export ${keyword} ${name}V1 = ${name}.v1;\n`).join('');
@@ -124,7 +170,7 @@ function generate(folder) {
   run('pbjs', [...pbjsOptions.split(' '), '--no-comments', '--out', code, ...sources]);
   writeFileSync(
     code,
-    `${withSharedUnknowns(withNumbers(readFileSync(code, 'utf8'))).trimEnd()}\n\n${shortNames('const')}`,
+    `${withSharedChecks(withSharedUnknowns(withNumbers(readFileSync(code, 'utf8')))).trimEnd()}\n\n${shortNames('const')}`,
   );
   const typings = replaceAll(readFileSync(types, 'utf8'), 'import Long = require("long");\n', '');
   writeFileSync(types, `${typings.trimEnd()}\n\n${shortNames('import')}`);

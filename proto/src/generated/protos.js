@@ -41,10 +41,35 @@ function $readUnknown(reader, message, start, tag, wireType, depth) {
 }
 
 function $writeUnknowns(writer, message) {
-    if ($Object.hasOwnProperty.call(message, "$unknowns"))
+    if ($hasOwn.call(message, "$unknowns"))
         for (let i = 0; i < message.$unknowns.length; ++i)
             writer.raw(message.$unknowns[i]);
 }
+
+function $checkDepth(depth = 0, limits) {
+    if (depth > limits.recursionLimit)
+        throw $Error("max depth exceeded");
+    return depth;
+}
+
+function $endOfMessage(reader, length) {
+    const end = reader.pos + length;
+    if (end > reader.len)
+        throw $RangeError("index out of range");
+    return end;
+}
+
+function $leaveMessage(reader, outerLength, end, endTag) {
+    if (outerLength !== $undefined) {
+        if (reader.pos !== end)
+            throw $RangeError("index out of range");
+        reader.len = outerLength;
+    }
+    if (endTag !== $undefined)
+        throw $Error("missing end group");
+}
+
+const $hasOwn = $Object.hasOwnProperty;
 
 const $root = {};
 
@@ -73,13 +98,10 @@ export const raft = $root.raft = (() => {
             Envelope.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && message.version !== 0)
+                _depth = $checkDepth(_depth, $util);
+                if (message.version != null && $hasOwn.call(message, "version") && message.version !== 0)
                     writer.uint32(8).uint32(message.version);
-                if (message.groupId != null && $Object.hasOwnProperty.call(message, "groupId") && message.groupId !== "")
+                if (message.groupId != null && $hasOwn.call(message, "groupId") && message.groupId !== "")
                     writer.uint32(18).string(message.groupId);
                 if (message.messages != null && message.messages.length)
                     for (let i = 0; i < message.messages.length; ++i)
@@ -92,17 +114,12 @@ export const raft = $root.raft = (() => {
             Envelope.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -145,13 +162,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -199,39 +210,36 @@ export const raft = $root.raft = (() => {
             Message.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.from != null && $Object.hasOwnProperty.call(message, "from") && message.from !== "")
+                _depth = $checkDepth(_depth, $util);
+                if (message.from != null && $hasOwn.call(message, "from") && message.from !== "")
                     writer.uint32(10).string(message.from);
-                if (message.to != null && $Object.hasOwnProperty.call(message, "to") && message.to !== "")
+                if (message.to != null && $hasOwn.call(message, "to") && message.to !== "")
                     writer.uint32(18).string(message.to);
-                if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                if (message.term != null && $hasOwn.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
                     writer.uint32(24).uint64(message.term);
-                if (message.requestVote != null && $Object.hasOwnProperty.call(message, "requestVote"))
+                if (message.requestVote != null && $hasOwn.call(message, "requestVote"))
                     $root.raft.v1.RequestVote.encode(message.requestVote, writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.requestVoteResponse != null && $Object.hasOwnProperty.call(message, "requestVoteResponse"))
+                if (message.requestVoteResponse != null && $hasOwn.call(message, "requestVoteResponse"))
                     $root.raft.v1.RequestVoteResponse.encode(message.requestVoteResponse, writer.uint32(42).fork(), _depth + 1).ldelim();
-                if (message.appendEntries != null && $Object.hasOwnProperty.call(message, "appendEntries"))
+                if (message.appendEntries != null && $hasOwn.call(message, "appendEntries"))
                     $root.raft.v1.AppendEntries.encode(message.appendEntries, writer.uint32(50).fork(), _depth + 1).ldelim();
-                if (message.appendEntriesResponse != null && $Object.hasOwnProperty.call(message, "appendEntriesResponse"))
+                if (message.appendEntriesResponse != null && $hasOwn.call(message, "appendEntriesResponse"))
                     $root.raft.v1.AppendEntriesResponse.encode(message.appendEntriesResponse, writer.uint32(58).fork(), _depth + 1).ldelim();
-                if (message.installSnapshot != null && $Object.hasOwnProperty.call(message, "installSnapshot"))
+                if (message.installSnapshot != null && $hasOwn.call(message, "installSnapshot"))
                     $root.raft.v1.InstallSnapshot.encode(message.installSnapshot, writer.uint32(66).fork(), _depth + 1).ldelim();
-                if (message.installSnapshotResponse != null && $Object.hasOwnProperty.call(message, "installSnapshotResponse"))
+                if (message.installSnapshotResponse != null && $hasOwn.call(message, "installSnapshotResponse"))
                     $root.raft.v1.InstallSnapshotResponse.encode(message.installSnapshotResponse, writer.uint32(74).fork(), _depth + 1).ldelim();
-                if (message.timeoutNow != null && $Object.hasOwnProperty.call(message, "timeoutNow"))
+                if (message.timeoutNow != null && $hasOwn.call(message, "timeoutNow"))
                     $root.raft.v1.TimeoutNow.encode(message.timeoutNow, writer.uint32(82).fork(), _depth + 1).ldelim();
-                if (message.readIndex != null && $Object.hasOwnProperty.call(message, "readIndex"))
+                if (message.readIndex != null && $hasOwn.call(message, "readIndex"))
                     $root.raft.v1.ReadIndex.encode(message.readIndex, writer.uint32(90).fork(), _depth + 1).ldelim();
-                if (message.readIndexResponse != null && $Object.hasOwnProperty.call(message, "readIndexResponse"))
+                if (message.readIndexResponse != null && $hasOwn.call(message, "readIndexResponse"))
                     $root.raft.v1.ReadIndexResponse.encode(message.readIndexResponse, writer.uint32(98).fork(), _depth + 1).ldelim();
-                if (message.propose != null && $Object.hasOwnProperty.call(message, "propose"))
+                if (message.propose != null && $hasOwn.call(message, "propose"))
                     $root.raft.v1.Propose.encode(message.propose, writer.uint32(106).fork(), _depth + 1).ldelim();
-                if (message.proposeResponse != null && $Object.hasOwnProperty.call(message, "proposeResponse"))
+                if (message.proposeResponse != null && $hasOwn.call(message, "proposeResponse"))
                     $root.raft.v1.ProposeResponse.encode(message.proposeResponse, writer.uint32(114).fork(), _depth + 1).ldelim();
-                if (message.clusterUuid != null && $Object.hasOwnProperty.call(message, "clusterUuid"))
+                if (message.clusterUuid != null && $hasOwn.call(message, "clusterUuid"))
                     writer.uint32(122).string(message.clusterUuid);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -241,17 +249,12 @@ export const raft = $root.raft = (() => {
             Message.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -379,13 +382,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -416,30 +413,27 @@ export const raft = $root.raft = (() => {
             RequestVote.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.preVote != null && $Object.hasOwnProperty.call(message, "preVote") && message.preVote !== false)
+                _depth = $checkDepth(_depth, $util);
+                if (message.preVote != null && $hasOwn.call(message, "preVote") && message.preVote !== false)
                     writer.uint32(8).bool(message.preVote);
-                if (message.transfer != null && $Object.hasOwnProperty.call(message, "transfer") && message.transfer !== false)
+                if (message.transfer != null && $hasOwn.call(message, "transfer") && message.transfer !== false)
                     writer.uint32(16).bool(message.transfer);
-                if (message.lastLogIndex != null && $Object.hasOwnProperty.call(message, "lastLogIndex") && (typeof message.lastLogIndex === "object" ? message.lastLogIndex.low || message.lastLogIndex.high : message.lastLogIndex !== 0))
+                if (message.lastLogIndex != null && $hasOwn.call(message, "lastLogIndex") && (typeof message.lastLogIndex === "object" ? message.lastLogIndex.low || message.lastLogIndex.high : message.lastLogIndex !== 0))
                     writer.uint32(24).uint64(message.lastLogIndex);
-                if (message.lastLogTerm != null && $Object.hasOwnProperty.call(message, "lastLogTerm") && (typeof message.lastLogTerm === "object" ? message.lastLogTerm.low || message.lastLogTerm.high : message.lastLogTerm !== 0))
+                if (message.lastLogTerm != null && $hasOwn.call(message, "lastLogTerm") && (typeof message.lastLogTerm === "object" ? message.lastLogTerm.low || message.lastLogTerm.high : message.lastLogTerm !== 0))
                     writer.uint32(32).uint64(message.lastLogTerm);
-                if (message.storeId != null && $Object.hasOwnProperty.call(message, "storeId") && message.storeId !== "")
+                if (message.storeId != null && $hasOwn.call(message, "storeId") && message.storeId !== "")
                     writer.uint32(42).string(message.storeId);
                 if (message.memberVersions != null && message.memberVersions.length)
                     for (let i = 0; i < message.memberVersions.length; ++i)
                         $root.raft.v1.MemberVersion.encode(message.memberVersions[i], writer.uint32(50).fork(), _depth + 1).ldelim();
-                if (message.fromClock != null && $Object.hasOwnProperty.call(message, "fromClock") && message.fromClock !== false)
+                if (message.fromClock != null && $hasOwn.call(message, "fromClock") && message.fromClock !== false)
                     writer.uint32(56).bool(message.fromClock);
-                if (message.leaderQuery != null && $Object.hasOwnProperty.call(message, "leaderQuery") && message.leaderQuery !== false)
+                if (message.leaderQuery != null && $hasOwn.call(message, "leaderQuery") && message.leaderQuery !== false)
                     writer.uint32(64).bool(message.leaderQuery);
-                if (message.backupId != null && $Object.hasOwnProperty.call(message, "backupId") && (typeof message.backupId === "object" ? message.backupId.low || message.backupId.high : message.backupId !== 0))
+                if (message.backupId != null && $hasOwn.call(message, "backupId") && (typeof message.backupId === "object" ? message.backupId.low || message.backupId.high : message.backupId !== 0))
                     writer.uint32(72).uint64(message.backupId);
-                if (message.stateHash != null && $Object.hasOwnProperty.call(message, "stateHash") && (typeof message.stateHash === "object" ? message.stateHash.low || message.stateHash.high : message.stateHash !== 0))
+                if (message.stateHash != null && $hasOwn.call(message, "stateHash") && (typeof message.stateHash === "object" ? message.stateHash.low || message.stateHash.high : message.stateHash !== 0))
                     writer.uint32(80).uint64(message.stateHash);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -449,17 +443,12 @@ export const raft = $root.raft = (() => {
             RequestVote.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -565,13 +554,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -593,13 +576,10 @@ export const raft = $root.raft = (() => {
             MemberVersion.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.commandVersion != null && $Object.hasOwnProperty.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
+                if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
                     writer.uint32(16).uint64(message.commandVersion);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -609,17 +589,12 @@ export const raft = $root.raft = (() => {
             MemberVersion.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -654,13 +629,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -686,17 +655,14 @@ export const raft = $root.raft = (() => {
             RequestVoteResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.preVote != null && $Object.hasOwnProperty.call(message, "preVote") && message.preVote !== false)
+                _depth = $checkDepth(_depth, $util);
+                if (message.preVote != null && $hasOwn.call(message, "preVote") && message.preVote !== false)
                     writer.uint32(8).bool(message.preVote);
-                if (message.granted != null && $Object.hasOwnProperty.call(message, "granted") && message.granted !== false)
+                if (message.granted != null && $hasOwn.call(message, "granted") && message.granted !== false)
                     writer.uint32(16).bool(message.granted);
-                if (message.storeId != null && $Object.hasOwnProperty.call(message, "storeId") && message.storeId !== "")
+                if (message.storeId != null && $hasOwn.call(message, "storeId") && message.storeId !== "")
                     writer.uint32(26).string(message.storeId);
-                if (message.removedBy != null && $Object.hasOwnProperty.call(message, "removedBy") && (typeof message.removedBy === "object" ? message.removedBy.low || message.removedBy.high : message.removedBy !== 0))
+                if (message.removedBy != null && $hasOwn.call(message, "removedBy") && (typeof message.removedBy === "object" ? message.removedBy.low || message.removedBy.high : message.removedBy !== 0))
                     writer.uint32(32).uint64(message.removedBy);
                 if (message.memberVersions != null && message.memberVersions.length)
                     for (let i = 0; i < message.memberVersions.length; ++i)
@@ -709,17 +675,12 @@ export const raft = $root.raft = (() => {
             RequestVoteResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -780,13 +741,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -823,23 +778,20 @@ export const raft = $root.raft = (() => {
             AppendEntries.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.prevLogIndex != null && $Object.hasOwnProperty.call(message, "prevLogIndex") && (typeof message.prevLogIndex === "object" ? message.prevLogIndex.low || message.prevLogIndex.high : message.prevLogIndex !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.prevLogIndex != null && $hasOwn.call(message, "prevLogIndex") && (typeof message.prevLogIndex === "object" ? message.prevLogIndex.low || message.prevLogIndex.high : message.prevLogIndex !== 0))
                     writer.uint32(8).uint64(message.prevLogIndex);
-                if (message.prevLogTerm != null && $Object.hasOwnProperty.call(message, "prevLogTerm") && (typeof message.prevLogTerm === "object" ? message.prevLogTerm.low || message.prevLogTerm.high : message.prevLogTerm !== 0))
+                if (message.prevLogTerm != null && $hasOwn.call(message, "prevLogTerm") && (typeof message.prevLogTerm === "object" ? message.prevLogTerm.low || message.prevLogTerm.high : message.prevLogTerm !== 0))
                     writer.uint32(16).uint64(message.prevLogTerm);
-                if (message.leaderCommit != null && $Object.hasOwnProperty.call(message, "leaderCommit") && (typeof message.leaderCommit === "object" ? message.leaderCommit.low || message.leaderCommit.high : message.leaderCommit !== 0))
+                if (message.leaderCommit != null && $hasOwn.call(message, "leaderCommit") && (typeof message.leaderCommit === "object" ? message.leaderCommit.low || message.leaderCommit.high : message.leaderCommit !== 0))
                     writer.uint32(24).uint64(message.leaderCommit);
-                if (message.round != null && $Object.hasOwnProperty.call(message, "round") && (typeof message.round === "object" ? message.round.low || message.round.high : message.round !== 0))
+                if (message.round != null && $hasOwn.call(message, "round") && (typeof message.round === "object" ? message.round.low || message.round.high : message.round !== 0))
                     writer.uint32(32).uint64(message.round);
-                if (message.entries != null && $Object.hasOwnProperty.call(message, "entries") && message.entries.length)
+                if (message.entries != null && $hasOwn.call(message, "entries") && message.entries.length)
                     writer.uint32(42).bytes(message.entries);
-                if (message.quiesce != null && $Object.hasOwnProperty.call(message, "quiesce") && message.quiesce !== false)
+                if (message.quiesce != null && $hasOwn.call(message, "quiesce") && message.quiesce !== false)
                     writer.uint32(48).bool(message.quiesce);
-                if (message.recordedStoreId != null && $Object.hasOwnProperty.call(message, "recordedStoreId"))
+                if (message.recordedStoreId != null && $hasOwn.call(message, "recordedStoreId"))
                     writer.uint32(58).string(message.recordedStoreId);
                 if (message.memberVersions != null && message.memberVersions.length)
                     for (let i = 0; i < message.memberVersions.length; ++i)
@@ -852,17 +804,12 @@ export const raft = $root.raft = (() => {
             AppendEntries.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -948,13 +895,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -998,29 +939,26 @@ export const raft = $root.raft = (() => {
             AppendEntriesResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.round != null && $Object.hasOwnProperty.call(message, "round") && (typeof message.round === "object" ? message.round.low || message.round.high : message.round !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.round != null && $hasOwn.call(message, "round") && (typeof message.round === "object" ? message.round.low || message.round.high : message.round !== 0))
                     writer.uint32(8).uint64(message.round);
-                if (message.matchIndex != null && $Object.hasOwnProperty.call(message, "matchIndex") && (typeof message.matchIndex === "object" ? message.matchIndex.low || message.matchIndex.high : message.matchIndex !== 0))
+                if (message.matchIndex != null && $hasOwn.call(message, "matchIndex") && (typeof message.matchIndex === "object" ? message.matchIndex.low || message.matchIndex.high : message.matchIndex !== 0))
                     writer.uint32(16).uint64(message.matchIndex);
-                if (message.rejection != null && $Object.hasOwnProperty.call(message, "rejection"))
+                if (message.rejection != null && $hasOwn.call(message, "rejection"))
                     $root.raft.v1.Rejection.encode(message.rejection, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.storeId != null && $Object.hasOwnProperty.call(message, "storeId") && message.storeId !== "")
+                if (message.storeId != null && $hasOwn.call(message, "storeId") && message.storeId !== "")
                     writer.uint32(34).string(message.storeId);
-                if (message.priority != null && $Object.hasOwnProperty.call(message, "priority") && message.priority !== 0)
+                if (message.priority != null && $hasOwn.call(message, "priority") && message.priority !== 0)
                     writer.uint32(40).uint32(message.priority);
-                if (message.commandVersion != null && $Object.hasOwnProperty.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
+                if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
                     writer.uint32(48).uint64(message.commandVersion);
-                if (message.promiseMs != null && $Object.hasOwnProperty.call(message, "promiseMs"))
+                if (message.promiseMs != null && $hasOwn.call(message, "promiseMs"))
                     writer.uint32(56).uint64(message.promiseMs);
-                if (message.clockDriftPpm != null && $Object.hasOwnProperty.call(message, "clockDriftPpm") && (typeof message.clockDriftPpm === "object" ? message.clockDriftPpm.low || message.clockDriftPpm.high : message.clockDriftPpm !== 0))
+                if (message.clockDriftPpm != null && $hasOwn.call(message, "clockDriftPpm") && (typeof message.clockDriftPpm === "object" ? message.clockDriftPpm.low || message.clockDriftPpm.high : message.clockDriftPpm !== 0))
                     writer.uint32(64).uint64(message.clockDriftPpm);
-                if (message.wantedVersion != null && $Object.hasOwnProperty.call(message, "wantedVersion") && (typeof message.wantedVersion === "object" ? message.wantedVersion.low || message.wantedVersion.high : message.wantedVersion !== 0))
+                if (message.wantedVersion != null && $hasOwn.call(message, "wantedVersion") && (typeof message.wantedVersion === "object" ? message.wantedVersion.low || message.wantedVersion.high : message.wantedVersion !== 0))
                     writer.uint32(72).uint64(message.wantedVersion);
-                if (message.commandNames != null && $Object.hasOwnProperty.call(message, "commandNames"))
+                if (message.commandNames != null && $hasOwn.call(message, "commandNames"))
                     writer.uint32(82).string(message.commandNames);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -1030,17 +968,12 @@ export const raft = $root.raft = (() => {
             AppendEntriesResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -1140,13 +1073,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -1169,15 +1096,12 @@ export const raft = $root.raft = (() => {
             Rejection.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.prevLogIndex != null && $Object.hasOwnProperty.call(message, "prevLogIndex") && (typeof message.prevLogIndex === "object" ? message.prevLogIndex.low || message.prevLogIndex.high : message.prevLogIndex !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.prevLogIndex != null && $hasOwn.call(message, "prevLogIndex") && (typeof message.prevLogIndex === "object" ? message.prevLogIndex.low || message.prevLogIndex.high : message.prevLogIndex !== 0))
                     writer.uint32(8).uint64(message.prevLogIndex);
-                if (message.hintIndex != null && $Object.hasOwnProperty.call(message, "hintIndex") && (typeof message.hintIndex === "object" ? message.hintIndex.low || message.hintIndex.high : message.hintIndex !== 0))
+                if (message.hintIndex != null && $hasOwn.call(message, "hintIndex") && (typeof message.hintIndex === "object" ? message.hintIndex.low || message.hintIndex.high : message.hintIndex !== 0))
                     writer.uint32(16).uint64(message.hintIndex);
-                if (message.hintTerm != null && $Object.hasOwnProperty.call(message, "hintTerm") && (typeof message.hintTerm === "object" ? message.hintTerm.low || message.hintTerm.high : message.hintTerm !== 0))
+                if (message.hintTerm != null && $hasOwn.call(message, "hintTerm") && (typeof message.hintTerm === "object" ? message.hintTerm.low || message.hintTerm.high : message.hintTerm !== 0))
                     writer.uint32(24).uint64(message.hintTerm);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -1187,17 +1111,12 @@ export const raft = $root.raft = (() => {
             Rejection.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -1241,13 +1160,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -1274,23 +1187,20 @@ export const raft = $root.raft = (() => {
             InstallSnapshot.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.round != null && $Object.hasOwnProperty.call(message, "round") && (typeof message.round === "object" ? message.round.low || message.round.high : message.round !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.round != null && $hasOwn.call(message, "round") && (typeof message.round === "object" ? message.round.low || message.round.high : message.round !== 0))
                     writer.uint32(8).uint64(message.round);
-                if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot"))
+                if (message.snapshot != null && $hasOwn.call(message, "snapshot"))
                     $root.raft.v1.SnapshotMeta.encode(message.snapshot, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.streamId != null && $Object.hasOwnProperty.call(message, "streamId") && (typeof message.streamId === "object" ? message.streamId.low || message.streamId.high : message.streamId !== 0))
+                if (message.streamId != null && $hasOwn.call(message, "streamId") && (typeof message.streamId === "object" ? message.streamId.low || message.streamId.high : message.streamId !== 0))
                     writer.uint32(24).uint64(message.streamId);
-                if (message.offset != null && $Object.hasOwnProperty.call(message, "offset") && (typeof message.offset === "object" ? message.offset.low || message.offset.high : message.offset !== 0))
+                if (message.offset != null && $hasOwn.call(message, "offset") && (typeof message.offset === "object" ? message.offset.low || message.offset.high : message.offset !== 0))
                     writer.uint32(32).uint64(message.offset);
-                if (message.data != null && $Object.hasOwnProperty.call(message, "data") && message.data.length)
+                if (message.data != null && $hasOwn.call(message, "data") && message.data.length)
                     writer.uint32(42).bytes(message.data);
-                if (message.checksum != null && $Object.hasOwnProperty.call(message, "checksum") && message.checksum !== 0)
+                if (message.checksum != null && $hasOwn.call(message, "checksum") && message.checksum !== 0)
                     writer.uint32(53).fixed32(message.checksum);
-                if (message.done != null && $Object.hasOwnProperty.call(message, "done") && message.done !== false)
+                if (message.done != null && $hasOwn.call(message, "done") && message.done !== false)
                     writer.uint32(56).bool(message.done);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -1300,17 +1210,12 @@ export const raft = $root.raft = (() => {
             InstallSnapshot.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -1387,13 +1292,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -1419,21 +1318,18 @@ export const raft = $root.raft = (() => {
             InstallSnapshotResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.round != null && $Object.hasOwnProperty.call(message, "round") && (typeof message.round === "object" ? message.round.low || message.round.high : message.round !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.round != null && $hasOwn.call(message, "round") && (typeof message.round === "object" ? message.round.low || message.round.high : message.round !== 0))
                     writer.uint32(8).uint64(message.round);
-                if (message.streamId != null && $Object.hasOwnProperty.call(message, "streamId") && (typeof message.streamId === "object" ? message.streamId.low || message.streamId.high : message.streamId !== 0))
+                if (message.streamId != null && $hasOwn.call(message, "streamId") && (typeof message.streamId === "object" ? message.streamId.low || message.streamId.high : message.streamId !== 0))
                     writer.uint32(16).uint64(message.streamId);
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && $hasOwn.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
                     writer.uint32(24).uint64(message.index);
-                if (message.offset != null && $Object.hasOwnProperty.call(message, "offset") && (typeof message.offset === "object" ? message.offset.low || message.offset.high : message.offset !== 0))
+                if (message.offset != null && $hasOwn.call(message, "offset") && (typeof message.offset === "object" ? message.offset.low || message.offset.high : message.offset !== 0))
                     writer.uint32(32).uint64(message.offset);
-                if (message.outcome != null && $Object.hasOwnProperty.call(message, "outcome") && message.outcome !== 0)
+                if (message.outcome != null && $hasOwn.call(message, "outcome") && message.outcome !== 0)
                     writer.uint32(40).uint32(message.outcome);
-                if (message.storeId != null && $Object.hasOwnProperty.call(message, "storeId") && message.storeId !== "")
+                if (message.storeId != null && $hasOwn.call(message, "storeId") && message.storeId !== "")
                     writer.uint32(50).string(message.storeId);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -1443,17 +1339,12 @@ export const raft = $root.raft = (() => {
             InstallSnapshotResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -1524,13 +1415,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -1549,10 +1434,7 @@ export const raft = $root.raft = (() => {
             TimeoutNow.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -1561,17 +1443,12 @@ export const raft = $root.raft = (() => {
             TimeoutNow.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -1585,13 +1462,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, tag & 7, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -1629,17 +1500,14 @@ export const raft = $root.raft = (() => {
             ReadIndex.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
                     writer.uint32(8).uint64(message.id);
-                if (message.lease != null && $Object.hasOwnProperty.call(message, "lease") && message.lease !== false)
+                if (message.lease != null && $hasOwn.call(message, "lease") && message.lease !== false)
                     writer.uint32(16).bool(message.lease);
-                if (message.admin != null && $Object.hasOwnProperty.call(message, "admin"))
+                if (message.admin != null && $hasOwn.call(message, "admin"))
                     writer.uint32(26).string(message.admin);
-                if (message.storeId != null && $Object.hasOwnProperty.call(message, "storeId"))
+                if (message.storeId != null && $hasOwn.call(message, "storeId"))
                     writer.uint32(34).string(message.storeId);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -1649,17 +1517,12 @@ export const raft = $root.raft = (() => {
             ReadIndex.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -1708,13 +1571,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -1751,15 +1608,12 @@ export const raft = $root.raft = (() => {
             ReadIndexResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
                     writer.uint32(8).uint64(message.id);
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index"))
+                if (message.index != null && $hasOwn.call(message, "index"))
                     writer.uint32(16).uint64(message.index);
-                if (message.admin != null && $Object.hasOwnProperty.call(message, "admin"))
+                if (message.admin != null && $hasOwn.call(message, "admin"))
                     writer.uint32(26).string(message.admin);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -1769,17 +1623,12 @@ export const raft = $root.raft = (() => {
             ReadIndexResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -1819,13 +1668,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -1847,13 +1690,10 @@ export const raft = $root.raft = (() => {
             Propose.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
                     writer.uint32(8).uint64(message.id);
-                if (message.commands != null && $Object.hasOwnProperty.call(message, "commands") && message.commands.length)
+                if (message.commands != null && $hasOwn.call(message, "commands") && message.commands.length)
                     writer.uint32(18).bytes(message.commands);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -1863,17 +1703,12 @@ export const raft = $root.raft = (() => {
             Propose.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -1908,13 +1743,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -1939,19 +1768,16 @@ export const raft = $root.raft = (() => {
             ProposeResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
                     writer.uint32(8).uint64(message.id);
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && $hasOwn.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
                     writer.uint32(16).uint64(message.index);
-                if (message.accepted != null && $Object.hasOwnProperty.call(message, "accepted") && (typeof message.accepted === "object" ? message.accepted.low || message.accepted.high : message.accepted !== 0))
+                if (message.accepted != null && $hasOwn.call(message, "accepted") && (typeof message.accepted === "object" ? message.accepted.low || message.accepted.high : message.accepted !== 0))
                     writer.uint32(24).uint64(message.accepted);
-                if (message.count != null && $Object.hasOwnProperty.call(message, "count") && (typeof message.count === "object" ? message.count.low || message.count.high : message.count !== 0))
+                if (message.count != null && $hasOwn.call(message, "count") && (typeof message.count === "object" ? message.count.low || message.count.high : message.count !== 0))
                     writer.uint32(32).uint64(message.count);
-                if (message.refusal != null && $Object.hasOwnProperty.call(message, "refusal") && message.refusal !== 0)
+                if (message.refusal != null && $hasOwn.call(message, "refusal") && message.refusal !== 0)
                     writer.uint32(40).uint32(message.refusal);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -1961,17 +1787,12 @@ export const raft = $root.raft = (() => {
             ProposeResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -2033,13 +1854,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -2062,15 +1877,12 @@ export const raft = $root.raft = (() => {
             SnapshotMeta.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.last != null && $Object.hasOwnProperty.call(message, "last"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.last != null && $hasOwn.call(message, "last"))
                     $root.raft.v1.LogPosition.encode(message.last, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.configuration != null && $Object.hasOwnProperty.call(message, "configuration"))
+                if (message.configuration != null && $hasOwn.call(message, "configuration"))
                     $root.raft.v1.Configuration.encode(message.configuration, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.configurationIndex != null && $Object.hasOwnProperty.call(message, "configurationIndex") && (typeof message.configurationIndex === "object" ? message.configurationIndex.low || message.configurationIndex.high : message.configurationIndex !== 0))
+                if (message.configurationIndex != null && $hasOwn.call(message, "configurationIndex") && (typeof message.configurationIndex === "object" ? message.configurationIndex.low || message.configurationIndex.high : message.configurationIndex !== 0))
                     writer.uint32(24).uint64(message.configurationIndex);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -2080,17 +1892,12 @@ export const raft = $root.raft = (() => {
             SnapshotMeta.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -2128,13 +1935,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -2159,19 +1960,16 @@ export const raft = $root.raft = (() => {
             GroupIdentity.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.groupId != null && $Object.hasOwnProperty.call(message, "groupId") && message.groupId !== "")
+                _depth = $checkDepth(_depth, $util);
+                if (message.groupId != null && $hasOwn.call(message, "groupId") && message.groupId !== "")
                     writer.uint32(10).string(message.groupId);
-                if (message.clusterUuid != null && $Object.hasOwnProperty.call(message, "clusterUuid") && message.clusterUuid !== "")
+                if (message.clusterUuid != null && $hasOwn.call(message, "clusterUuid") && message.clusterUuid !== "")
                     writer.uint32(18).string(message.clusterUuid);
-                if (message.storeId != null && $Object.hasOwnProperty.call(message, "storeId") && message.storeId !== "")
+                if (message.storeId != null && $hasOwn.call(message, "storeId") && message.storeId !== "")
                     writer.uint32(26).string(message.storeId);
-                if (message.hasLog != null && $Object.hasOwnProperty.call(message, "hasLog") && message.hasLog !== false)
+                if (message.hasLog != null && $hasOwn.call(message, "hasLog") && message.hasLog !== false)
                     writer.uint32(32).bool(message.hasLog);
-                if (message.commandVersion != null && $Object.hasOwnProperty.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
+                if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
                     writer.uint32(40).uint64(message.commandVersion);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -2181,17 +1979,12 @@ export const raft = $root.raft = (() => {
             GroupIdentity.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -2253,13 +2046,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -2293,36 +2080,33 @@ export const raft = $root.raft = (() => {
             Hello.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && message.version !== 0)
+                _depth = $checkDepth(_depth, $util);
+                if (message.version != null && $hasOwn.call(message, "version") && message.version !== 0)
                     writer.uint32(8).uint32(message.version);
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== 0)
+                if (message.kind != null && $hasOwn.call(message, "kind") && message.kind !== 0)
                     writer.uint32(16).int32(message.kind);
-                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && message.clusterId !== "")
+                if (message.clusterId != null && $hasOwn.call(message, "clusterId") && message.clusterId !== "")
                     writer.uint32(26).string(message.clusterId);
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && $hasOwn.call(message, "nodeId") && message.nodeId !== "")
                     writer.uint32(34).string(message.nodeId);
-                if (message.targetId != null && $Object.hasOwnProperty.call(message, "targetId") && message.targetId !== "")
+                if (message.targetId != null && $hasOwn.call(message, "targetId") && message.targetId !== "")
                     writer.uint32(42).string(message.targetId);
-                if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                if (message.address != null && $hasOwn.call(message, "address") && message.address !== "")
                     writer.uint32(50).string(message.address);
                 if (message.identities != null && message.identities.length)
                     for (let i = 0; i < message.identities.length; ++i)
                         $root.raft.v1.GroupIdentity.encode(message.identities[i], writer.uint32(58).fork(), _depth + 1).ldelim();
-                if (message.probe != null && $Object.hasOwnProperty.call(message, "probe") && message.probe !== false)
+                if (message.probe != null && $hasOwn.call(message, "probe") && message.probe !== false)
                     writer.uint32(64).bool(message.probe);
-                if (message.foundAt != null && $Object.hasOwnProperty.call(message, "foundAt") && message.foundAt !== "")
+                if (message.foundAt != null && $hasOwn.call(message, "foundAt") && message.foundAt !== "")
                     writer.uint32(74).string(message.foundAt);
-                if (message.token != null && $Object.hasOwnProperty.call(message, "token") && message.token !== "")
+                if (message.token != null && $hasOwn.call(message, "token") && message.token !== "")
                     writer.uint32(82).string(message.token);
-                if (message.nonce != null && $Object.hasOwnProperty.call(message, "nonce") && message.nonce.length)
+                if (message.nonce != null && $hasOwn.call(message, "nonce") && message.nonce.length)
                     writer.uint32(90).bytes(message.nonce);
-                if (message.proof != null && $Object.hasOwnProperty.call(message, "proof") && message.proof.length)
+                if (message.proof != null && $hasOwn.call(message, "proof") && message.proof.length)
                     writer.uint32(98).bytes(message.proof);
-                if (message.bulk != null && $Object.hasOwnProperty.call(message, "bulk") && message.bulk !== false)
+                if (message.bulk != null && $hasOwn.call(message, "bulk") && message.bulk !== false)
                     writer.uint32(120).bool(message.bulk);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -2332,17 +2116,12 @@ export const raft = $root.raft = (() => {
             Hello.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -2475,13 +2254,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -2518,26 +2291,23 @@ export const raft = $root.raft = (() => {
             HelloReply.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.accepted != null && $Object.hasOwnProperty.call(message, "accepted") && message.accepted !== false)
+                _depth = $checkDepth(_depth, $util);
+                if (message.accepted != null && $hasOwn.call(message, "accepted") && message.accepted !== false)
                     writer.uint32(8).bool(message.accepted);
-                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && message.clusterId !== "")
+                if (message.clusterId != null && $hasOwn.call(message, "clusterId") && message.clusterId !== "")
                     writer.uint32(18).string(message.clusterId);
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && $hasOwn.call(message, "nodeId") && message.nodeId !== "")
                     writer.uint32(26).string(message.nodeId);
-                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                if (message.reason != null && $hasOwn.call(message, "reason") && message.reason !== "")
                     writer.uint32(34).string(message.reason);
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && message.version !== 0)
+                if (message.version != null && $hasOwn.call(message, "version") && message.version !== 0)
                     writer.uint32(40).uint32(message.version);
                 if (message.identities != null && message.identities.length)
                     for (let i = 0; i < message.identities.length; ++i)
                         $root.raft.v1.GroupIdentity.encode(message.identities[i], writer.uint32(50).fork(), _depth + 1).ldelim();
-                if (message.proof != null && $Object.hasOwnProperty.call(message, "proof") && message.proof.length)
+                if (message.proof != null && $hasOwn.call(message, "proof") && message.proof.length)
                     writer.uint32(58).bytes(message.proof);
-                if (message.takesBulk != null && $Object.hasOwnProperty.call(message, "takesBulk") && message.takesBulk !== false)
+                if (message.takesBulk != null && $hasOwn.call(message, "takesBulk") && message.takesBulk !== false)
                     writer.uint32(120).bool(message.takesBulk);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -2547,17 +2317,12 @@ export const raft = $root.raft = (() => {
             HelloReply.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -2645,13 +2410,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -2673,10 +2432,7 @@ export const raft = $root.raft = (() => {
             CallBatch.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.calls != null && message.calls.length)
                     for (let i = 0; i < message.calls.length; ++i)
                         $root.raft.v1.Call.encode(message.calls[i], writer.uint32(10).fork(), _depth + 1).ldelim();
@@ -2688,17 +2444,12 @@ export const raft = $root.raft = (() => {
             CallBatch.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -2723,13 +2474,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -2752,15 +2497,12 @@ export const raft = $root.raft = (() => {
             Call.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
                     writer.uint32(8).uint64(message.id);
-                if (message.payload != null && $Object.hasOwnProperty.call(message, "payload") && message.payload.length)
+                if (message.payload != null && $hasOwn.call(message, "payload") && message.payload.length)
                     writer.uint32(18).bytes(message.payload);
-                if (message.cancel != null && $Object.hasOwnProperty.call(message, "cancel") && message.cancel !== false)
+                if (message.cancel != null && $hasOwn.call(message, "cancel") && message.cancel !== false)
                     writer.uint32(24).bool(message.cancel);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -2770,17 +2512,12 @@ export const raft = $root.raft = (() => {
             Call.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -2824,13 +2561,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -2852,10 +2583,7 @@ export const raft = $root.raft = (() => {
             ReplyBatch.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.replies != null && message.replies.length)
                     for (let i = 0; i < message.replies.length; ++i)
                         $root.raft.v1.Reply.encode(message.replies[i], writer.uint32(10).fork(), _depth + 1).ldelim();
@@ -2867,17 +2595,12 @@ export const raft = $root.raft = (() => {
             ReplyBatch.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -2902,13 +2625,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -2938,15 +2655,12 @@ export const raft = $root.raft = (() => {
             Reply.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
                     writer.uint32(8).uint64(message.id);
-                if (message.payload != null && $Object.hasOwnProperty.call(message, "payload"))
+                if (message.payload != null && $hasOwn.call(message, "payload"))
                     writer.uint32(18).bytes(message.payload);
-                if (message.error != null && $Object.hasOwnProperty.call(message, "error"))
+                if (message.error != null && $hasOwn.call(message, "error"))
                     writer.uint32(26).string(message.error);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -2956,17 +2670,12 @@ export const raft = $root.raft = (() => {
             Reply.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -3006,13 +2715,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -3036,17 +2739,14 @@ export const raft = $root.raft = (() => {
             HardState.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.term != null && $hasOwn.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
                     writer.uint32(8).uint64(message.term);
-                if (message.votedFor != null && $Object.hasOwnProperty.call(message, "votedFor") && message.votedFor !== "")
+                if (message.votedFor != null && $hasOwn.call(message, "votedFor") && message.votedFor !== "")
                     writer.uint32(18).string(message.votedFor);
-                if (message.commitIndex != null && $Object.hasOwnProperty.call(message, "commitIndex") && (typeof message.commitIndex === "object" ? message.commitIndex.low || message.commitIndex.high : message.commitIndex !== 0))
+                if (message.commitIndex != null && $hasOwn.call(message, "commitIndex") && (typeof message.commitIndex === "object" ? message.commitIndex.low || message.commitIndex.high : message.commitIndex !== 0))
                     writer.uint32(24).uint64(message.commitIndex);
-                if (message.promiseMs != null && $Object.hasOwnProperty.call(message, "promiseMs") && (typeof message.promiseMs === "object" ? message.promiseMs.low || message.promiseMs.high : message.promiseMs !== 0))
+                if (message.promiseMs != null && $hasOwn.call(message, "promiseMs") && (typeof message.promiseMs === "object" ? message.promiseMs.low || message.promiseMs.high : message.promiseMs !== 0))
                     writer.uint32(32).uint64(message.promiseMs);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -3056,17 +2756,12 @@ export const raft = $root.raft = (() => {
             HardState.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -3119,13 +2814,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -3147,13 +2836,10 @@ export const raft = $root.raft = (() => {
             LogPosition.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.index != null && $hasOwn.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
                     writer.uint32(8).uint64(message.index);
-                if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                if (message.term != null && $hasOwn.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
                     writer.uint32(16).uint64(message.term);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -3163,17 +2849,12 @@ export const raft = $root.raft = (() => {
             LogPosition.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -3208,13 +2889,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -3238,17 +2913,14 @@ export const raft = $root.raft = (() => {
             StoreIdentity.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && message.clusterId !== "")
+                _depth = $checkDepth(_depth, $util);
+                if (message.clusterId != null && $hasOwn.call(message, "clusterId") && message.clusterId !== "")
                     writer.uint32(10).string(message.clusterId);
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && $hasOwn.call(message, "nodeId") && message.nodeId !== "")
                     writer.uint32(18).string(message.nodeId);
-                if (message.groupId != null && $Object.hasOwnProperty.call(message, "groupId") && message.groupId !== "")
+                if (message.groupId != null && $hasOwn.call(message, "groupId") && message.groupId !== "")
                     writer.uint32(26).string(message.groupId);
-                if (message.storeId != null && $Object.hasOwnProperty.call(message, "storeId") && message.storeId !== "")
+                if (message.storeId != null && $hasOwn.call(message, "storeId") && message.storeId !== "")
                     writer.uint32(34).string(message.storeId);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -3258,17 +2930,12 @@ export const raft = $root.raft = (() => {
             StoreIdentity.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -3321,13 +2988,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -3354,23 +3015,20 @@ export const raft = $root.raft = (() => {
             StoreHeader.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.identity != null && $hasOwn.call(message, "identity"))
                     $root.raft.v1.StoreIdentity.encode(message.identity, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.generation != null && $Object.hasOwnProperty.call(message, "generation") && (typeof message.generation === "object" ? message.generation.low || message.generation.high : message.generation !== 0))
+                if (message.generation != null && $hasOwn.call(message, "generation") && (typeof message.generation === "object" ? message.generation.low || message.generation.high : message.generation !== 0))
                     writer.uint32(16).uint64(message.generation);
-                if (message.durableSegment != null && $Object.hasOwnProperty.call(message, "durableSegment") && message.durableSegment !== 0)
+                if (message.durableSegment != null && $hasOwn.call(message, "durableSegment") && message.durableSegment !== 0)
                     writer.uint32(24).uint32(message.durableSegment);
-                if (message.durableOffset != null && $Object.hasOwnProperty.call(message, "durableOffset") && message.durableOffset !== 0)
+                if (message.durableOffset != null && $hasOwn.call(message, "durableOffset") && message.durableOffset !== 0)
                     writer.uint32(32).uint32(message.durableOffset);
-                if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot"))
+                if (message.snapshot != null && $hasOwn.call(message, "snapshot"))
                     $root.raft.v1.StoredSnapshot.encode(message.snapshot, writer.uint32(42).fork(), _depth + 1).ldelim();
-                if (message.hardState != null && $Object.hasOwnProperty.call(message, "hardState"))
+                if (message.hardState != null && $hasOwn.call(message, "hardState"))
                     $root.raft.v1.HardState.encode(message.hardState, writer.uint32(50).fork(), _depth + 1).ldelim();
-                if (message.frameKey != null && $Object.hasOwnProperty.call(message, "frameKey") && message.frameKey !== "")
+                if (message.frameKey != null && $hasOwn.call(message, "frameKey") && message.frameKey !== "")
                     writer.uint32(58).string(message.frameKey);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -3380,17 +3038,12 @@ export const raft = $root.raft = (() => {
             StoreHeader.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -3461,13 +3114,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -3489,13 +3136,10 @@ export const raft = $root.raft = (() => {
             StoredSnapshot.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== 0)
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && message.id !== 0)
                     writer.uint32(8).uint32(message.id);
-                if (message.last != null && $Object.hasOwnProperty.call(message, "last"))
+                if (message.last != null && $hasOwn.call(message, "last"))
                     $root.raft.v1.LogPosition.encode(message.last, writer.uint32(18).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -3505,17 +3149,12 @@ export const raft = $root.raft = (() => {
             StoredSnapshot.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -3547,13 +3186,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -3580,23 +3213,20 @@ export const raft = $root.raft = (() => {
             SegmentHeader.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.identity != null && $hasOwn.call(message, "identity"))
                     $root.raft.v1.StoreIdentity.encode(message.identity, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.segmentBytes != null && $Object.hasOwnProperty.call(message, "segmentBytes") && message.segmentBytes !== 0)
+                if (message.segmentBytes != null && $hasOwn.call(message, "segmentBytes") && message.segmentBytes !== 0)
                     writer.uint32(16).uint32(message.segmentBytes);
-                if (message.previousEnd != null && $Object.hasOwnProperty.call(message, "previousEnd") && message.previousEnd !== 0)
+                if (message.previousEnd != null && $hasOwn.call(message, "previousEnd") && message.previousEnd !== 0)
                     writer.uint32(24).uint32(message.previousEnd);
-                if (message.hardState != null && $Object.hasOwnProperty.call(message, "hardState"))
+                if (message.hardState != null && $hasOwn.call(message, "hardState"))
                     $root.raft.v1.HardState.encode(message.hardState, writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.base != null && $Object.hasOwnProperty.call(message, "base"))
+                if (message.base != null && $hasOwn.call(message, "base"))
                     $root.raft.v1.LogPosition.encode(message.base, writer.uint32(42).fork(), _depth + 1).ldelim();
-                if (message.last != null && $Object.hasOwnProperty.call(message, "last"))
+                if (message.last != null && $hasOwn.call(message, "last"))
                     $root.raft.v1.LogPosition.encode(message.last, writer.uint32(50).fork(), _depth + 1).ldelim();
-                if (message.frameKey != null && $Object.hasOwnProperty.call(message, "frameKey") && message.frameKey !== "")
+                if (message.frameKey != null && $hasOwn.call(message, "frameKey") && message.frameKey !== "")
                     writer.uint32(58).string(message.frameKey);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -3606,17 +3236,12 @@ export const raft = $root.raft = (() => {
             SegmentHeader.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -3684,13 +3309,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -3714,17 +3333,14 @@ export const raft = $root.raft = (() => {
             BatchControl.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.hardState != null && $Object.hasOwnProperty.call(message, "hardState"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.hardState != null && $hasOwn.call(message, "hardState"))
                     $root.raft.v1.HardState.encode(message.hardState, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.resetTo != null && $Object.hasOwnProperty.call(message, "resetTo"))
+                if (message.resetTo != null && $hasOwn.call(message, "resetTo"))
                     $root.raft.v1.LogPosition.encode(message.resetTo, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.truncateFrom != null && $Object.hasOwnProperty.call(message, "truncateFrom") && (typeof message.truncateFrom === "object" ? message.truncateFrom.low || message.truncateFrom.high : message.truncateFrom !== 0))
+                if (message.truncateFrom != null && $hasOwn.call(message, "truncateFrom") && (typeof message.truncateFrom === "object" ? message.truncateFrom.low || message.truncateFrom.high : message.truncateFrom !== 0))
                     writer.uint32(24).uint64(message.truncateFrom);
-                if (message.compactTo != null && $Object.hasOwnProperty.call(message, "compactTo"))
+                if (message.compactTo != null && $hasOwn.call(message, "compactTo"))
                     $root.raft.v1.LogPosition.encode(message.compactTo, writer.uint32(34).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -3734,17 +3350,12 @@ export const raft = $root.raft = (() => {
             BatchControl.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -3788,13 +3399,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -3820,21 +3425,18 @@ export const raft = $root.raft = (() => {
             SnapshotHeader.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.identity != null && $hasOwn.call(message, "identity"))
                     $root.raft.v1.StoreIdentity.encode(message.identity, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.last != null && $Object.hasOwnProperty.call(message, "last"))
+                if (message.last != null && $hasOwn.call(message, "last"))
                     $root.raft.v1.LogPosition.encode(message.last, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.configuration != null && $Object.hasOwnProperty.call(message, "configuration"))
+                if (message.configuration != null && $hasOwn.call(message, "configuration"))
                     $root.raft.v1.Configuration.encode(message.configuration, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.chunkBytes != null && $Object.hasOwnProperty.call(message, "chunkBytes") && message.chunkBytes !== 0)
+                if (message.chunkBytes != null && $hasOwn.call(message, "chunkBytes") && message.chunkBytes !== 0)
                     writer.uint32(32).uint32(message.chunkBytes);
-                if (message.configurationIndex != null && $Object.hasOwnProperty.call(message, "configurationIndex") && (typeof message.configurationIndex === "object" ? message.configurationIndex.low || message.configurationIndex.high : message.configurationIndex !== 0))
+                if (message.configurationIndex != null && $hasOwn.call(message, "configurationIndex") && (typeof message.configurationIndex === "object" ? message.configurationIndex.low || message.configurationIndex.high : message.configurationIndex !== 0))
                     writer.uint32(40).uint64(message.configurationIndex);
-                if (message.frameKey != null && $Object.hasOwnProperty.call(message, "frameKey") && message.frameKey !== "")
+                if (message.frameKey != null && $hasOwn.call(message, "frameKey") && message.frameKey !== "")
                     writer.uint32(50).string(message.frameKey);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -3844,17 +3446,12 @@ export const raft = $root.raft = (() => {
             SnapshotHeader.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -3916,13 +3513,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -3945,11 +3536,8 @@ export const raft = $root.raft = (() => {
             DirectoryChange.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.what != null && $Object.hasOwnProperty.call(message, "what") && message.what !== "")
+                _depth = $checkDepth(_depth, $util);
+                if (message.what != null && $hasOwn.call(message, "what") && message.what !== "")
                     writer.uint32(10).string(message.what);
                 if (message.files != null && message.files.length)
                     for (let i = 0; i < message.files.length; ++i)
@@ -3962,17 +3550,12 @@ export const raft = $root.raft = (() => {
             DirectoryChange.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -4006,13 +3589,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -4037,15 +3614,12 @@ export const raft = $root.raft = (() => {
             FileChange.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                _depth = $checkDepth(_depth, $util);
+                if (message.name != null && $hasOwn.call(message, "name") && message.name !== "")
                     writer.uint32(10).string(message.name);
-                if (message.removed != null && $Object.hasOwnProperty.call(message, "removed") && message.removed !== false)
+                if (message.removed != null && $hasOwn.call(message, "removed") && message.removed !== false)
                     writer.uint32(16).bool(message.removed);
-                if (message.madeBytes != null && $Object.hasOwnProperty.call(message, "madeBytes") && message.madeBytes !== 0)
+                if (message.madeBytes != null && $hasOwn.call(message, "madeBytes") && message.madeBytes !== 0)
                     writer.uint32(24).uint32(message.madeBytes);
                 if (message.writes != null && message.writes.length)
                     for (let i = 0; i < message.writes.length; ++i)
@@ -4058,17 +3632,12 @@ export const raft = $root.raft = (() => {
             FileChange.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -4120,13 +3689,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -4149,15 +3712,12 @@ export const raft = $root.raft = (() => {
             FileWrite.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.offset != null && $Object.hasOwnProperty.call(message, "offset") && message.offset !== 0)
+                _depth = $checkDepth(_depth, $util);
+                if (message.offset != null && $hasOwn.call(message, "offset") && message.offset !== 0)
                     writer.uint32(8).uint32(message.offset);
-                if (message.data != null && $Object.hasOwnProperty.call(message, "data") && message.data.length)
+                if (message.data != null && $hasOwn.call(message, "data") && message.data.length)
                     writer.uint32(18).bytes(message.data);
-                if (message.zeros != null && $Object.hasOwnProperty.call(message, "zeros") && message.zeros !== 0)
+                if (message.zeros != null && $hasOwn.call(message, "zeros") && message.zeros !== 0)
                     writer.uint32(24).uint32(message.zeros);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -4167,17 +3727,12 @@ export const raft = $root.raft = (() => {
             FileWrite.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -4221,13 +3776,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -4263,10 +3812,7 @@ export const raft = $root.raft = (() => {
             Configuration.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.voters != null && message.voters.length)
                     for (let i = 0; i < message.voters.length; ++i)
                         writer.uint32(10).string(message.voters[i]);
@@ -4285,9 +3831,9 @@ export const raft = $root.raft = (() => {
                 if (message.returning != null && message.returning.length)
                     for (let i = 0; i < message.returning.length; ++i)
                         writer.uint32(50).string(message.returning[i]);
-                if (message.clusterUuid != null && $Object.hasOwnProperty.call(message, "clusterUuid") && message.clusterUuid !== "")
+                if (message.clusterUuid != null && $hasOwn.call(message, "clusterUuid") && message.clusterUuid !== "")
                     writer.uint32(58).string(message.clusterUuid);
-                if (message.commandVersion != null && $Object.hasOwnProperty.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
+                if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
                     writer.uint32(64).uint64(message.commandVersion);
                 if (message.commandNames != null && message.commandNames.length)
                     for (let i = 0; i < message.commandNames.length; ++i)
@@ -4300,17 +3846,12 @@ export const raft = $root.raft = (() => {
             Configuration.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -4401,13 +3942,7 @@ export const raft = $root.raft = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -4426,13 +3961,10 @@ export const raft = $root.raft = (() => {
                 Address.encode = function (message, writer, _depth) {
                     if (!writer)
                         writer = $Writer.create();
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $util.recursionLimit)
-                        throw $Error("max depth exceeded");
-                    if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                    _depth = $checkDepth(_depth, $util);
+                    if (message.nodeId != null && $hasOwn.call(message, "nodeId") && message.nodeId !== "")
                         writer.uint32(10).string(message.nodeId);
-                    if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                    if (message.address != null && $hasOwn.call(message, "address") && message.address !== "")
                         writer.uint32(18).string(message.address);
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
@@ -4442,17 +3974,12 @@ export const raft = $root.raft = (() => {
                 Address.decode = function (reader, length, _end, _depth, _target) {
                     if (!(reader instanceof $Reader))
                         reader = $Reader.create(reader);
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $Reader.recursionLimit)
-                        throw $Error("max depth exceeded");
+                    _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
                         end = reader.len;
                     else {
-                        end = reader.pos + length;
-                        if (end > reader.len)
-                            throw $RangeError("index out of range");
+                        end = $endOfMessage(reader, length);
                         length = reader.len;
                         reader.len = end;
                     }
@@ -4487,13 +4014,7 @@ export const raft = $root.raft = (() => {
                         }
                         $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
-                    if (length !== $undefined) {
-                        if (reader.pos !== end)
-                            throw $RangeError("index out of range");
-                        reader.len = length;
-                    }
-                    if (_end !== $undefined)
-                        throw $Error("missing end group");
+                    $leaveMessage(reader, length, end, _end);
                     return message;
                 };
 
@@ -4515,13 +4036,10 @@ export const raft = $root.raft = (() => {
                 Store.encode = function (message, writer, _depth) {
                     if (!writer)
                         writer = $Writer.create();
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $util.recursionLimit)
-                        throw $Error("max depth exceeded");
-                    if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                    _depth = $checkDepth(_depth, $util);
+                    if (message.nodeId != null && $hasOwn.call(message, "nodeId") && message.nodeId !== "")
                         writer.uint32(10).string(message.nodeId);
-                    if (message.storeId != null && $Object.hasOwnProperty.call(message, "storeId") && message.storeId !== "")
+                    if (message.storeId != null && $hasOwn.call(message, "storeId") && message.storeId !== "")
                         writer.uint32(18).string(message.storeId);
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
@@ -4531,17 +4049,12 @@ export const raft = $root.raft = (() => {
                 Store.decode = function (reader, length, _end, _depth, _target) {
                     if (!(reader instanceof $Reader))
                         reader = $Reader.create(reader);
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $Reader.recursionLimit)
-                        throw $Error("max depth exceeded");
+                    _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
                         end = reader.len;
                     else {
-                        end = reader.pos + length;
-                        if (end > reader.len)
-                            throw $RangeError("index out of range");
+                        end = $endOfMessage(reader, length);
                         length = reader.len;
                         reader.len = end;
                     }
@@ -4576,13 +4089,7 @@ export const raft = $root.raft = (() => {
                         }
                         $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
-                    if (length !== $undefined) {
-                        if (reader.pos !== end)
-                            throw $RangeError("index out of range");
-                        reader.len = length;
-                    }
-                    if (_end !== $undefined)
-                        throw $Error("missing end group");
+                    $leaveMessage(reader, length, end, _end);
                     return message;
                 };
 
@@ -4604,13 +4111,10 @@ export const raft = $root.raft = (() => {
                 CommandNames.encode = function (message, writer, _depth) {
                     if (!writer)
                         writer = $Writer.create();
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $util.recursionLimit)
-                        throw $Error("max depth exceeded");
-                    if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                    _depth = $checkDepth(_depth, $util);
+                    if (message.nodeId != null && $hasOwn.call(message, "nodeId") && message.nodeId !== "")
                         writer.uint32(10).string(message.nodeId);
-                    if (message.names != null && $Object.hasOwnProperty.call(message, "names") && message.names !== "")
+                    if (message.names != null && $hasOwn.call(message, "names") && message.names !== "")
                         writer.uint32(18).string(message.names);
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
@@ -4620,17 +4124,12 @@ export const raft = $root.raft = (() => {
                 CommandNames.decode = function (reader, length, _end, _depth, _target) {
                     if (!(reader instanceof $Reader))
                         reader = $Reader.create(reader);
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $Reader.recursionLimit)
-                        throw $Error("max depth exceeded");
+                    _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
                         end = reader.len;
                     else {
-                        end = reader.pos + length;
-                        if (end > reader.len)
-                            throw $RangeError("index out of range");
+                        end = $endOfMessage(reader, length);
                         length = reader.len;
                         reader.len = end;
                     }
@@ -4665,13 +4164,7 @@ export const raft = $root.raft = (() => {
                         }
                         $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
-                    if (length !== $undefined) {
-                        if (reader.pos !== end)
-                            throw $RangeError("index out of range");
-                        reader.len = length;
-                    }
-                    if (_end !== $undefined)
-                        throw $Error("missing end group");
+                    $leaveMessage(reader, length, end, _end);
                     return message;
                 };
 
@@ -4710,10 +4203,7 @@ export const kv = $root.kv = (() => {
             CallBatch.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.calls != null && message.calls.length)
                     for (let i = 0; i < message.calls.length; ++i)
                         $root.kv.v1.Call.encode(message.calls[i], writer.uint32(10).fork(), _depth + 1).ldelim();
@@ -4725,17 +4215,12 @@ export const kv = $root.kv = (() => {
             CallBatch.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -4760,13 +4245,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -4789,15 +4268,12 @@ export const kv = $root.kv = (() => {
             Call.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
                     writer.uint32(8).uint64(message.id);
-                if (message.payload != null && $Object.hasOwnProperty.call(message, "payload"))
+                if (message.payload != null && $hasOwn.call(message, "payload"))
                     $root.kv.v1.Request.encode(message.payload, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.cancel != null && $Object.hasOwnProperty.call(message, "cancel") && message.cancel !== false)
+                if (message.cancel != null && $hasOwn.call(message, "cancel") && message.cancel !== false)
                     writer.uint32(24).bool(message.cancel);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -4807,17 +4283,12 @@ export const kv = $root.kv = (() => {
             Call.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -4858,13 +4329,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -4886,10 +4351,7 @@ export const kv = $root.kv = (() => {
             ReplyBatch.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.replies != null && message.replies.length)
                     for (let i = 0; i < message.replies.length; ++i)
                         $root.kv.v1.Reply.encode(message.replies[i], writer.uint32(10).fork(), _depth + 1).ldelim();
@@ -4901,17 +4363,12 @@ export const kv = $root.kv = (() => {
             ReplyBatch.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -4936,13 +4393,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -4972,15 +4423,12 @@ export const kv = $root.kv = (() => {
             Reply.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
                     writer.uint32(8).uint64(message.id);
-                if (message.payload != null && $Object.hasOwnProperty.call(message, "payload"))
+                if (message.payload != null && $hasOwn.call(message, "payload"))
                     $root.kv.v1.Response.encode(message.payload, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.error != null && $Object.hasOwnProperty.call(message, "error"))
+                if (message.error != null && $hasOwn.call(message, "error"))
                     writer.uint32(26).string(message.error);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -4990,17 +4438,12 @@ export const kv = $root.kv = (() => {
             Reply.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -5040,13 +4483,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -5116,83 +4553,80 @@ export const kv = $root.kv = (() => {
             Request.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.timeoutMs != null && $Object.hasOwnProperty.call(message, "timeoutMs") && message.timeoutMs !== 0)
+                _depth = $checkDepth(_depth, $util);
+                if (message.timeoutMs != null && $hasOwn.call(message, "timeoutMs") && message.timeoutMs !== 0)
                     writer.uint32(8).uint32(message.timeoutMs);
-                if (message.get != null && $Object.hasOwnProperty.call(message, "get"))
+                if (message.get != null && $hasOwn.call(message, "get"))
                     $root.kv.v1.GetRequest.encode(message.get, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.set != null && $Object.hasOwnProperty.call(message, "set"))
+                if (message.set != null && $hasOwn.call(message, "set"))
                     $root.kv.v1.SetRequest.encode(message.set, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message["delete"] != null && $Object.hasOwnProperty.call(message, "delete"))
+                if (message["delete"] != null && $hasOwn.call(message, "delete"))
                     $root.kv.v1.DeleteRequest.encode(message["delete"], writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.compareAndSet != null && $Object.hasOwnProperty.call(message, "compareAndSet"))
+                if (message.compareAndSet != null && $hasOwn.call(message, "compareAndSet"))
                     $root.kv.v1.CompareAndSetRequest.encode(message.compareAndSet, writer.uint32(42).fork(), _depth + 1).ldelim();
-                if (message.list != null && $Object.hasOwnProperty.call(message, "list"))
+                if (message.list != null && $hasOwn.call(message, "list"))
                     $root.kv.v1.ListRequest.encode(message.list, writer.uint32(50).fork(), _depth + 1).ldelim();
-                if (message.status != null && $Object.hasOwnProperty.call(message, "status"))
+                if (message.status != null && $hasOwn.call(message, "status"))
                     $root.kv.v1.StatusRequest.encode(message.status, writer.uint32(58).fork(), _depth + 1).ldelim();
-                if (message.watch != null && $Object.hasOwnProperty.call(message, "watch"))
+                if (message.watch != null && $hasOwn.call(message, "watch"))
                     $root.kv.v1.WatchRequest.encode(message.watch, writer.uint32(66).fork(), _depth + 1).ldelim();
-                if (message.openSession != null && $Object.hasOwnProperty.call(message, "openSession"))
+                if (message.openSession != null && $hasOwn.call(message, "openSession"))
                     $root.kv.v1.OpenSessionRequest.encode(message.openSession, writer.uint32(74).fork(), _depth + 1).ldelim();
-                if (message.keepSession != null && $Object.hasOwnProperty.call(message, "keepSession"))
+                if (message.keepSession != null && $hasOwn.call(message, "keepSession"))
                     $root.kv.v1.KeepSessionRequest.encode(message.keepSession, writer.uint32(82).fork(), _depth + 1).ldelim();
-                if (message.closeSession != null && $Object.hasOwnProperty.call(message, "closeSession"))
+                if (message.closeSession != null && $hasOwn.call(message, "closeSession"))
                     $root.kv.v1.CloseSessionRequest.encode(message.closeSession, writer.uint32(90).fork(), _depth + 1).ldelim();
-                if (message.members != null && $Object.hasOwnProperty.call(message, "members"))
+                if (message.members != null && $hasOwn.call(message, "members"))
                     $root.kv.v1.MembersRequest.encode(message.members, writer.uint32(98).fork(), _depth + 1).ldelim();
-                if (message.previewMembers != null && $Object.hasOwnProperty.call(message, "previewMembers"))
+                if (message.previewMembers != null && $hasOwn.call(message, "previewMembers"))
                     $root.kv.v1.PreviewMembersRequest.encode(message.previewMembers, writer.uint32(106).fork(), _depth + 1).ldelim();
-                if (message.changeMembers != null && $Object.hasOwnProperty.call(message, "changeMembers"))
+                if (message.changeMembers != null && $hasOwn.call(message, "changeMembers"))
                     $root.kv.v1.ChangeMembersRequest.encode(message.changeMembers, writer.uint32(114).fork(), _depth + 1).ldelim();
-                if (message.session != null && $Object.hasOwnProperty.call(message, "session"))
+                if (message.session != null && $hasOwn.call(message, "session"))
                     $root.kv.v1.Session.encode(message.session, writer.uint32(122).fork(), _depth + 1).ldelim();
-                if (message.transferLeadership != null && $Object.hasOwnProperty.call(message, "transferLeadership"))
+                if (message.transferLeadership != null && $hasOwn.call(message, "transferLeadership"))
                     $root.kv.v1.TransferLeadershipRequest.encode(message.transferLeadership, writer.uint32(130).fork(), _depth + 1).ldelim();
-                if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot"))
+                if (message.snapshot != null && $hasOwn.call(message, "snapshot"))
                     $root.kv.v1.SnapshotRequest.encode(message.snapshot, writer.uint32(138).fork(), _depth + 1).ldelim();
-                if (message.forward != null && $Object.hasOwnProperty.call(message, "forward") && message.forward !== false)
+                if (message.forward != null && $hasOwn.call(message, "forward") && message.forward !== false)
                     writer.uint32(144).bool(message.forward);
-                if (message.configure != null && $Object.hasOwnProperty.call(message, "configure"))
+                if (message.configure != null && $hasOwn.call(message, "configure"))
                     $root.kv.v1.ConfigureRequest.encode(message.configure, writer.uint32(154).fork(), _depth + 1).ldelim();
-                if (message.historyId != null && $Object.hasOwnProperty.call(message, "historyId"))
+                if (message.historyId != null && $hasOwn.call(message, "historyId"))
                     writer.uint32(160).uint64(message.historyId);
-                if (message.propose != null && $Object.hasOwnProperty.call(message, "propose"))
+                if (message.propose != null && $hasOwn.call(message, "propose"))
                     $root.kv.v1.ProposeRequest.encode(message.propose, writer.uint32(170).fork(), _depth + 1).ldelim();
-                if (message.read != null && $Object.hasOwnProperty.call(message, "read"))
+                if (message.read != null && $hasOwn.call(message, "read"))
                     $root.kv.v1.ReadRequest.encode(message.read, writer.uint32(178).fork(), _depth + 1).ldelim();
-                if (message.check != null && $Object.hasOwnProperty.call(message, "check"))
+                if (message.check != null && $hasOwn.call(message, "check"))
                     $root.kv.v1.CheckRequest.encode(message.check, writer.uint32(186).fork(), _depth + 1).ldelim();
-                if (message.getMany != null && $Object.hasOwnProperty.call(message, "getMany"))
+                if (message.getMany != null && $hasOwn.call(message, "getMany"))
                     $root.kv.v1.GetManyRequest.encode(message.getMany, writer.uint32(194).fork(), _depth + 1).ldelim();
-                if (message.transaction != null && $Object.hasOwnProperty.call(message, "transaction"))
+                if (message.transaction != null && $hasOwn.call(message, "transaction"))
                     $root.kv.v1.TransactionRequest.encode(message.transaction, writer.uint32(202).fork(), _depth + 1).ldelim();
-                if (message.grantLease != null && $Object.hasOwnProperty.call(message, "grantLease"))
+                if (message.grantLease != null && $hasOwn.call(message, "grantLease"))
                     $root.kv.v1.GrantLeaseRequest.encode(message.grantLease, writer.uint32(210).fork(), _depth + 1).ldelim();
-                if (message.renewLeases != null && $Object.hasOwnProperty.call(message, "renewLeases"))
+                if (message.renewLeases != null && $hasOwn.call(message, "renewLeases"))
                     $root.kv.v1.RenewLeasesRequest.encode(message.renewLeases, writer.uint32(218).fork(), _depth + 1).ldelim();
-                if (message.revokeLease != null && $Object.hasOwnProperty.call(message, "revokeLease"))
+                if (message.revokeLease != null && $hasOwn.call(message, "revokeLease"))
                     $root.kv.v1.RevokeLeaseRequest.encode(message.revokeLease, writer.uint32(226).fork(), _depth + 1).ldelim();
-                if (message.listLeases != null && $Object.hasOwnProperty.call(message, "listLeases"))
+                if (message.listLeases != null && $hasOwn.call(message, "listLeases"))
                     $root.kv.v1.ListLeasesRequest.encode(message.listLeases, writer.uint32(234).fork(), _depth + 1).ldelim();
-                if (message.waitForLock != null && $Object.hasOwnProperty.call(message, "waitForLock"))
+                if (message.waitForLock != null && $hasOwn.call(message, "waitForLock"))
                     $root.kv.v1.WaitForLockRequest.encode(message.waitForLock, writer.uint32(242).fork(), _depth + 1).ldelim();
-                if (message.batch != null && $Object.hasOwnProperty.call(message, "batch"))
+                if (message.batch != null && $hasOwn.call(message, "batch"))
                     $root.kv.v1.BatchRequest.encode(message.batch, writer.uint32(266).fork(), _depth + 1).ldelim();
-                if (message.grantPermit != null && $Object.hasOwnProperty.call(message, "grantPermit"))
+                if (message.grantPermit != null && $hasOwn.call(message, "grantPermit"))
                     $root.kv.v1.GrantPermitRequest.encode(message.grantPermit, writer.uint32(274).fork(), _depth + 1).ldelim();
-                if (message.listLocks != null && $Object.hasOwnProperty.call(message, "listLocks"))
+                if (message.listLocks != null && $hasOwn.call(message, "listLocks"))
                     $root.kv.v1.ListLocksRequest.encode(message.listLocks, writer.uint32(282).fork(), _depth + 1).ldelim();
-                if (message.setTtl != null && $Object.hasOwnProperty.call(message, "setTtl"))
+                if (message.setTtl != null && $hasOwn.call(message, "setTtl"))
                     $root.kv.v1.SetTtlRequest.encode(message.setTtl, writer.uint32(306).fork(), _depth + 1).ldelim();
-                if (message.backup != null && $Object.hasOwnProperty.call(message, "backup"))
+                if (message.backup != null && $hasOwn.call(message, "backup"))
                     $root.kv.v1.BackupRequest.encode(message.backup, writer.uint32(314).fork(), _depth + 1).ldelim();
-                if (message.autopilot != null && $Object.hasOwnProperty.call(message, "autopilot"))
+                if (message.autopilot != null && $hasOwn.call(message, "autopilot"))
                     $root.kv.v1.InstanceReport.encode(message.autopilot, writer.uint32(322).fork(), _depth + 1).ldelim();
-                if (message.subscribe != null && $Object.hasOwnProperty.call(message, "subscribe"))
+                if (message.subscribe != null && $hasOwn.call(message, "subscribe"))
                     $root.kv.v1.SubscribeRequest.encode(message.subscribe, writer.uint32(330).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -5202,17 +4636,12 @@ export const kv = $root.kv = (() => {
             Request.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -5491,13 +4920,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -5557,75 +4980,72 @@ export const kv = $root.kv = (() => {
             Response.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.error != null && $Object.hasOwnProperty.call(message, "error"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.error != null && $hasOwn.call(message, "error"))
                     $root.kv.v1.Error.encode(message.error, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.get != null && $Object.hasOwnProperty.call(message, "get"))
+                if (message.get != null && $hasOwn.call(message, "get"))
                     $root.kv.v1.GetResponse.encode(message.get, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.set != null && $Object.hasOwnProperty.call(message, "set"))
+                if (message.set != null && $hasOwn.call(message, "set"))
                     $root.kv.v1.SetResponse.encode(message.set, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message["delete"] != null && $Object.hasOwnProperty.call(message, "delete"))
+                if (message["delete"] != null && $hasOwn.call(message, "delete"))
                     $root.kv.v1.DeleteResponse.encode(message["delete"], writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.compareAndSet != null && $Object.hasOwnProperty.call(message, "compareAndSet"))
+                if (message.compareAndSet != null && $hasOwn.call(message, "compareAndSet"))
                     $root.kv.v1.CompareAndSetResponse.encode(message.compareAndSet, writer.uint32(42).fork(), _depth + 1).ldelim();
-                if (message.list != null && $Object.hasOwnProperty.call(message, "list"))
+                if (message.list != null && $hasOwn.call(message, "list"))
                     $root.kv.v1.ListResponse.encode(message.list, writer.uint32(50).fork(), _depth + 1).ldelim();
-                if (message.status != null && $Object.hasOwnProperty.call(message, "status"))
+                if (message.status != null && $hasOwn.call(message, "status"))
                     $root.kv.v1.StatusResponse.encode(message.status, writer.uint32(58).fork(), _depth + 1).ldelim();
-                if (message.watch != null && $Object.hasOwnProperty.call(message, "watch"))
+                if (message.watch != null && $hasOwn.call(message, "watch"))
                     $root.kv.v1.WatchResponse.encode(message.watch, writer.uint32(66).fork(), _depth + 1).ldelim();
-                if (message.openSession != null && $Object.hasOwnProperty.call(message, "openSession"))
+                if (message.openSession != null && $hasOwn.call(message, "openSession"))
                     $root.kv.v1.OpenSessionResponse.encode(message.openSession, writer.uint32(74).fork(), _depth + 1).ldelim();
-                if (message.keepSession != null && $Object.hasOwnProperty.call(message, "keepSession"))
+                if (message.keepSession != null && $hasOwn.call(message, "keepSession"))
                     $root.kv.v1.KeepSessionResponse.encode(message.keepSession, writer.uint32(82).fork(), _depth + 1).ldelim();
-                if (message.closeSession != null && $Object.hasOwnProperty.call(message, "closeSession"))
+                if (message.closeSession != null && $hasOwn.call(message, "closeSession"))
                     $root.kv.v1.CloseSessionResponse.encode(message.closeSession, writer.uint32(90).fork(), _depth + 1).ldelim();
-                if (message.members != null && $Object.hasOwnProperty.call(message, "members"))
+                if (message.members != null && $hasOwn.call(message, "members"))
                     $root.kv.v1.MembersResponse.encode(message.members, writer.uint32(98).fork(), _depth + 1).ldelim();
-                if (message.previewMembers != null && $Object.hasOwnProperty.call(message, "previewMembers"))
+                if (message.previewMembers != null && $hasOwn.call(message, "previewMembers"))
                     $root.kv.v1.PreviewMembersResponse.encode(message.previewMembers, writer.uint32(106).fork(), _depth + 1).ldelim();
-                if (message.changeMembers != null && $Object.hasOwnProperty.call(message, "changeMembers"))
+                if (message.changeMembers != null && $hasOwn.call(message, "changeMembers"))
                     $root.kv.v1.ChangeMembersResponse.encode(message.changeMembers, writer.uint32(114).fork(), _depth + 1).ldelim();
-                if (message.transferLeadership != null && $Object.hasOwnProperty.call(message, "transferLeadership"))
+                if (message.transferLeadership != null && $hasOwn.call(message, "transferLeadership"))
                     $root.kv.v1.TransferLeadershipResponse.encode(message.transferLeadership, writer.uint32(130).fork(), _depth + 1).ldelim();
-                if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot"))
+                if (message.snapshot != null && $hasOwn.call(message, "snapshot"))
                     $root.kv.v1.SnapshotResponse.encode(message.snapshot, writer.uint32(138).fork(), _depth + 1).ldelim();
-                if (message.configure != null && $Object.hasOwnProperty.call(message, "configure"))
+                if (message.configure != null && $hasOwn.call(message, "configure"))
                     $root.kv.v1.ConfigureResponse.encode(message.configure, writer.uint32(154).fork(), _depth + 1).ldelim();
-                if (message.propose != null && $Object.hasOwnProperty.call(message, "propose"))
+                if (message.propose != null && $hasOwn.call(message, "propose"))
                     $root.kv.v1.ProposeResponse.encode(message.propose, writer.uint32(170).fork(), _depth + 1).ldelim();
-                if (message.read != null && $Object.hasOwnProperty.call(message, "read"))
+                if (message.read != null && $hasOwn.call(message, "read"))
                     $root.kv.v1.ReadResponse.encode(message.read, writer.uint32(178).fork(), _depth + 1).ldelim();
-                if (message.check != null && $Object.hasOwnProperty.call(message, "check"))
+                if (message.check != null && $hasOwn.call(message, "check"))
                     $root.kv.v1.CheckResponse.encode(message.check, writer.uint32(186).fork(), _depth + 1).ldelim();
-                if (message.getMany != null && $Object.hasOwnProperty.call(message, "getMany"))
+                if (message.getMany != null && $hasOwn.call(message, "getMany"))
                     $root.kv.v1.GetManyResponse.encode(message.getMany, writer.uint32(194).fork(), _depth + 1).ldelim();
-                if (message.transaction != null && $Object.hasOwnProperty.call(message, "transaction"))
+                if (message.transaction != null && $hasOwn.call(message, "transaction"))
                     $root.kv.v1.TransactionResponse.encode(message.transaction, writer.uint32(202).fork(), _depth + 1).ldelim();
-                if (message.grantLease != null && $Object.hasOwnProperty.call(message, "grantLease"))
+                if (message.grantLease != null && $hasOwn.call(message, "grantLease"))
                     $root.kv.v1.GrantLeaseResponse.encode(message.grantLease, writer.uint32(210).fork(), _depth + 1).ldelim();
-                if (message.renewLeases != null && $Object.hasOwnProperty.call(message, "renewLeases"))
+                if (message.renewLeases != null && $hasOwn.call(message, "renewLeases"))
                     $root.kv.v1.RenewLeasesResponse.encode(message.renewLeases, writer.uint32(218).fork(), _depth + 1).ldelim();
-                if (message.revokeLease != null && $Object.hasOwnProperty.call(message, "revokeLease"))
+                if (message.revokeLease != null && $hasOwn.call(message, "revokeLease"))
                     $root.kv.v1.RevokeLeaseResponse.encode(message.revokeLease, writer.uint32(226).fork(), _depth + 1).ldelim();
-                if (message.listLeases != null && $Object.hasOwnProperty.call(message, "listLeases"))
+                if (message.listLeases != null && $hasOwn.call(message, "listLeases"))
                     $root.kv.v1.ListLeasesResponse.encode(message.listLeases, writer.uint32(234).fork(), _depth + 1).ldelim();
-                if (message.waitForLock != null && $Object.hasOwnProperty.call(message, "waitForLock"))
+                if (message.waitForLock != null && $hasOwn.call(message, "waitForLock"))
                     $root.kv.v1.WaitForLockResponse.encode(message.waitForLock, writer.uint32(242).fork(), _depth + 1).ldelim();
-                if (message.batch != null && $Object.hasOwnProperty.call(message, "batch"))
+                if (message.batch != null && $hasOwn.call(message, "batch"))
                     $root.kv.v1.BatchResponse.encode(message.batch, writer.uint32(266).fork(), _depth + 1).ldelim();
-                if (message.listLocks != null && $Object.hasOwnProperty.call(message, "listLocks"))
+                if (message.listLocks != null && $hasOwn.call(message, "listLocks"))
                     $root.kv.v1.ListLocksResponse.encode(message.listLocks, writer.uint32(282).fork(), _depth + 1).ldelim();
-                if (message.setTtl != null && $Object.hasOwnProperty.call(message, "setTtl"))
+                if (message.setTtl != null && $hasOwn.call(message, "setTtl"))
                     $root.kv.v1.SetTtlResponse.encode(message.setTtl, writer.uint32(306).fork(), _depth + 1).ldelim();
-                if (message.backup != null && $Object.hasOwnProperty.call(message, "backup"))
+                if (message.backup != null && $hasOwn.call(message, "backup"))
                     $root.kv.v1.BackupResponse.encode(message.backup, writer.uint32(314).fork(), _depth + 1).ldelim();
-                if (message.autopilot != null && $Object.hasOwnProperty.call(message, "autopilot"))
+                if (message.autopilot != null && $hasOwn.call(message, "autopilot"))
                     $root.kv.v1.InstanceReport.encode(message.autopilot, writer.uint32(322).fork(), _depth + 1).ldelim();
-                if (message.subscribe != null && $Object.hasOwnProperty.call(message, "subscribe"))
+                if (message.subscribe != null && $hasOwn.call(message, "subscribe"))
                     $root.kv.v1.SubscribeResponse.encode(message.subscribe, writer.uint32(330).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -5635,17 +5055,12 @@ export const kv = $root.kv = (() => {
             Response.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -5893,13 +5308,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -5921,10 +5330,7 @@ export const kv = $root.kv = (() => {
             BatchRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.requests != null && message.requests.length)
                     for (let i = 0; i < message.requests.length; ++i)
                         writer.uint32(10).bytes(message.requests[i]);
@@ -5936,17 +5342,12 @@ export const kv = $root.kv = (() => {
             BatchRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -5971,13 +5372,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -6000,14 +5395,11 @@ export const kv = $root.kv = (() => {
             BatchResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.responses != null && message.responses.length)
                     for (let i = 0; i < message.responses.length; ++i)
                         writer.uint32(10).bytes(message.responses[i]);
-                if (message.firstRevision != null && $Object.hasOwnProperty.call(message, "firstRevision") && (typeof message.firstRevision === "object" ? message.firstRevision.low || message.firstRevision.high : message.firstRevision !== 0))
+                if (message.firstRevision != null && $hasOwn.call(message, "firstRevision") && (typeof message.firstRevision === "object" ? message.firstRevision.low || message.firstRevision.high : message.firstRevision !== 0))
                     writer.uint32(16).uint64(message.firstRevision);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -6017,17 +5409,12 @@ export const kv = $root.kv = (() => {
             BatchResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -6061,13 +5448,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -6091,17 +5472,14 @@ export const kv = $root.kv = (() => {
             Session.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
                     writer.uint32(8).uint64(message.id);
-                if (message.sequence != null && $Object.hasOwnProperty.call(message, "sequence") && (typeof message.sequence === "object" ? message.sequence.low || message.sequence.high : message.sequence !== 0))
+                if (message.sequence != null && $hasOwn.call(message, "sequence") && (typeof message.sequence === "object" ? message.sequence.low || message.sequence.high : message.sequence !== 0))
                     writer.uint32(16).uint64(message.sequence);
-                if (message.firstUnacknowledged != null && $Object.hasOwnProperty.call(message, "firstUnacknowledged") && (typeof message.firstUnacknowledged === "object" ? message.firstUnacknowledged.low || message.firstUnacknowledged.high : message.firstUnacknowledged !== 0))
+                if (message.firstUnacknowledged != null && $hasOwn.call(message, "firstUnacknowledged") && (typeof message.firstUnacknowledged === "object" ? message.firstUnacknowledged.low || message.firstUnacknowledged.high : message.firstUnacknowledged !== 0))
                     writer.uint32(24).uint64(message.firstUnacknowledged);
-                if (message.ordered != null && $Object.hasOwnProperty.call(message, "ordered") && message.ordered !== false)
+                if (message.ordered != null && $hasOwn.call(message, "ordered") && message.ordered !== false)
                     writer.uint32(32).bool(message.ordered);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -6111,17 +5489,12 @@ export const kv = $root.kv = (() => {
             Session.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -6174,13 +5547,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -6210,29 +5577,26 @@ export const kv = $root.kv = (() => {
             Error.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.code != null && $Object.hasOwnProperty.call(message, "code") && message.code !== "")
+                _depth = $checkDepth(_depth, $util);
+                if (message.code != null && $hasOwn.call(message, "code") && message.code !== "")
                     writer.uint32(10).string(message.code);
-                if (message.message != null && $Object.hasOwnProperty.call(message, "message") && message.message !== "")
+                if (message.message != null && $hasOwn.call(message, "message") && message.message !== "")
                     writer.uint32(18).string(message.message);
-                if (message.leaderId != null && $Object.hasOwnProperty.call(message, "leaderId") && message.leaderId !== "")
+                if (message.leaderId != null && $hasOwn.call(message, "leaderId") && message.leaderId !== "")
                     writer.uint32(26).string(message.leaderId);
-                if (message.leaderAddress != null && $Object.hasOwnProperty.call(message, "leaderAddress") && message.leaderAddress !== "")
+                if (message.leaderAddress != null && $hasOwn.call(message, "leaderAddress") && message.leaderAddress !== "")
                     writer.uint32(34).string(message.leaderAddress);
-                if (message.maybeDone != null && $Object.hasOwnProperty.call(message, "maybeDone") && message.maybeDone !== false)
+                if (message.maybeDone != null && $hasOwn.call(message, "maybeDone") && message.maybeDone !== false)
                     writer.uint32(40).bool(message.maybeDone);
-                if (message.oldestRevision != null && $Object.hasOwnProperty.call(message, "oldestRevision") && (typeof message.oldestRevision === "object" ? message.oldestRevision.low || message.oldestRevision.high : message.oldestRevision !== 0))
+                if (message.oldestRevision != null && $hasOwn.call(message, "oldestRevision") && (typeof message.oldestRevision === "object" ? message.oldestRevision.low || message.oldestRevision.high : message.oldestRevision !== 0))
                     writer.uint32(48).uint64(message.oldestRevision);
-                if (message.historyId != null && $Object.hasOwnProperty.call(message, "historyId") && (typeof message.historyId === "object" ? message.historyId.low || message.historyId.high : message.historyId !== 0))
+                if (message.historyId != null && $hasOwn.call(message, "historyId") && (typeof message.historyId === "object" ? message.historyId.low || message.historyId.high : message.historyId !== 0))
                     writer.uint32(56).uint64(message.historyId);
-                if (message.outOfOrder != null && $Object.hasOwnProperty.call(message, "outOfOrder") && message.outOfOrder !== false)
+                if (message.outOfOrder != null && $hasOwn.call(message, "outOfOrder") && message.outOfOrder !== false)
                     writer.uint32(64).bool(message.outOfOrder);
-                if (message.awaitsMember != null && $Object.hasOwnProperty.call(message, "awaitsMember") && message.awaitsMember !== false)
+                if (message.awaitsMember != null && $hasOwn.call(message, "awaitsMember") && message.awaitsMember !== false)
                     writer.uint32(72).bool(message.awaitsMember);
-                if (message.lacksCluster != null && $Object.hasOwnProperty.call(message, "lacksCluster") && message.lacksCluster !== false)
+                if (message.lacksCluster != null && $hasOwn.call(message, "lacksCluster") && message.lacksCluster !== false)
                     writer.uint32(80).bool(message.lacksCluster);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -6242,17 +5606,12 @@ export const kv = $root.kv = (() => {
             Error.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -6359,13 +5718,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -6405,35 +5758,32 @@ export const kv = $root.kv = (() => {
             Command.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.set != null && $Object.hasOwnProperty.call(message, "set"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.set != null && $hasOwn.call(message, "set"))
                     $root.kv.v1.SetRequest.encode(message.set, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message["delete"] != null && $Object.hasOwnProperty.call(message, "delete"))
+                if (message["delete"] != null && $hasOwn.call(message, "delete"))
                     $root.kv.v1.DeleteRequest.encode(message["delete"], writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.compareAndSet != null && $Object.hasOwnProperty.call(message, "compareAndSet"))
+                if (message.compareAndSet != null && $hasOwn.call(message, "compareAndSet"))
                     $root.kv.v1.CompareAndSetRequest.encode(message.compareAndSet, writer.uint32(42).fork(), _depth + 1).ldelim();
-                if (message.transaction != null && $Object.hasOwnProperty.call(message, "transaction"))
+                if (message.transaction != null && $hasOwn.call(message, "transaction"))
                     $root.kv.v1.TransactionRequest.encode(message.transaction, writer.uint32(202).fork(), _depth + 1).ldelim();
-                if (message.grantLease != null && $Object.hasOwnProperty.call(message, "grantLease"))
+                if (message.grantLease != null && $hasOwn.call(message, "grantLease"))
                     $root.kv.v1.GrantLeaseRequest.encode(message.grantLease, writer.uint32(210).fork(), _depth + 1).ldelim();
-                if (message.renewLeases != null && $Object.hasOwnProperty.call(message, "renewLeases"))
+                if (message.renewLeases != null && $hasOwn.call(message, "renewLeases"))
                     $root.kv.v1.RenewLeasesRequest.encode(message.renewLeases, writer.uint32(218).fork(), _depth + 1).ldelim();
-                if (message.revokeLease != null && $Object.hasOwnProperty.call(message, "revokeLease"))
+                if (message.revokeLease != null && $hasOwn.call(message, "revokeLease"))
                     $root.kv.v1.RevokeLeaseRequest.encode(message.revokeLease, writer.uint32(226).fork(), _depth + 1).ldelim();
-                if (message.expire != null && $Object.hasOwnProperty.call(message, "expire"))
+                if (message.expire != null && $hasOwn.call(message, "expire"))
                     $root.kv.v1.ExpireCommand.encode(message.expire, writer.uint32(250).fork(), _depth + 1).ldelim();
-                if (message.tick != null && $Object.hasOwnProperty.call(message, "tick"))
+                if (message.tick != null && $hasOwn.call(message, "tick"))
                     $root.kv.v1.TickCommand.encode(message.tick, writer.uint32(258).fork(), _depth + 1).ldelim();
-                if (message.grantPermit != null && $Object.hasOwnProperty.call(message, "grantPermit"))
+                if (message.grantPermit != null && $hasOwn.call(message, "grantPermit"))
                     $root.kv.v1.GrantPermitRequest.encode(message.grantPermit, writer.uint32(274).fork(), _depth + 1).ldelim();
-                if (message.etcd != null && $Object.hasOwnProperty.call(message, "etcd"))
+                if (message.etcd != null && $hasOwn.call(message, "etcd"))
                     $root.kv.v1.EtcdOperation.encode(message.etcd, writer.uint32(290).fork(), _depth + 1).ldelim();
-                if (message.etcdCompact != null && $Object.hasOwnProperty.call(message, "etcdCompact"))
+                if (message.etcdCompact != null && $hasOwn.call(message, "etcdCompact"))
                     $root.kv.v1.EtcdCompaction.encode(message.etcdCompact, writer.uint32(298).fork(), _depth + 1).ldelim();
-                if (message.setTtl != null && $Object.hasOwnProperty.call(message, "setTtl"))
+                if (message.setTtl != null && $hasOwn.call(message, "setTtl"))
                     $root.kv.v1.SetTtlRequest.encode(message.setTtl, writer.uint32(306).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -6443,17 +5793,12 @@ export const kv = $root.kv = (() => {
             Command.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -6561,13 +5906,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -6598,17 +5937,14 @@ export const kv = $root.kv = (() => {
             EtcdOperation.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.range != null && $Object.hasOwnProperty.call(message, "range"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.range != null && $hasOwn.call(message, "range"))
                     $root.kv.v1.EtcdOperation.Range.encode(message.range, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.put != null && $Object.hasOwnProperty.call(message, "put"))
+                if (message.put != null && $hasOwn.call(message, "put"))
                     $root.kv.v1.EtcdOperation.Put.encode(message.put, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.deleteRange != null && $Object.hasOwnProperty.call(message, "deleteRange"))
+                if (message.deleteRange != null && $hasOwn.call(message, "deleteRange"))
                     $root.kv.v1.EtcdOperation.DeleteRange.encode(message.deleteRange, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.txn != null && $Object.hasOwnProperty.call(message, "txn"))
+                if (message.txn != null && $hasOwn.call(message, "txn"))
                     $root.kv.v1.EtcdOperation.Txn.encode(message.txn, writer.uint32(34).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -6618,17 +5954,12 @@ export const kv = $root.kv = (() => {
             EtcdOperation.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -6673,13 +6004,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -6708,33 +6033,30 @@ export const kv = $root.kv = (() => {
                 Range.encode = function (message, writer, _depth) {
                     if (!writer)
                         writer = $Writer.create();
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $util.recursionLimit)
-                        throw $Error("max depth exceeded");
-                    if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                    _depth = $checkDepth(_depth, $util);
+                    if (message.key != null && $hasOwn.call(message, "key") && message.key.length)
                         writer.uint32(10).bytes(message.key);
-                    if (message.rangeEnd != null && $Object.hasOwnProperty.call(message, "rangeEnd") && message.rangeEnd.length)
+                    if (message.rangeEnd != null && $hasOwn.call(message, "rangeEnd") && message.rangeEnd.length)
                         writer.uint32(18).bytes(message.rangeEnd);
-                    if (message.limit != null && $Object.hasOwnProperty.call(message, "limit") && !$Object.is(message.limit, 0))
+                    if (message.limit != null && $hasOwn.call(message, "limit") && !$Object.is(message.limit, 0))
                         writer.uint32(25).double(message.limit);
-                    if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && !$Object.is(message.revision, 0))
+                    if (message.revision != null && $hasOwn.call(message, "revision") && !$Object.is(message.revision, 0))
                         writer.uint32(33).double(message.revision);
-                    if (message.sortOrder != null && $Object.hasOwnProperty.call(message, "sortOrder") && message.sortOrder !== 0)
+                    if (message.sortOrder != null && $hasOwn.call(message, "sortOrder") && message.sortOrder !== 0)
                         writer.uint32(40).uint32(message.sortOrder);
-                    if (message.sortTarget != null && $Object.hasOwnProperty.call(message, "sortTarget") && message.sortTarget !== 0)
+                    if (message.sortTarget != null && $hasOwn.call(message, "sortTarget") && message.sortTarget !== 0)
                         writer.uint32(48).uint32(message.sortTarget);
-                    if (message.keysOnly != null && $Object.hasOwnProperty.call(message, "keysOnly") && message.keysOnly !== false)
+                    if (message.keysOnly != null && $hasOwn.call(message, "keysOnly") && message.keysOnly !== false)
                         writer.uint32(56).bool(message.keysOnly);
-                    if (message.countOnly != null && $Object.hasOwnProperty.call(message, "countOnly") && message.countOnly !== false)
+                    if (message.countOnly != null && $hasOwn.call(message, "countOnly") && message.countOnly !== false)
                         writer.uint32(64).bool(message.countOnly);
-                    if (message.minModRevision != null && $Object.hasOwnProperty.call(message, "minModRevision") && !$Object.is(message.minModRevision, 0))
+                    if (message.minModRevision != null && $hasOwn.call(message, "minModRevision") && !$Object.is(message.minModRevision, 0))
                         writer.uint32(73).double(message.minModRevision);
-                    if (message.maxModRevision != null && $Object.hasOwnProperty.call(message, "maxModRevision") && !$Object.is(message.maxModRevision, 0))
+                    if (message.maxModRevision != null && $hasOwn.call(message, "maxModRevision") && !$Object.is(message.maxModRevision, 0))
                         writer.uint32(81).double(message.maxModRevision);
-                    if (message.minCreateRevision != null && $Object.hasOwnProperty.call(message, "minCreateRevision") && !$Object.is(message.minCreateRevision, 0))
+                    if (message.minCreateRevision != null && $hasOwn.call(message, "minCreateRevision") && !$Object.is(message.minCreateRevision, 0))
                         writer.uint32(89).double(message.minCreateRevision);
-                    if (message.maxCreateRevision != null && $Object.hasOwnProperty.call(message, "maxCreateRevision") && !$Object.is(message.maxCreateRevision, 0))
+                    if (message.maxCreateRevision != null && $hasOwn.call(message, "maxCreateRevision") && !$Object.is(message.maxCreateRevision, 0))
                         writer.uint32(97).double(message.maxCreateRevision);
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
@@ -6744,17 +6066,12 @@ export const kv = $root.kv = (() => {
                 Range.decode = function (reader, length, _end, _depth, _target) {
                     if (!(reader instanceof $Reader))
                         reader = $Reader.create(reader);
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $Reader.recursionLimit)
-                        throw $Error("max depth exceeded");
+                    _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
                         end = reader.len;
                     else {
-                        end = reader.pos + length;
-                        if (end > reader.len)
-                            throw $RangeError("index out of range");
+                        end = $endOfMessage(reader, length);
                         length = reader.len;
                         reader.len = end;
                     }
@@ -6879,13 +6196,7 @@ export const kv = $root.kv = (() => {
                         }
                         $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
-                    if (length !== $undefined) {
-                        if (reader.pos !== end)
-                            throw $RangeError("index out of range");
-                        reader.len = length;
-                    }
-                    if (_end !== $undefined)
-                        throw $Error("missing end group");
+                    $leaveMessage(reader, length, end, _end);
                     return message;
                 };
 
@@ -6911,21 +6222,18 @@ export const kv = $root.kv = (() => {
                 Put.encode = function (message, writer, _depth) {
                     if (!writer)
                         writer = $Writer.create();
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $util.recursionLimit)
-                        throw $Error("max depth exceeded");
-                    if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                    _depth = $checkDepth(_depth, $util);
+                    if (message.key != null && $hasOwn.call(message, "key") && message.key.length)
                         writer.uint32(10).bytes(message.key);
-                    if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value.length)
+                    if (message.value != null && $hasOwn.call(message, "value") && message.value.length)
                         writer.uint32(18).bytes(message.value);
-                    if (message.lease != null && $Object.hasOwnProperty.call(message, "lease") && !$Object.is(message.lease, 0))
+                    if (message.lease != null && $hasOwn.call(message, "lease") && !$Object.is(message.lease, 0))
                         writer.uint32(25).double(message.lease);
-                    if (message.prevKv != null && $Object.hasOwnProperty.call(message, "prevKv") && message.prevKv !== false)
+                    if (message.prevKv != null && $hasOwn.call(message, "prevKv") && message.prevKv !== false)
                         writer.uint32(32).bool(message.prevKv);
-                    if (message.ignoreValue != null && $Object.hasOwnProperty.call(message, "ignoreValue") && message.ignoreValue !== false)
+                    if (message.ignoreValue != null && $hasOwn.call(message, "ignoreValue") && message.ignoreValue !== false)
                         writer.uint32(40).bool(message.ignoreValue);
-                    if (message.ignoreLease != null && $Object.hasOwnProperty.call(message, "ignoreLease") && message.ignoreLease !== false)
+                    if (message.ignoreLease != null && $hasOwn.call(message, "ignoreLease") && message.ignoreLease !== false)
                         writer.uint32(48).bool(message.ignoreLease);
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
@@ -6935,17 +6243,12 @@ export const kv = $root.kv = (() => {
                 Put.decode = function (reader, length, _end, _depth, _target) {
                     if (!(reader instanceof $Reader))
                         reader = $Reader.create(reader);
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $Reader.recursionLimit)
-                        throw $Error("max depth exceeded");
+                    _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
                         end = reader.len;
                     else {
-                        end = reader.pos + length;
-                        if (end > reader.len)
-                            throw $RangeError("index out of range");
+                        end = $endOfMessage(reader, length);
                         length = reader.len;
                         reader.len = end;
                     }
@@ -7016,13 +6319,7 @@ export const kv = $root.kv = (() => {
                         }
                         $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
-                    if (length !== $undefined) {
-                        if (reader.pos !== end)
-                            throw $RangeError("index out of range");
-                        reader.len = length;
-                    }
-                    if (_end !== $undefined)
-                        throw $Error("missing end group");
+                    $leaveMessage(reader, length, end, _end);
                     return message;
                 };
 
@@ -7045,15 +6342,12 @@ export const kv = $root.kv = (() => {
                 DeleteRange.encode = function (message, writer, _depth) {
                     if (!writer)
                         writer = $Writer.create();
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $util.recursionLimit)
-                        throw $Error("max depth exceeded");
-                    if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                    _depth = $checkDepth(_depth, $util);
+                    if (message.key != null && $hasOwn.call(message, "key") && message.key.length)
                         writer.uint32(10).bytes(message.key);
-                    if (message.rangeEnd != null && $Object.hasOwnProperty.call(message, "rangeEnd") && message.rangeEnd.length)
+                    if (message.rangeEnd != null && $hasOwn.call(message, "rangeEnd") && message.rangeEnd.length)
                         writer.uint32(18).bytes(message.rangeEnd);
-                    if (message.prevKv != null && $Object.hasOwnProperty.call(message, "prevKv") && message.prevKv !== false)
+                    if (message.prevKv != null && $hasOwn.call(message, "prevKv") && message.prevKv !== false)
                         writer.uint32(24).bool(message.prevKv);
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
@@ -7063,17 +6357,12 @@ export const kv = $root.kv = (() => {
                 DeleteRange.decode = function (reader, length, _end, _depth, _target) {
                     if (!(reader instanceof $Reader))
                         reader = $Reader.create(reader);
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $Reader.recursionLimit)
-                        throw $Error("max depth exceeded");
+                    _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
                         end = reader.len;
                     else {
-                        end = reader.pos + length;
-                        if (end > reader.len)
-                            throw $RangeError("index out of range");
+                        end = $endOfMessage(reader, length);
                         length = reader.len;
                         reader.len = end;
                     }
@@ -7117,13 +6406,7 @@ export const kv = $root.kv = (() => {
                         }
                         $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
-                    if (length !== $undefined) {
-                        if (reader.pos !== end)
-                            throw $RangeError("index out of range");
-                        reader.len = length;
-                    }
-                    if (_end !== $undefined)
-                        throw $Error("missing end group");
+                    $leaveMessage(reader, length, end, _end);
                     return message;
                 };
 
@@ -7149,21 +6432,18 @@ export const kv = $root.kv = (() => {
                 Compare.encode = function (message, writer, _depth) {
                     if (!writer)
                         writer = $Writer.create();
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $util.recursionLimit)
-                        throw $Error("max depth exceeded");
-                    if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                    _depth = $checkDepth(_depth, $util);
+                    if (message.key != null && $hasOwn.call(message, "key") && message.key.length)
                         writer.uint32(10).bytes(message.key);
-                    if (message.rangeEnd != null && $Object.hasOwnProperty.call(message, "rangeEnd") && message.rangeEnd.length)
+                    if (message.rangeEnd != null && $hasOwn.call(message, "rangeEnd") && message.rangeEnd.length)
                         writer.uint32(18).bytes(message.rangeEnd);
-                    if (message.target != null && $Object.hasOwnProperty.call(message, "target") && message.target !== 0)
+                    if (message.target != null && $hasOwn.call(message, "target") && message.target !== 0)
                         writer.uint32(24).uint32(message.target);
-                    if (message.result != null && $Object.hasOwnProperty.call(message, "result") && message.result !== 0)
+                    if (message.result != null && $hasOwn.call(message, "result") && message.result !== 0)
                         writer.uint32(32).uint32(message.result);
-                    if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value.length)
+                    if (message.value != null && $hasOwn.call(message, "value") && message.value.length)
                         writer.uint32(42).bytes(message.value);
-                    if (message.number != null && $Object.hasOwnProperty.call(message, "number") && !$Object.is(message.number, 0))
+                    if (message.number != null && $hasOwn.call(message, "number") && !$Object.is(message.number, 0))
                         writer.uint32(49).double(message.number);
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
@@ -7173,17 +6453,12 @@ export const kv = $root.kv = (() => {
                 Compare.decode = function (reader, length, _end, _depth, _target) {
                     if (!(reader instanceof $Reader))
                         reader = $Reader.create(reader);
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $Reader.recursionLimit)
-                        throw $Error("max depth exceeded");
+                    _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
                         end = reader.len;
                     else {
-                        end = reader.pos + length;
-                        if (end > reader.len)
-                            throw $RangeError("index out of range");
+                        end = $endOfMessage(reader, length);
                         length = reader.len;
                         reader.len = end;
                     }
@@ -7254,13 +6529,7 @@ export const kv = $root.kv = (() => {
                         }
                         $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
-                    if (length !== $undefined) {
-                        if (reader.pos !== end)
-                            throw $RangeError("index out of range");
-                        reader.len = length;
-                    }
-                    if (_end !== $undefined)
-                        throw $Error("missing end group");
+                    $leaveMessage(reader, length, end, _end);
                     return message;
                 };
 
@@ -7286,10 +6555,7 @@ export const kv = $root.kv = (() => {
                 Txn.encode = function (message, writer, _depth) {
                     if (!writer)
                         writer = $Writer.create();
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $util.recursionLimit)
-                        throw $Error("max depth exceeded");
+                    _depth = $checkDepth(_depth, $util);
                     if (message.compare != null && message.compare.length)
                         for (let i = 0; i < message.compare.length; ++i)
                             $root.kv.v1.EtcdOperation.Compare.encode(message.compare[i], writer.uint32(10).fork(), _depth + 1).ldelim();
@@ -7307,17 +6573,12 @@ export const kv = $root.kv = (() => {
                 Txn.decode = function (reader, length, _end, _depth, _target) {
                     if (!(reader instanceof $Reader))
                         reader = $Reader.create(reader);
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $Reader.recursionLimit)
-                        throw $Error("max depth exceeded");
+                    _depth = $checkDepth(_depth, $Reader);
                     let end, message;
                     if (length === $undefined)
                         end = reader.len;
                     else {
-                        end = reader.pos + length;
-                        if (end > reader.len)
-                            throw $RangeError("index out of range");
+                        end = $endOfMessage(reader, length);
                         length = reader.len;
                         reader.len = end;
                     }
@@ -7358,13 +6619,7 @@ export const kv = $root.kv = (() => {
                         }
                         $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
-                    if (length !== $undefined) {
-                        if (reader.pos !== end)
-                            throw $RangeError("index out of range");
-                        reader.len = length;
-                    }
-                    if (_end !== $undefined)
-                        throw $Error("missing end group");
+                    $leaveMessage(reader, length, end, _end);
                     return message;
                 };
 
@@ -7388,11 +6643,8 @@ export const kv = $root.kv = (() => {
             EtcdCompaction.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.revision != null && $hasOwn.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(8).uint64(message.revision);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -7402,17 +6654,12 @@ export const kv = $root.kv = (() => {
             EtcdCompaction.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -7438,13 +6685,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -7468,10 +6709,7 @@ export const kv = $root.kv = (() => {
             ExpireCommand.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.leases != null && message.leases.length)
                     for (let i = 0; i < message.leases.length; ++i)
                         $root.kv.v1.ExpireCommand.Lease.encode(message.leases[i], writer.uint32(10).fork(), _depth + 1).ldelim();
@@ -7486,17 +6724,12 @@ export const kv = $root.kv = (() => {
             ExpireCommand.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -7529,13 +6762,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -7554,13 +6781,10 @@ export const kv = $root.kv = (() => {
                 Lease.encode = function (message, writer, _depth) {
                     if (!writer)
                         writer = $Writer.create();
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $util.recursionLimit)
-                        throw $Error("max depth exceeded");
-                    if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                    _depth = $checkDepth(_depth, $util);
+                    if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
                         writer.uint32(8).uint64(message.id);
-                    if (message.renewedIndex != null && $Object.hasOwnProperty.call(message, "renewedIndex") && (typeof message.renewedIndex === "object" ? message.renewedIndex.low || message.renewedIndex.high : message.renewedIndex !== 0))
+                    if (message.renewedIndex != null && $hasOwn.call(message, "renewedIndex") && (typeof message.renewedIndex === "object" ? message.renewedIndex.low || message.renewedIndex.high : message.renewedIndex !== 0))
                         writer.uint32(16).uint64(message.renewedIndex);
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
@@ -7570,17 +6794,12 @@ export const kv = $root.kv = (() => {
                 Lease.decode = function (reader, length, _end, _depth, _target) {
                     if (!(reader instanceof $Reader))
                         reader = $Reader.create(reader);
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $Reader.recursionLimit)
-                        throw $Error("max depth exceeded");
+                    _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
                         end = reader.len;
                     else {
-                        end = reader.pos + length;
-                        if (end > reader.len)
-                            throw $RangeError("index out of range");
+                        end = $endOfMessage(reader, length);
                         length = reader.len;
                         reader.len = end;
                     }
@@ -7615,13 +6834,7 @@ export const kv = $root.kv = (() => {
                         }
                         $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
-                    if (length !== $undefined) {
-                        if (reader.pos !== end)
-                            throw $RangeError("index out of range");
-                        reader.len = length;
-                    }
-                    if (_end !== $undefined)
-                        throw $Error("missing end group");
+                    $leaveMessage(reader, length, end, _end);
                     return message;
                 };
 
@@ -7643,13 +6856,10 @@ export const kv = $root.kv = (() => {
                 Key.encode = function (message, writer, _depth) {
                     if (!writer)
                         writer = $Writer.create();
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $util.recursionLimit)
-                        throw $Error("max depth exceeded");
-                    if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                    _depth = $checkDepth(_depth, $util);
+                    if (message.key != null && $hasOwn.call(message, "key") && message.key.length)
                         writer.uint32(10).bytes(message.key);
-                    if (message.ttlIndex != null && $Object.hasOwnProperty.call(message, "ttlIndex") && (typeof message.ttlIndex === "object" ? message.ttlIndex.low || message.ttlIndex.high : message.ttlIndex !== 0))
+                    if (message.ttlIndex != null && $hasOwn.call(message, "ttlIndex") && (typeof message.ttlIndex === "object" ? message.ttlIndex.low || message.ttlIndex.high : message.ttlIndex !== 0))
                         writer.uint32(16).uint64(message.ttlIndex);
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
@@ -7659,17 +6869,12 @@ export const kv = $root.kv = (() => {
                 Key.decode = function (reader, length, _end, _depth, _target) {
                     if (!(reader instanceof $Reader))
                         reader = $Reader.create(reader);
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $Reader.recursionLimit)
-                        throw $Error("max depth exceeded");
+                    _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
                         end = reader.len;
                     else {
-                        end = reader.pos + length;
-                        if (end > reader.len)
-                            throw $RangeError("index out of range");
+                        end = $endOfMessage(reader, length);
                         length = reader.len;
                         reader.len = end;
                     }
@@ -7704,13 +6909,7 @@ export const kv = $root.kv = (() => {
                         }
                         $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
-                    if (length !== $undefined) {
-                        if (reader.pos !== end)
-                            throw $RangeError("index out of range");
-                        reader.len = length;
-                    }
-                    if (_end !== $undefined)
-                        throw $Error("missing end group");
+                    $leaveMessage(reader, length, end, _end);
                     return message;
                 };
 
@@ -7735,13 +6934,10 @@ export const kv = $root.kv = (() => {
             TickCommand.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.previousIndex != null && $Object.hasOwnProperty.call(message, "previousIndex") && (typeof message.previousIndex === "object" ? message.previousIndex.low || message.previousIndex.high : message.previousIndex !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.previousIndex != null && $hasOwn.call(message, "previousIndex") && (typeof message.previousIndex === "object" ? message.previousIndex.low || message.previousIndex.high : message.previousIndex !== 0))
                     writer.uint32(8).uint64(message.previousIndex);
-                if (message.elapsedMs != null && $Object.hasOwnProperty.call(message, "elapsedMs") && (typeof message.elapsedMs === "object" ? message.elapsedMs.low || message.elapsedMs.high : message.elapsedMs !== 0))
+                if (message.elapsedMs != null && $hasOwn.call(message, "elapsedMs") && (typeof message.elapsedMs === "object" ? message.elapsedMs.low || message.elapsedMs.high : message.elapsedMs !== 0))
                     writer.uint32(16).uint64(message.elapsedMs);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -7751,17 +6947,12 @@ export const kv = $root.kv = (() => {
             TickCommand.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -7796,13 +6987,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -7824,13 +7009,10 @@ export const kv = $root.kv = (() => {
             BackupRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
                     writer.uint32(8).uint64(message.id);
-                if (message.cancel != null && $Object.hasOwnProperty.call(message, "cancel") && message.cancel !== false)
+                if (message.cancel != null && $hasOwn.call(message, "cancel") && message.cancel !== false)
                     writer.uint32(16).bool(message.cancel);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -7840,17 +7022,12 @@ export const kv = $root.kv = (() => {
             BackupRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -7885,13 +7062,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -7914,15 +7085,12 @@ export const kv = $root.kv = (() => {
             BackupResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
                     writer.uint32(8).uint64(message.id);
-                if (message.data != null && $Object.hasOwnProperty.call(message, "data") && message.data.length)
+                if (message.data != null && $hasOwn.call(message, "data") && message.data.length)
                     writer.uint32(18).bytes(message.data);
-                if (message.done != null && $Object.hasOwnProperty.call(message, "done") && message.done !== false)
+                if (message.done != null && $hasOwn.call(message, "done") && message.done !== false)
                     writer.uint32(24).bool(message.done);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -7932,17 +7100,12 @@ export const kv = $root.kv = (() => {
             BackupResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -7986,13 +7149,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -8023,17 +7180,14 @@ export const kv = $root.kv = (() => {
             ReadLevel.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.lease != null && $Object.hasOwnProperty.call(message, "lease"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.lease != null && $hasOwn.call(message, "lease"))
                     writer.uint32(8).bool(message.lease);
-                if (message.local != null && $Object.hasOwnProperty.call(message, "local"))
+                if (message.local != null && $hasOwn.call(message, "local"))
                     writer.uint32(16).bool(message.local);
-                if (message.atLeast != null && $Object.hasOwnProperty.call(message, "atLeast"))
+                if (message.atLeast != null && $hasOwn.call(message, "atLeast"))
                     writer.uint32(24).uint64(message.atLeast);
-                if (message.boundedStalenessMs != null && $Object.hasOwnProperty.call(message, "boundedStalenessMs"))
+                if (message.boundedStalenessMs != null && $hasOwn.call(message, "boundedStalenessMs"))
                     writer.uint32(32).uint32(message.boundedStalenessMs);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -8043,17 +7197,12 @@ export const kv = $root.kv = (() => {
             ReadLevel.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -8098,13 +7247,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -8126,13 +7269,10 @@ export const kv = $root.kv = (() => {
             GetRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                _depth = $checkDepth(_depth, $util);
+                if (message.key != null && $hasOwn.call(message, "key") && message.key.length)
                     writer.uint32(10).bytes(message.key);
-                if (message.level != null && $Object.hasOwnProperty.call(message, "level"))
+                if (message.level != null && $hasOwn.call(message, "level"))
                     $root.kv.v1.ReadLevel.encode(message.level, writer.uint32(18).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -8142,17 +7282,12 @@ export const kv = $root.kv = (() => {
             GetRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -8184,13 +7319,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -8216,21 +7345,18 @@ export const kv = $root.kv = (() => {
             GetResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.found != null && $Object.hasOwnProperty.call(message, "found") && message.found !== false)
+                _depth = $checkDepth(_depth, $util);
+                if (message.found != null && $hasOwn.call(message, "found") && message.found !== false)
                     writer.uint32(8).bool(message.found);
-                if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value.length)
+                if (message.value != null && $hasOwn.call(message, "value") && message.value.length)
                     writer.uint32(18).bytes(message.value);
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && $hasOwn.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(24).uint64(message.revision);
-                if (message.createRevision != null && $Object.hasOwnProperty.call(message, "createRevision") && (typeof message.createRevision === "object" ? message.createRevision.low || message.createRevision.high : message.createRevision !== 0))
+                if (message.createRevision != null && $hasOwn.call(message, "createRevision") && (typeof message.createRevision === "object" ? message.createRevision.low || message.createRevision.high : message.createRevision !== 0))
                     writer.uint32(32).uint64(message.createRevision);
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
+                if (message.version != null && $hasOwn.call(message, "version") && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
                     writer.uint32(40).uint64(message.version);
-                if (message.lease != null && $Object.hasOwnProperty.call(message, "lease") && (typeof message.lease === "object" ? message.lease.low || message.lease.high : message.lease !== 0))
+                if (message.lease != null && $hasOwn.call(message, "lease") && (typeof message.lease === "object" ? message.lease.low || message.lease.high : message.lease !== 0))
                     writer.uint32(48).uint64(message.lease);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -8240,17 +7366,12 @@ export const kv = $root.kv = (() => {
             GetResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -8321,13 +7442,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -8350,15 +7465,12 @@ export const kv = $root.kv = (() => {
             SetRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                _depth = $checkDepth(_depth, $util);
+                if (message.key != null && $hasOwn.call(message, "key") && message.key.length)
                     writer.uint32(10).bytes(message.key);
-                if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value.length)
+                if (message.value != null && $hasOwn.call(message, "value") && message.value.length)
                     writer.uint32(18).bytes(message.value);
-                if (message.session != null && $Object.hasOwnProperty.call(message, "session"))
+                if (message.session != null && $hasOwn.call(message, "session"))
                     $root.kv.v1.Session.encode(message.session, writer.uint32(122).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -8368,17 +7480,12 @@ export const kv = $root.kv = (() => {
             SetRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -8419,13 +7526,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -8446,11 +7547,8 @@ export const kv = $root.kv = (() => {
             SetResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.revision != null && $hasOwn.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(8).uint64(message.revision);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -8460,17 +7558,12 @@ export const kv = $root.kv = (() => {
             SetResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -8496,13 +7589,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -8524,13 +7611,10 @@ export const kv = $root.kv = (() => {
             DeleteRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                _depth = $checkDepth(_depth, $util);
+                if (message.key != null && $hasOwn.call(message, "key") && message.key.length)
                     writer.uint32(10).bytes(message.key);
-                if (message.session != null && $Object.hasOwnProperty.call(message, "session"))
+                if (message.session != null && $hasOwn.call(message, "session"))
                     $root.kv.v1.Session.encode(message.session, writer.uint32(122).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -8540,17 +7624,12 @@ export const kv = $root.kv = (() => {
             DeleteRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -8582,13 +7661,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -8610,13 +7683,10 @@ export const kv = $root.kv = (() => {
             DeleteResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.existed != null && $Object.hasOwnProperty.call(message, "existed") && message.existed !== false)
+                _depth = $checkDepth(_depth, $util);
+                if (message.existed != null && $hasOwn.call(message, "existed") && message.existed !== false)
                     writer.uint32(8).bool(message.existed);
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && $hasOwn.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(16).uint64(message.revision);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -8626,17 +7696,12 @@ export const kv = $root.kv = (() => {
             DeleteResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -8671,13 +7736,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -8700,15 +7759,12 @@ export const kv = $root.kv = (() => {
             SetTtlRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                _depth = $checkDepth(_depth, $util);
+                if (message.key != null && $hasOwn.call(message, "key") && message.key.length)
                     writer.uint32(10).bytes(message.key);
-                if (message.ttlMs != null && $Object.hasOwnProperty.call(message, "ttlMs") && (typeof message.ttlMs === "object" ? message.ttlMs.low || message.ttlMs.high : message.ttlMs !== 0))
+                if (message.ttlMs != null && $hasOwn.call(message, "ttlMs") && (typeof message.ttlMs === "object" ? message.ttlMs.low || message.ttlMs.high : message.ttlMs !== 0))
                     writer.uint32(16).uint64(message.ttlMs);
-                if (message.session != null && $Object.hasOwnProperty.call(message, "session"))
+                if (message.session != null && $hasOwn.call(message, "session"))
                     $root.kv.v1.Session.encode(message.session, writer.uint32(122).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -8718,17 +7774,12 @@ export const kv = $root.kv = (() => {
             SetTtlRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -8769,13 +7820,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -8797,13 +7842,10 @@ export const kv = $root.kv = (() => {
             SetTtlResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.existed != null && $Object.hasOwnProperty.call(message, "existed") && message.existed !== false)
+                _depth = $checkDepth(_depth, $util);
+                if (message.existed != null && $hasOwn.call(message, "existed") && message.existed !== false)
                     writer.uint32(8).bool(message.existed);
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && $hasOwn.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(16).uint64(message.revision);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -8813,17 +7855,12 @@ export const kv = $root.kv = (() => {
             SetTtlResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -8858,13 +7895,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -8897,21 +7928,18 @@ export const kv = $root.kv = (() => {
             CompareAndSetRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                _depth = $checkDepth(_depth, $util);
+                if (message.key != null && $hasOwn.call(message, "key") && message.key.length)
                     writer.uint32(10).bytes(message.key);
-                if (message.absent != null && $Object.hasOwnProperty.call(message, "absent"))
+                if (message.absent != null && $hasOwn.call(message, "absent"))
                     writer.uint32(16).bool(message.absent);
-                if (message.expectedValue != null && $Object.hasOwnProperty.call(message, "expectedValue"))
+                if (message.expectedValue != null && $hasOwn.call(message, "expectedValue"))
                     writer.uint32(26).bytes(message.expectedValue);
-                if (message.expectedRevision != null && $Object.hasOwnProperty.call(message, "expectedRevision"))
+                if (message.expectedRevision != null && $hasOwn.call(message, "expectedRevision"))
                     writer.uint32(32).uint64(message.expectedRevision);
-                if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value.length)
+                if (message.value != null && $hasOwn.call(message, "value") && message.value.length)
                     writer.uint32(42).bytes(message.value);
-                if (message.session != null && $Object.hasOwnProperty.call(message, "session"))
+                if (message.session != null && $hasOwn.call(message, "session"))
                     $root.kv.v1.Session.encode(message.session, writer.uint32(122).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -8921,17 +7949,12 @@ export const kv = $root.kv = (() => {
             CompareAndSetRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -8993,13 +8016,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -9021,13 +8038,10 @@ export const kv = $root.kv = (() => {
             CompareAndSetResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.swapped != null && $Object.hasOwnProperty.call(message, "swapped") && message.swapped !== false)
+                _depth = $checkDepth(_depth, $util);
+                if (message.swapped != null && $hasOwn.call(message, "swapped") && message.swapped !== false)
                     writer.uint32(8).bool(message.swapped);
-                if (message.current != null && $Object.hasOwnProperty.call(message, "current"))
+                if (message.current != null && $hasOwn.call(message, "current"))
                     $root.kv.v1.GetResponse.encode(message.current, writer.uint32(18).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -9037,17 +8051,12 @@ export const kv = $root.kv = (() => {
             CompareAndSetResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -9079,13 +8088,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -9110,19 +8113,16 @@ export const kv = $root.kv = (() => {
             ListRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.prefix != null && $Object.hasOwnProperty.call(message, "prefix") && message.prefix.length)
+                _depth = $checkDepth(_depth, $util);
+                if (message.prefix != null && $hasOwn.call(message, "prefix") && message.prefix.length)
                     writer.uint32(10).bytes(message.prefix);
-                if (message.limit != null && $Object.hasOwnProperty.call(message, "limit") && message.limit !== 0)
+                if (message.limit != null && $hasOwn.call(message, "limit") && message.limit !== 0)
                     writer.uint32(16).uint32(message.limit);
-                if (message.after != null && $Object.hasOwnProperty.call(message, "after") && message.after.length)
+                if (message.after != null && $hasOwn.call(message, "after") && message.after.length)
                     writer.uint32(26).bytes(message.after);
-                if (message.level != null && $Object.hasOwnProperty.call(message, "level"))
+                if (message.level != null && $hasOwn.call(message, "level"))
                     $root.kv.v1.ReadLevel.encode(message.level, writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.timeOnly != null && $Object.hasOwnProperty.call(message, "timeOnly") && message.timeOnly !== false)
+                if (message.timeOnly != null && $hasOwn.call(message, "timeOnly") && message.timeOnly !== false)
                     writer.uint32(40).bool(message.timeOnly);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -9132,17 +8132,12 @@ export const kv = $root.kv = (() => {
             ListRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -9201,13 +8196,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -9240,18 +8229,15 @@ export const kv = $root.kv = (() => {
             ListResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.items != null && message.items.length)
                     for (let i = 0; i < message.items.length; ++i)
                         $root.kv.v1.KeyValue.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.more != null && $Object.hasOwnProperty.call(message, "more") && message.more !== false)
+                if (message.more != null && $hasOwn.call(message, "more") && message.more !== false)
                     writer.uint32(16).bool(message.more);
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && $hasOwn.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(24).uint64(message.revision);
-                if (message.remainingMs != null && $Object.hasOwnProperty.call(message, "remainingMs"))
+                if (message.remainingMs != null && $hasOwn.call(message, "remainingMs"))
                     writer.uint32(32).uint64(message.remainingMs);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -9261,17 +8247,12 @@ export const kv = $root.kv = (() => {
             ListResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -9321,13 +8302,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -9355,25 +8330,22 @@ export const kv = $root.kv = (() => {
             KeyValue.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                _depth = $checkDepth(_depth, $util);
+                if (message.key != null && $hasOwn.call(message, "key") && message.key.length)
                     writer.uint32(10).bytes(message.key);
-                if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value.length)
+                if (message.value != null && $hasOwn.call(message, "value") && message.value.length)
                     writer.uint32(18).bytes(message.value);
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && $hasOwn.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(24).uint64(message.revision);
-                if (message.createRevision != null && $Object.hasOwnProperty.call(message, "createRevision") && (typeof message.createRevision === "object" ? message.createRevision.low || message.createRevision.high : message.createRevision !== 0))
+                if (message.createRevision != null && $hasOwn.call(message, "createRevision") && (typeof message.createRevision === "object" ? message.createRevision.low || message.createRevision.high : message.createRevision !== 0))
                     writer.uint32(32).uint64(message.createRevision);
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
+                if (message.version != null && $hasOwn.call(message, "version") && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
                     writer.uint32(40).uint64(message.version);
-                if (message.lease != null && $Object.hasOwnProperty.call(message, "lease") && (typeof message.lease === "object" ? message.lease.low || message.lease.high : message.lease !== 0))
+                if (message.lease != null && $hasOwn.call(message, "lease") && (typeof message.lease === "object" ? message.lease.low || message.lease.high : message.lease !== 0))
                     writer.uint32(48).uint64(message.lease);
-                if (message.ephemeral != null && $Object.hasOwnProperty.call(message, "ephemeral") && message.ephemeral !== false)
+                if (message.ephemeral != null && $hasOwn.call(message, "ephemeral") && message.ephemeral !== false)
                     writer.uint32(56).bool(message.ephemeral);
-                if (message.ttlMs != null && $Object.hasOwnProperty.call(message, "ttlMs") && (typeof message.ttlMs === "object" ? message.ttlMs.low || message.ttlMs.high : message.ttlMs !== 0))
+                if (message.ttlMs != null && $hasOwn.call(message, "ttlMs") && (typeof message.ttlMs === "object" ? message.ttlMs.low || message.ttlMs.high : message.ttlMs !== 0))
                     writer.uint32(64).uint64(message.ttlMs);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -9383,17 +8355,12 @@ export const kv = $root.kv = (() => {
             KeyValue.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -9482,13 +8449,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -9511,14 +8472,11 @@ export const kv = $root.kv = (() => {
             GetManyRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.keys != null && message.keys.length)
                     for (let i = 0; i < message.keys.length; ++i)
                         writer.uint32(10).bytes(message.keys[i]);
-                if (message.level != null && $Object.hasOwnProperty.call(message, "level"))
+                if (message.level != null && $hasOwn.call(message, "level"))
                     $root.kv.v1.ReadLevel.encode(message.level, writer.uint32(18).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -9528,17 +8486,12 @@ export const kv = $root.kv = (() => {
             GetManyRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -9569,13 +8522,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -9598,14 +8545,11 @@ export const kv = $root.kv = (() => {
             GetManyResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.items != null && message.items.length)
                     for (let i = 0; i < message.items.length; ++i)
                         $root.kv.v1.GetResponse.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && $hasOwn.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(16).uint64(message.revision);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -9615,17 +8559,12 @@ export const kv = $root.kv = (() => {
             GetManyResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -9659,13 +8598,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -9692,10 +8625,7 @@ export const kv = $root.kv = (() => {
             TransactionRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.compare != null && message.compare.length)
                     for (let i = 0; i < message.compare.length; ++i)
                         $root.kv.v1.Comparison.encode(message.compare[i], writer.uint32(10).fork(), _depth + 1).ldelim();
@@ -9705,7 +8635,7 @@ export const kv = $root.kv = (() => {
                 if (message.failure != null && message.failure.length)
                     for (let i = 0; i < message.failure.length; ++i)
                         $root.kv.v1.Operation.encode(message.failure[i], writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.session != null && $Object.hasOwnProperty.call(message, "session"))
+                if (message.session != null && $hasOwn.call(message, "session"))
                     $root.kv.v1.Session.encode(message.session, writer.uint32(122).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -9715,17 +8645,12 @@ export const kv = $root.kv = (() => {
             TransactionRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -9772,13 +8697,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -9812,23 +8731,20 @@ export const kv = $root.kv = (() => {
             Comparison.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                _depth = $checkDepth(_depth, $util);
+                if (message.key != null && $hasOwn.call(message, "key") && message.key.length)
                     writer.uint32(10).bytes(message.key);
-                if (message.absent != null && $Object.hasOwnProperty.call(message, "absent"))
+                if (message.absent != null && $hasOwn.call(message, "absent"))
                     writer.uint32(16).bool(message.absent);
-                if (message.value != null && $Object.hasOwnProperty.call(message, "value"))
+                if (message.value != null && $hasOwn.call(message, "value"))
                     writer.uint32(26).bytes(message.value);
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision"))
+                if (message.revision != null && $hasOwn.call(message, "revision"))
                     writer.uint32(32).uint64(message.revision);
-                if (message.createRevision != null && $Object.hasOwnProperty.call(message, "createRevision"))
+                if (message.createRevision != null && $hasOwn.call(message, "createRevision"))
                     writer.uint32(40).uint64(message.createRevision);
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version"))
+                if (message.version != null && $hasOwn.call(message, "version"))
                     writer.uint32(48).uint64(message.version);
-                if (message.token != null && $Object.hasOwnProperty.call(message, "token"))
+                if (message.token != null && $hasOwn.call(message, "token"))
                     writer.uint32(56).uint64(message.token);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -9838,17 +8754,12 @@ export const kv = $root.kv = (() => {
             Comparison.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -9916,13 +8827,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -9954,19 +8859,16 @@ export const kv = $root.kv = (() => {
             Operation.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.get != null && $Object.hasOwnProperty.call(message, "get"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.get != null && $hasOwn.call(message, "get"))
                     writer.uint32(10).bytes(message.get);
-                if (message.set != null && $Object.hasOwnProperty.call(message, "set"))
+                if (message.set != null && $hasOwn.call(message, "set"))
                     $root.kv.v1.Operation.Set.encode(message.set, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message["delete"] != null && $Object.hasOwnProperty.call(message, "delete"))
+                if (message["delete"] != null && $hasOwn.call(message, "delete"))
                     writer.uint32(26).bytes(message["delete"]);
-                if (message.deletePrefix != null && $Object.hasOwnProperty.call(message, "deletePrefix"))
+                if (message.deletePrefix != null && $hasOwn.call(message, "deletePrefix"))
                     writer.uint32(34).bytes(message.deletePrefix);
-                if (message.increment != null && $Object.hasOwnProperty.call(message, "increment"))
+                if (message.increment != null && $hasOwn.call(message, "increment"))
                     $root.kv.v1.Operation.Increment.encode(message.increment, writer.uint32(42).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -9976,17 +8878,12 @@ export const kv = $root.kv = (() => {
             Operation.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -10038,13 +8935,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -10065,17 +8956,14 @@ export const kv = $root.kv = (() => {
                 Set.encode = function (message, writer, _depth) {
                     if (!writer)
                         writer = $Writer.create();
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $util.recursionLimit)
-                        throw $Error("max depth exceeded");
-                    if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                    _depth = $checkDepth(_depth, $util);
+                    if (message.key != null && $hasOwn.call(message, "key") && message.key.length)
                         writer.uint32(10).bytes(message.key);
-                    if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value.length)
+                    if (message.value != null && $hasOwn.call(message, "value") && message.value.length)
                         writer.uint32(18).bytes(message.value);
-                    if (message.ttlMs != null && $Object.hasOwnProperty.call(message, "ttlMs") && (typeof message.ttlMs === "object" ? message.ttlMs.low || message.ttlMs.high : message.ttlMs !== 0))
+                    if (message.ttlMs != null && $hasOwn.call(message, "ttlMs") && (typeof message.ttlMs === "object" ? message.ttlMs.low || message.ttlMs.high : message.ttlMs !== 0))
                         writer.uint32(24).uint64(message.ttlMs);
-                    if (message.lease != null && $Object.hasOwnProperty.call(message, "lease") && (typeof message.lease === "object" ? message.lease.low || message.lease.high : message.lease !== 0))
+                    if (message.lease != null && $hasOwn.call(message, "lease") && (typeof message.lease === "object" ? message.lease.low || message.lease.high : message.lease !== 0))
                         writer.uint32(32).uint64(message.lease);
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
@@ -10085,17 +8973,12 @@ export const kv = $root.kv = (() => {
                 Set.decode = function (reader, length, _end, _depth, _target) {
                     if (!(reader instanceof $Reader))
                         reader = $Reader.create(reader);
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $Reader.recursionLimit)
-                        throw $Error("max depth exceeded");
+                    _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
                         end = reader.len;
                     else {
-                        end = reader.pos + length;
-                        if (end > reader.len)
-                            throw $RangeError("index out of range");
+                        end = $endOfMessage(reader, length);
                         length = reader.len;
                         reader.len = end;
                     }
@@ -10148,13 +9031,7 @@ export const kv = $root.kv = (() => {
                         }
                         $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
-                    if (length !== $undefined) {
-                        if (reader.pos !== end)
-                            throw $RangeError("index out of range");
-                        reader.len = length;
-                    }
-                    if (_end !== $undefined)
-                        throw $Error("missing end group");
+                    $leaveMessage(reader, length, end, _end);
                     return message;
                 };
 
@@ -10176,13 +9053,10 @@ export const kv = $root.kv = (() => {
                 Increment.encode = function (message, writer, _depth) {
                     if (!writer)
                         writer = $Writer.create();
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $util.recursionLimit)
-                        throw $Error("max depth exceeded");
-                    if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                    _depth = $checkDepth(_depth, $util);
+                    if (message.key != null && $hasOwn.call(message, "key") && message.key.length)
                         writer.uint32(10).bytes(message.key);
-                    if (message.by != null && $Object.hasOwnProperty.call(message, "by") && !$Object.is(message.by, 0))
+                    if (message.by != null && $hasOwn.call(message, "by") && !$Object.is(message.by, 0))
                         writer.uint32(17).double(message.by);
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
@@ -10192,17 +9066,12 @@ export const kv = $root.kv = (() => {
                 Increment.decode = function (reader, length, _end, _depth, _target) {
                     if (!(reader instanceof $Reader))
                         reader = $Reader.create(reader);
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $Reader.recursionLimit)
-                        throw $Error("max depth exceeded");
+                    _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
                         end = reader.len;
                     else {
-                        end = reader.pos + length;
-                        if (end > reader.len)
-                            throw $RangeError("index out of range");
+                        end = $endOfMessage(reader, length);
                         length = reader.len;
                         reader.len = end;
                     }
@@ -10237,13 +9106,7 @@ export const kv = $root.kv = (() => {
                         }
                         $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
-                    if (length !== $undefined) {
-                        if (reader.pos !== end)
-                            throw $RangeError("index out of range");
-                        reader.len = length;
-                    }
-                    if (_end !== $undefined)
-                        throw $Error("missing end group");
+                    $leaveMessage(reader, length, end, _end);
                     return message;
                 };
 
@@ -10280,20 +9143,17 @@ export const kv = $root.kv = (() => {
             TransactionResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.succeeded != null && $Object.hasOwnProperty.call(message, "succeeded") && message.succeeded !== false)
+                _depth = $checkDepth(_depth, $util);
+                if (message.succeeded != null && $hasOwn.call(message, "succeeded") && message.succeeded !== false)
                     writer.uint32(8).bool(message.succeeded);
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && $hasOwn.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(16).uint64(message.revision);
                 if (message.results != null && message.results.length)
                     for (let i = 0; i < message.results.length; ++i)
                         $root.kv.v1.OperationResult.encode(message.results[i], writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.remainingMs != null && $Object.hasOwnProperty.call(message, "remainingMs"))
+                if (message.remainingMs != null && $hasOwn.call(message, "remainingMs"))
                     writer.uint32(32).uint64(message.remainingMs);
-                if (message.permanent != null && $Object.hasOwnProperty.call(message, "permanent") && message.permanent !== false)
+                if (message.permanent != null && $hasOwn.call(message, "permanent") && message.permanent !== false)
                     writer.uint32(40).bool(message.permanent);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -10303,17 +9163,12 @@ export const kv = $root.kv = (() => {
             TransactionResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -10372,13 +9227,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -10410,19 +9259,16 @@ export const kv = $root.kv = (() => {
             OperationResult.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.get != null && $Object.hasOwnProperty.call(message, "get"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.get != null && $hasOwn.call(message, "get"))
                     $root.kv.v1.GetResponse.encode(message.get, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.set != null && $Object.hasOwnProperty.call(message, "set"))
+                if (message.set != null && $hasOwn.call(message, "set"))
                     writer.uint32(16).bool(message.set);
-                if (message["delete"] != null && $Object.hasOwnProperty.call(message, "delete"))
+                if (message["delete"] != null && $hasOwn.call(message, "delete"))
                     writer.uint32(24).bool(message["delete"]);
-                if (message.deletePrefix != null && $Object.hasOwnProperty.call(message, "deletePrefix"))
+                if (message.deletePrefix != null && $hasOwn.call(message, "deletePrefix"))
                     writer.uint32(32).uint64(message.deletePrefix);
-                if (message.increment != null && $Object.hasOwnProperty.call(message, "increment"))
+                if (message.increment != null && $hasOwn.call(message, "increment"))
                     writer.uint32(41).double(message.increment);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -10432,17 +9278,12 @@ export const kv = $root.kv = (() => {
             OperationResult.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -10494,13 +9335,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -10526,21 +9361,18 @@ export const kv = $root.kv = (() => {
             GrantLeaseRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.ttlMs != null && $Object.hasOwnProperty.call(message, "ttlMs") && (typeof message.ttlMs === "object" ? message.ttlMs.low || message.ttlMs.high : message.ttlMs !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.ttlMs != null && $hasOwn.call(message, "ttlMs") && (typeof message.ttlMs === "object" ? message.ttlMs.low || message.ttlMs.high : message.ttlMs !== 0))
                     writer.uint32(8).uint64(message.ttlMs);
-                if (message.lock != null && $Object.hasOwnProperty.call(message, "lock") && message.lock.length)
+                if (message.lock != null && $hasOwn.call(message, "lock") && message.lock.length)
                     writer.uint32(18).bytes(message.lock);
-                if (message.ifFree != null && $Object.hasOwnProperty.call(message, "ifFree") && message.ifFree !== false)
+                if (message.ifFree != null && $hasOwn.call(message, "ifFree") && message.ifFree !== false)
                     writer.uint32(24).bool(message.ifFree);
-                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
+                if (message.owner != null && $hasOwn.call(message, "owner") && message.owner !== "")
                     writer.uint32(34).string(message.owner);
-                if (message.standby != null && $Object.hasOwnProperty.call(message, "standby") && message.standby !== false)
+                if (message.standby != null && $hasOwn.call(message, "standby") && message.standby !== false)
                     writer.uint32(40).bool(message.standby);
-                if (message.session != null && $Object.hasOwnProperty.call(message, "session"))
+                if (message.session != null && $hasOwn.call(message, "session"))
                     $root.kv.v1.Session.encode(message.session, writer.uint32(122).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -10550,17 +9382,12 @@ export const kv = $root.kv = (() => {
             GrantLeaseRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -10628,13 +9455,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -10660,21 +9481,18 @@ export const kv = $root.kv = (() => {
             GrantPermitRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.ttlMs != null && $Object.hasOwnProperty.call(message, "ttlMs") && (typeof message.ttlMs === "object" ? message.ttlMs.low || message.ttlMs.high : message.ttlMs !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.ttlMs != null && $hasOwn.call(message, "ttlMs") && (typeof message.ttlMs === "object" ? message.ttlMs.low || message.ttlMs.high : message.ttlMs !== 0))
                     writer.uint32(8).uint64(message.ttlMs);
-                if (message.lock != null && $Object.hasOwnProperty.call(message, "lock") && message.lock.length)
+                if (message.lock != null && $hasOwn.call(message, "lock") && message.lock.length)
                     writer.uint32(18).bytes(message.lock);
-                if (message.ifFree != null && $Object.hasOwnProperty.call(message, "ifFree") && message.ifFree !== false)
+                if (message.ifFree != null && $hasOwn.call(message, "ifFree") && message.ifFree !== false)
                     writer.uint32(24).bool(message.ifFree);
-                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
+                if (message.owner != null && $hasOwn.call(message, "owner") && message.owner !== "")
                     writer.uint32(34).string(message.owner);
-                if (message.permits != null && $Object.hasOwnProperty.call(message, "permits") && message.permits !== 0)
+                if (message.permits != null && $hasOwn.call(message, "permits") && message.permits !== 0)
                     writer.uint32(40).uint32(message.permits);
-                if (message.session != null && $Object.hasOwnProperty.call(message, "session"))
+                if (message.session != null && $hasOwn.call(message, "session"))
                     $root.kv.v1.Session.encode(message.session, writer.uint32(122).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -10684,17 +9502,12 @@ export const kv = $root.kv = (() => {
             GrantPermitRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -10762,13 +9575,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -10791,15 +9598,12 @@ export const kv = $root.kv = (() => {
             GrantLeaseResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
                     writer.uint32(8).uint64(message.id);
-                if (message.holdsLock != null && $Object.hasOwnProperty.call(message, "holdsLock") && message.holdsLock !== false)
+                if (message.holdsLock != null && $hasOwn.call(message, "holdsLock") && message.holdsLock !== false)
                     writer.uint32(16).bool(message.holdsLock);
-                if (message.delayMs != null && $Object.hasOwnProperty.call(message, "delayMs") && (typeof message.delayMs === "object" ? message.delayMs.low || message.delayMs.high : message.delayMs !== 0))
+                if (message.delayMs != null && $hasOwn.call(message, "delayMs") && (typeof message.delayMs === "object" ? message.delayMs.low || message.delayMs.high : message.delayMs !== 0))
                     writer.uint32(24).uint64(message.delayMs);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -10809,17 +9613,12 @@ export const kv = $root.kv = (() => {
             GrantLeaseResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -10863,13 +9662,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -10898,13 +9691,10 @@ export const kv = $root.kv = (() => {
             RenewLeasesRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.ids != null && message.ids.length)
                     writer.uint32(10).uint64s(message.ids);
-                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
+                if (message.owner != null && $hasOwn.call(message, "owner") && message.owner !== "")
                     writer.uint32(18).string(message.owner);
                 if (message.agesMs != null && message.agesMs.length)
                     writer.uint32(26).uint64s(message.agesMs);
@@ -10920,17 +9710,12 @@ export const kv = $root.kv = (() => {
             RenewLeasesRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -11012,13 +9797,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -11040,10 +9819,7 @@ export const kv = $root.kv = (() => {
             RenewLeasesResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.missing != null && message.missing.length)
                     writer.uint32(10).uint64s(message.missing);
                 if (message.$unknowns != null)
@@ -11054,17 +9830,12 @@ export const kv = $root.kv = (() => {
             RenewLeasesResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -11095,13 +9866,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -11123,13 +9888,10 @@ export const kv = $root.kv = (() => {
             RevokeLeaseRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
                     writer.uint32(8).uint64(message.id);
-                if (message.session != null && $Object.hasOwnProperty.call(message, "session"))
+                if (message.session != null && $hasOwn.call(message, "session"))
                     $root.kv.v1.Session.encode(message.session, writer.uint32(122).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -11139,17 +9901,12 @@ export const kv = $root.kv = (() => {
             RevokeLeaseRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -11181,13 +9938,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -11209,13 +9960,10 @@ export const kv = $root.kv = (() => {
             RevokeLeaseResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.existed != null && $Object.hasOwnProperty.call(message, "existed") && message.existed !== false)
+                _depth = $checkDepth(_depth, $util);
+                if (message.existed != null && $hasOwn.call(message, "existed") && message.existed !== false)
                     writer.uint32(8).bool(message.existed);
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && $hasOwn.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(16).uint64(message.revision);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -11225,17 +9973,12 @@ export const kv = $root.kv = (() => {
             RevokeLeaseResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -11270,13 +10013,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -11297,11 +10034,8 @@ export const kv = $root.kv = (() => {
             ListLeasesRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.after != null && $Object.hasOwnProperty.call(message, "after") && (typeof message.after === "object" ? message.after.low || message.after.high : message.after !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.after != null && $hasOwn.call(message, "after") && (typeof message.after === "object" ? message.after.low || message.after.high : message.after !== 0))
                     writer.uint32(8).uint64(message.after);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -11311,17 +10045,12 @@ export const kv = $root.kv = (() => {
             ListLeasesRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -11347,13 +10076,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -11376,14 +10099,11 @@ export const kv = $root.kv = (() => {
             ListLeasesResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.leases != null && message.leases.length)
                     for (let i = 0; i < message.leases.length; ++i)
                         $root.kv.v1.ListLeasesResponse.Lease.encode(message.leases[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.more != null && $Object.hasOwnProperty.call(message, "more") && message.more !== false)
+                if (message.more != null && $hasOwn.call(message, "more") && message.more !== false)
                     writer.uint32(16).bool(message.more);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -11393,17 +10113,12 @@ export const kv = $root.kv = (() => {
             ListLeasesResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -11437,13 +10152,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -11482,25 +10191,22 @@ export const kv = $root.kv = (() => {
                 Lease.encode = function (message, writer, _depth) {
                     if (!writer)
                         writer = $Writer.create();
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $util.recursionLimit)
-                        throw $Error("max depth exceeded");
-                    if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                    _depth = $checkDepth(_depth, $util);
+                    if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
                         writer.uint32(8).uint64(message.id);
-                    if (message.ttlMs != null && $Object.hasOwnProperty.call(message, "ttlMs") && (typeof message.ttlMs === "object" ? message.ttlMs.low || message.ttlMs.high : message.ttlMs !== 0))
+                    if (message.ttlMs != null && $hasOwn.call(message, "ttlMs") && (typeof message.ttlMs === "object" ? message.ttlMs.low || message.ttlMs.high : message.ttlMs !== 0))
                         writer.uint32(16).uint64(message.ttlMs);
-                    if (message.keys != null && $Object.hasOwnProperty.call(message, "keys") && (typeof message.keys === "object" ? message.keys.low || message.keys.high : message.keys !== 0))
+                    if (message.keys != null && $hasOwn.call(message, "keys") && (typeof message.keys === "object" ? message.keys.low || message.keys.high : message.keys !== 0))
                         writer.uint32(24).uint64(message.keys);
-                    if (message.lock != null && $Object.hasOwnProperty.call(message, "lock") && message.lock.length)
+                    if (message.lock != null && $hasOwn.call(message, "lock") && message.lock.length)
                         writer.uint32(34).bytes(message.lock);
-                    if (message.holdsLock != null && $Object.hasOwnProperty.call(message, "holdsLock") && message.holdsLock !== false)
+                    if (message.holdsLock != null && $hasOwn.call(message, "holdsLock") && message.holdsLock !== false)
                         writer.uint32(40).bool(message.holdsLock);
-                    if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
+                    if (message.owner != null && $hasOwn.call(message, "owner") && message.owner !== "")
                         writer.uint32(50).string(message.owner);
-                    if (message.ageMs != null && $Object.hasOwnProperty.call(message, "ageMs"))
+                    if (message.ageMs != null && $hasOwn.call(message, "ageMs"))
                         writer.uint32(56).uint64(message.ageMs);
-                    if (message.heldMs != null && $Object.hasOwnProperty.call(message, "heldMs"))
+                    if (message.heldMs != null && $hasOwn.call(message, "heldMs"))
                         writer.uint32(64).uint64(message.heldMs);
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
@@ -11510,17 +10216,12 @@ export const kv = $root.kv = (() => {
                 Lease.decode = function (reader, length, _end, _depth, _target) {
                     if (!(reader instanceof $Reader))
                         reader = $Reader.create(reader);
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $Reader.recursionLimit)
-                        throw $Error("max depth exceeded");
+                    _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
                         end = reader.len;
                     else {
-                        end = reader.pos + length;
-                        if (end > reader.len)
-                            throw $RangeError("index out of range");
+                        end = $endOfMessage(reader, length);
                         length = reader.len;
                         reader.len = end;
                     }
@@ -11605,13 +10306,7 @@ export const kv = $root.kv = (() => {
                         }
                         $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
-                    if (length !== $undefined) {
-                        if (reader.pos !== end)
-                            throw $RangeError("index out of range");
-                        reader.len = length;
-                    }
-                    if (_end !== $undefined)
-                        throw $Error("missing end group");
+                    $leaveMessage(reader, length, end, _end);
                     return message;
                 };
 
@@ -11636,13 +10331,10 @@ export const kv = $root.kv = (() => {
             ListLocksRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.prefix != null && $Object.hasOwnProperty.call(message, "prefix") && message.prefix.length)
+                _depth = $checkDepth(_depth, $util);
+                if (message.prefix != null && $hasOwn.call(message, "prefix") && message.prefix.length)
                     writer.uint32(10).bytes(message.prefix);
-                if (message.after != null && $Object.hasOwnProperty.call(message, "after") && message.after.length)
+                if (message.after != null && $hasOwn.call(message, "after") && message.after.length)
                     writer.uint32(18).bytes(message.after);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -11652,17 +10344,12 @@ export const kv = $root.kv = (() => {
             ListLocksRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -11697,13 +10384,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -11726,14 +10407,11 @@ export const kv = $root.kv = (() => {
             ListLocksResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.locks != null && message.locks.length)
                     for (let i = 0; i < message.locks.length; ++i)
                         $root.kv.v1.ListLocksResponse.Lock.encode(message.locks[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.more != null && $Object.hasOwnProperty.call(message, "more") && message.more !== false)
+                if (message.more != null && $hasOwn.call(message, "more") && message.more !== false)
                     writer.uint32(16).bool(message.more);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -11743,17 +10421,12 @@ export const kv = $root.kv = (() => {
             ListLocksResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -11787,13 +10460,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -11813,15 +10480,12 @@ export const kv = $root.kv = (() => {
                 Holder.encode = function (message, writer, _depth) {
                     if (!writer)
                         writer = $Writer.create();
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $util.recursionLimit)
-                        throw $Error("max depth exceeded");
-                    if (message.token != null && $Object.hasOwnProperty.call(message, "token") && (typeof message.token === "object" ? message.token.low || message.token.high : message.token !== 0))
+                    _depth = $checkDepth(_depth, $util);
+                    if (message.token != null && $hasOwn.call(message, "token") && (typeof message.token === "object" ? message.token.low || message.token.high : message.token !== 0))
                         writer.uint32(8).uint64(message.token);
-                    if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
+                    if (message.owner != null && $hasOwn.call(message, "owner") && message.owner !== "")
                         writer.uint32(18).string(message.owner);
-                    if (message.heldMs != null && $Object.hasOwnProperty.call(message, "heldMs") && (typeof message.heldMs === "object" ? message.heldMs.low || message.heldMs.high : message.heldMs !== 0))
+                    if (message.heldMs != null && $hasOwn.call(message, "heldMs") && (typeof message.heldMs === "object" ? message.heldMs.low || message.heldMs.high : message.heldMs !== 0))
                         writer.uint32(24).uint64(message.heldMs);
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
@@ -11831,17 +10495,12 @@ export const kv = $root.kv = (() => {
                 Holder.decode = function (reader, length, _end, _depth, _target) {
                     if (!(reader instanceof $Reader))
                         reader = $Reader.create(reader);
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $Reader.recursionLimit)
-                        throw $Error("max depth exceeded");
+                    _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
                         end = reader.len;
                     else {
-                        end = reader.pos + length;
-                        if (end > reader.len)
-                            throw $RangeError("index out of range");
+                        end = $endOfMessage(reader, length);
                         length = reader.len;
                         reader.len = end;
                     }
@@ -11885,13 +10544,7 @@ export const kv = $root.kv = (() => {
                         }
                         $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
-                    if (length !== $undefined) {
-                        if (reader.pos !== end)
-                            throw $RangeError("index out of range");
-                        reader.len = length;
-                    }
-                    if (_end !== $undefined)
-                        throw $Error("missing end group");
+                    $leaveMessage(reader, length, end, _end);
                     return message;
                 };
 
@@ -11915,16 +10568,13 @@ export const kv = $root.kv = (() => {
                 Lock.encode = function (message, writer, _depth) {
                     if (!writer)
                         writer = $Writer.create();
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $util.recursionLimit)
-                        throw $Error("max depth exceeded");
-                    if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name.length)
+                    _depth = $checkDepth(_depth, $util);
+                    if (message.name != null && $hasOwn.call(message, "name") && message.name.length)
                         writer.uint32(10).bytes(message.name);
                     if (message.holders != null && message.holders.length)
                         for (let i = 0; i < message.holders.length; ++i)
                             $root.kv.v1.ListLocksResponse.Holder.encode(message.holders[i], writer.uint32(18).fork(), _depth + 1).ldelim();
-                    if (message.waiters != null && $Object.hasOwnProperty.call(message, "waiters") && (typeof message.waiters === "object" ? message.waiters.low || message.waiters.high : message.waiters !== 0))
+                    if (message.waiters != null && $hasOwn.call(message, "waiters") && (typeof message.waiters === "object" ? message.waiters.low || message.waiters.high : message.waiters !== 0))
                         writer.uint32(24).uint64(message.waiters);
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
@@ -11934,17 +10584,12 @@ export const kv = $root.kv = (() => {
                 Lock.decode = function (reader, length, _end, _depth, _target) {
                     if (!(reader instanceof $Reader))
                         reader = $Reader.create(reader);
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $Reader.recursionLimit)
-                        throw $Error("max depth exceeded");
+                    _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
                         end = reader.len;
                     else {
-                        end = reader.pos + length;
-                        if (end > reader.len)
-                            throw $RangeError("index out of range");
+                        end = $endOfMessage(reader, length);
                         length = reader.len;
                         reader.len = end;
                     }
@@ -11987,13 +10632,7 @@ export const kv = $root.kv = (() => {
                         }
                         $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
-                    if (length !== $undefined) {
-                        if (reader.pos !== end)
-                            throw $RangeError("index out of range");
-                        reader.len = length;
-                    }
-                    if (_end !== $undefined)
-                        throw $Error("missing end group");
+                    $leaveMessage(reader, length, end, _end);
                     return message;
                 };
 
@@ -12018,13 +10657,10 @@ export const kv = $root.kv = (() => {
             WaitForLockRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.lease != null && $Object.hasOwnProperty.call(message, "lease") && (typeof message.lease === "object" ? message.lease.low || message.lease.high : message.lease !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.lease != null && $hasOwn.call(message, "lease") && (typeof message.lease === "object" ? message.lease.low || message.lease.high : message.lease !== 0))
                     writer.uint32(8).uint64(message.lease);
-                if (message.waitMs != null && $Object.hasOwnProperty.call(message, "waitMs") && message.waitMs !== 0)
+                if (message.waitMs != null && $hasOwn.call(message, "waitMs") && message.waitMs !== 0)
                     writer.uint32(16).uint32(message.waitMs);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -12034,17 +10670,12 @@ export const kv = $root.kv = (() => {
             WaitForLockRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -12079,13 +10710,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -12106,11 +10731,8 @@ export const kv = $root.kv = (() => {
             WaitForLockResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.holdsLock != null && $Object.hasOwnProperty.call(message, "holdsLock") && message.holdsLock !== false)
+                _depth = $checkDepth(_depth, $util);
+                if (message.holdsLock != null && $hasOwn.call(message, "holdsLock") && message.holdsLock !== false)
                     writer.uint32(8).bool(message.holdsLock);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -12120,17 +10742,12 @@ export const kv = $root.kv = (() => {
             WaitForLockResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -12156,13 +10773,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -12191,11 +10802,8 @@ export const kv = $root.kv = (() => {
             ProposeRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.command != null && $Object.hasOwnProperty.call(message, "command"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.command != null && $hasOwn.call(message, "command"))
                     writer.uint32(10).bytes(message.command);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -12205,17 +10813,12 @@ export const kv = $root.kv = (() => {
             ProposeRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -12239,13 +10842,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -12275,13 +10872,10 @@ export const kv = $root.kv = (() => {
             ProposeResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.result != null && $Object.hasOwnProperty.call(message, "result"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.result != null && $hasOwn.call(message, "result"))
                     writer.uint32(10).bytes(message.result);
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && $hasOwn.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
                     writer.uint32(16).uint64(message.index);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -12291,17 +10885,12 @@ export const kv = $root.kv = (() => {
             ProposeResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -12334,13 +10923,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -12370,13 +10953,10 @@ export const kv = $root.kv = (() => {
             ReadRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.query != null && $Object.hasOwnProperty.call(message, "query"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.query != null && $hasOwn.call(message, "query"))
                     writer.uint32(10).bytes(message.query);
-                if (message.level != null && $Object.hasOwnProperty.call(message, "level"))
+                if (message.level != null && $hasOwn.call(message, "level"))
                     $root.kv.v1.ReadLevel.encode(message.level, writer.uint32(18).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -12386,17 +10966,12 @@ export const kv = $root.kv = (() => {
             ReadRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -12426,13 +11001,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -12461,11 +11030,8 @@ export const kv = $root.kv = (() => {
             ReadResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.answer != null && $Object.hasOwnProperty.call(message, "answer"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.answer != null && $hasOwn.call(message, "answer"))
                     writer.uint32(10).bytes(message.answer);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -12475,17 +11041,12 @@ export const kv = $root.kv = (() => {
             ReadResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -12509,13 +11070,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -12547,17 +11102,14 @@ export const kv = $root.kv = (() => {
             SubscribeRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.query != null && $Object.hasOwnProperty.call(message, "query"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.query != null && $hasOwn.call(message, "query"))
                     writer.uint32(10).bytes(message.query);
-                if (message.cursor != null && $Object.hasOwnProperty.call(message, "cursor") && message.cursor !== "")
+                if (message.cursor != null && $hasOwn.call(message, "cursor") && message.cursor !== "")
                     writer.uint32(18).string(message.cursor);
-                if (message.waitMs != null && $Object.hasOwnProperty.call(message, "waitMs") && message.waitMs !== 0)
+                if (message.waitMs != null && $hasOwn.call(message, "waitMs") && message.waitMs !== 0)
                     writer.uint32(24).uint32(message.waitMs);
-                if (message.restart != null && $Object.hasOwnProperty.call(message, "restart") && message.restart !== false)
+                if (message.restart != null && $hasOwn.call(message, "restart") && message.restart !== false)
                     writer.uint32(32).bool(message.restart);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -12567,17 +11119,12 @@ export const kv = $root.kv = (() => {
             SubscribeRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -12628,13 +11175,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -12665,15 +11206,12 @@ export const kv = $root.kv = (() => {
             SubscribeResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.answer != null && $Object.hasOwnProperty.call(message, "answer"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.answer != null && $hasOwn.call(message, "answer"))
                     writer.uint32(10).bytes(message.answer);
-                if (message.cursor != null && $Object.hasOwnProperty.call(message, "cursor") && message.cursor !== "")
+                if (message.cursor != null && $hasOwn.call(message, "cursor") && message.cursor !== "")
                     writer.uint32(18).string(message.cursor);
-                if (message.unchanged != null && $Object.hasOwnProperty.call(message, "unchanged") && message.unchanged !== false)
+                if (message.unchanged != null && $hasOwn.call(message, "unchanged") && message.unchanged !== false)
                     writer.uint32(24).bool(message.unchanged);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -12683,17 +11221,12 @@ export const kv = $root.kv = (() => {
             SubscribeResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -12735,13 +11268,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -12760,10 +11287,7 @@ export const kv = $root.kv = (() => {
             StatusRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -12772,17 +11296,12 @@ export const kv = $root.kv = (() => {
             StatusRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -12796,13 +11315,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, tag & 7, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -12851,52 +11364,49 @@ export const kv = $root.kv = (() => {
             StatusResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && message.clusterId !== "")
+                if (message.clusterId != null && $hasOwn.call(message, "clusterId") && message.clusterId !== "")
                     writer.uint32(18).string(message.clusterId);
-                if (message.role != null && $Object.hasOwnProperty.call(message, "role") && message.role !== "")
+                if (message.role != null && $hasOwn.call(message, "role") && message.role !== "")
                     writer.uint32(26).string(message.role);
-                if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                if (message.term != null && $hasOwn.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
                     writer.uint32(32).uint64(message.term);
-                if (message.leaderId != null && $Object.hasOwnProperty.call(message, "leaderId") && message.leaderId !== "")
+                if (message.leaderId != null && $hasOwn.call(message, "leaderId") && message.leaderId !== "")
                     writer.uint32(42).string(message.leaderId);
-                if (message.commitIndex != null && $Object.hasOwnProperty.call(message, "commitIndex") && (typeof message.commitIndex === "object" ? message.commitIndex.low || message.commitIndex.high : message.commitIndex !== 0))
+                if (message.commitIndex != null && $hasOwn.call(message, "commitIndex") && (typeof message.commitIndex === "object" ? message.commitIndex.low || message.commitIndex.high : message.commitIndex !== 0))
                     writer.uint32(48).uint64(message.commitIndex);
-                if (message.appliedIndex != null && $Object.hasOwnProperty.call(message, "appliedIndex") && (typeof message.appliedIndex === "object" ? message.appliedIndex.low || message.appliedIndex.high : message.appliedIndex !== 0))
+                if (message.appliedIndex != null && $hasOwn.call(message, "appliedIndex") && (typeof message.appliedIndex === "object" ? message.appliedIndex.low || message.appliedIndex.high : message.appliedIndex !== 0))
                     writer.uint32(56).uint64(message.appliedIndex);
-                if (message.firstIndex != null && $Object.hasOwnProperty.call(message, "firstIndex") && (typeof message.firstIndex === "object" ? message.firstIndex.low || message.firstIndex.high : message.firstIndex !== 0))
+                if (message.firstIndex != null && $hasOwn.call(message, "firstIndex") && (typeof message.firstIndex === "object" ? message.firstIndex.low || message.firstIndex.high : message.firstIndex !== 0))
                     writer.uint32(64).uint64(message.firstIndex);
-                if (message.lastIndex != null && $Object.hasOwnProperty.call(message, "lastIndex") && (typeof message.lastIndex === "object" ? message.lastIndex.low || message.lastIndex.high : message.lastIndex !== 0))
+                if (message.lastIndex != null && $hasOwn.call(message, "lastIndex") && (typeof message.lastIndex === "object" ? message.lastIndex.low || message.lastIndex.high : message.lastIndex !== 0))
                     writer.uint32(72).uint64(message.lastIndex);
-                if (message.snapshotIndex != null && $Object.hasOwnProperty.call(message, "snapshotIndex") && (typeof message.snapshotIndex === "object" ? message.snapshotIndex.low || message.snapshotIndex.high : message.snapshotIndex !== 0))
+                if (message.snapshotIndex != null && $hasOwn.call(message, "snapshotIndex") && (typeof message.snapshotIndex === "object" ? message.snapshotIndex.low || message.snapshotIndex.high : message.snapshotIndex !== 0))
                     writer.uint32(80).uint64(message.snapshotIndex);
-                if (message.membership != null && $Object.hasOwnProperty.call(message, "membership"))
+                if (message.membership != null && $hasOwn.call(message, "membership"))
                     $root.kv.v1.Membership.encode(message.membership, writer.uint32(90).fork(), _depth + 1).ldelim();
                 if (message.peers != null && message.peers.length)
                     for (let i = 0; i < message.peers.length; ++i)
                         $root.kv.v1.PeerStatus.encode(message.peers[i], writer.uint32(98).fork(), _depth + 1).ldelim();
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && message.version !== "")
+                if (message.version != null && $hasOwn.call(message, "version") && message.version !== "")
                     writer.uint32(106).string(message.version);
-                if (message.storeId != null && $Object.hasOwnProperty.call(message, "storeId") && message.storeId !== "")
+                if (message.storeId != null && $hasOwn.call(message, "storeId") && message.storeId !== "")
                     writer.uint32(114).string(message.storeId);
-                if (message.diskFull != null && $Object.hasOwnProperty.call(message, "diskFull") && message.diskFull !== false)
+                if (message.diskFull != null && $hasOwn.call(message, "diskFull") && message.diskFull !== false)
                     writer.uint32(120).bool(message.diskFull);
-                if (message.healthy != null && $Object.hasOwnProperty.call(message, "healthy") && message.healthy !== false)
+                if (message.healthy != null && $hasOwn.call(message, "healthy") && message.healthy !== false)
                     writer.uint32(128).bool(message.healthy);
-                if (message.removed != null && $Object.hasOwnProperty.call(message, "removed") && message.removed !== false)
+                if (message.removed != null && $hasOwn.call(message, "removed") && message.removed !== false)
                     writer.uint32(136).bool(message.removed);
-                if (message.memoryLimitBytes != null && $Object.hasOwnProperty.call(message, "memoryLimitBytes") && (typeof message.memoryLimitBytes === "object" ? message.memoryLimitBytes.low || message.memoryLimitBytes.high : message.memoryLimitBytes !== 0))
+                if (message.memoryLimitBytes != null && $hasOwn.call(message, "memoryLimitBytes") && (typeof message.memoryLimitBytes === "object" ? message.memoryLimitBytes.low || message.memoryLimitBytes.high : message.memoryLimitBytes !== 0))
                     writer.uint32(144).uint64(message.memoryLimitBytes);
-                if (message.writeMs != null && $Object.hasOwnProperty.call(message, "writeMs") && !$Object.is(message.writeMs, 0))
+                if (message.writeMs != null && $hasOwn.call(message, "writeMs") && !$Object.is(message.writeMs, 0))
                     writer.uint32(153).double(message.writeMs);
-                if (message.writeP99Ms != null && $Object.hasOwnProperty.call(message, "writeP99Ms") && !$Object.is(message.writeP99Ms, 0))
+                if (message.writeP99Ms != null && $hasOwn.call(message, "writeP99Ms") && !$Object.is(message.writeP99Ms, 0))
                     writer.uint32(161).double(message.writeP99Ms);
-                if (message.votedFor != null && $Object.hasOwnProperty.call(message, "votedFor") && message.votedFor !== "")
+                if (message.votedFor != null && $hasOwn.call(message, "votedFor") && message.votedFor !== "")
                     writer.uint32(170).string(message.votedFor);
                 if (message.terms != null && message.terms.length)
                     for (let i = 0; i < message.terms.length; ++i)
@@ -12904,11 +11414,11 @@ export const kv = $root.kv = (() => {
                 if (message.sent != null && message.sent.length)
                     for (let i = 0; i < message.sent.length; ++i)
                         $root.kv.v1.SentMessages.encode(message.sent[i], writer.uint32(186).fork(), _depth + 1).ldelim();
-                if (message.autopilot != null && $Object.hasOwnProperty.call(message, "autopilot"))
+                if (message.autopilot != null && $hasOwn.call(message, "autopilot"))
                     $root.kv.v1.AutopilotStatus.encode(message.autopilot, writer.uint32(194).fork(), _depth + 1).ldelim();
-                if (message.etcdUrl != null && $Object.hasOwnProperty.call(message, "etcdUrl") && message.etcdUrl !== "")
+                if (message.etcdUrl != null && $hasOwn.call(message, "etcdUrl") && message.etcdUrl !== "")
                     writer.uint32(202).string(message.etcdUrl);
-                if (message.hasApp != null && $Object.hasOwnProperty.call(message, "hasApp") && message.hasApp !== false)
+                if (message.hasApp != null && $hasOwn.call(message, "hasApp") && message.hasApp !== false)
                     writer.uint32(208).bool(message.hasApp);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -12918,17 +11428,12 @@ export const kv = $root.kv = (() => {
             StatusResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -13170,13 +11675,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -13203,22 +11702,19 @@ export const kv = $root.kv = (() => {
             AutopilotStatus.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.phase != null && $Object.hasOwnProperty.call(message, "phase") && message.phase !== "")
+                _depth = $checkDepth(_depth, $util);
+                if (message.phase != null && $hasOwn.call(message, "phase") && message.phase !== "")
                     writer.uint32(10).string(message.phase);
-                if (message.waitingFor != null && $Object.hasOwnProperty.call(message, "waitingFor") && message.waitingFor !== "")
+                if (message.waitingFor != null && $hasOwn.call(message, "waitingFor") && message.waitingFor !== "")
                     writer.uint32(18).string(message.waitingFor);
-                if (message.targetVoters != null && $Object.hasOwnProperty.call(message, "targetVoters") && message.targetVoters !== 0)
+                if (message.targetVoters != null && $hasOwn.call(message, "targetVoters") && message.targetVoters !== 0)
                     writer.uint32(24).uint32(message.targetVoters);
-                if (message.otherClusters != null && $Object.hasOwnProperty.call(message, "otherClusters") && message.otherClusters !== 0)
+                if (message.otherClusters != null && $hasOwn.call(message, "otherClusters") && message.otherClusters !== 0)
                     writer.uint32(32).uint32(message.otherClusters);
                 if (message.members != null && message.members.length)
                     for (let i = 0; i < message.members.length; ++i)
                         $root.kv.v1.MemberStatus.encode(message.members[i], writer.uint32(42).fork(), _depth + 1).ldelim();
-                if (message.dataLosses != null && $Object.hasOwnProperty.call(message, "dataLosses") && message.dataLosses !== 0)
+                if (message.dataLosses != null && $hasOwn.call(message, "dataLosses") && message.dataLosses !== 0)
                     writer.uint32(48).uint32(message.dataLosses);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -13228,17 +11724,12 @@ export const kv = $root.kv = (() => {
             AutopilotStatus.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -13308,13 +11799,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -13347,19 +11832,16 @@ export const kv = $root.kv = (() => {
             MemberStatus.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.role != null && $Object.hasOwnProperty.call(message, "role") && message.role !== "")
+                if (message.role != null && $hasOwn.call(message, "role") && message.role !== "")
                     writer.uint32(18).string(message.role);
-                if (message.lastContactMs != null && $Object.hasOwnProperty.call(message, "lastContactMs"))
+                if (message.lastContactMs != null && $hasOwn.call(message, "lastContactMs"))
                     writer.uint32(25).double(message.lastContactMs);
-                if (message.stopping != null && $Object.hasOwnProperty.call(message, "stopping") && message.stopping !== false)
+                if (message.stopping != null && $hasOwn.call(message, "stopping") && message.stopping !== false)
                     writer.uint32(32).bool(message.stopping);
-                if (message.label != null && $Object.hasOwnProperty.call(message, "label") && message.label !== "")
+                if (message.label != null && $hasOwn.call(message, "label") && message.label !== "")
                     writer.uint32(42).string(message.label);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -13369,17 +11851,12 @@ export const kv = $root.kv = (() => {
             MemberStatus.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -13439,13 +11916,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -13467,13 +11938,10 @@ export const kv = $root.kv = (() => {
             TermStart.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.index != null && $hasOwn.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
                     writer.uint32(8).uint64(message.index);
-                if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                if (message.term != null && $hasOwn.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
                     writer.uint32(16).uint64(message.term);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -13483,17 +11951,12 @@ export const kv = $root.kv = (() => {
             TermStart.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -13528,13 +11991,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -13557,15 +12014,12 @@ export const kv = $root.kv = (() => {
             SentMessages.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.to != null && $Object.hasOwnProperty.call(message, "to") && message.to !== "")
+                _depth = $checkDepth(_depth, $util);
+                if (message.to != null && $hasOwn.call(message, "to") && message.to !== "")
                     writer.uint32(10).string(message.to);
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== "")
+                if (message.kind != null && $hasOwn.call(message, "kind") && message.kind !== "")
                     writer.uint32(18).string(message.kind);
-                if (message.count != null && $Object.hasOwnProperty.call(message, "count") && (typeof message.count === "object" ? message.count.low || message.count.high : message.count !== 0))
+                if (message.count != null && $hasOwn.call(message, "count") && (typeof message.count === "object" ? message.count.low || message.count.high : message.count !== 0))
                     writer.uint32(24).uint64(message.count);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -13575,17 +12029,12 @@ export const kv = $root.kv = (() => {
             SentMessages.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -13629,13 +12078,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -13666,17 +12109,14 @@ export const kv = $root.kv = (() => {
             WatchRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.key != null && $hasOwn.call(message, "key"))
                     writer.uint32(10).bytes(message.key);
-                if (message.prefix != null && $Object.hasOwnProperty.call(message, "prefix"))
+                if (message.prefix != null && $hasOwn.call(message, "prefix"))
                     writer.uint32(18).bytes(message.prefix);
-                if (message.fromRevision != null && $Object.hasOwnProperty.call(message, "fromRevision") && (typeof message.fromRevision === "object" ? message.fromRevision.low || message.fromRevision.high : message.fromRevision !== 0))
+                if (message.fromRevision != null && $hasOwn.call(message, "fromRevision") && (typeof message.fromRevision === "object" ? message.fromRevision.low || message.fromRevision.high : message.fromRevision !== 0))
                     writer.uint32(24).uint64(message.fromRevision);
-                if (message.waitMs != null && $Object.hasOwnProperty.call(message, "waitMs") && message.waitMs !== 0)
+                if (message.waitMs != null && $hasOwn.call(message, "waitMs") && message.waitMs !== 0)
                     writer.uint32(32).uint32(message.waitMs);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -13686,17 +12126,12 @@ export const kv = $root.kv = (() => {
             WatchRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -13745,13 +12180,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -13774,14 +12203,11 @@ export const kv = $root.kv = (() => {
             WatchResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.changes != null && message.changes.length)
                     for (let i = 0; i < message.changes.length; ++i)
                         $root.kv.v1.Change.encode(message.changes[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.nextRevision != null && $Object.hasOwnProperty.call(message, "nextRevision") && (typeof message.nextRevision === "object" ? message.nextRevision.low || message.nextRevision.high : message.nextRevision !== 0))
+                if (message.nextRevision != null && $hasOwn.call(message, "nextRevision") && (typeof message.nextRevision === "object" ? message.nextRevision.low || message.nextRevision.high : message.nextRevision !== 0))
                     writer.uint32(16).uint64(message.nextRevision);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -13791,17 +12217,12 @@ export const kv = $root.kv = (() => {
             WatchResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -13835,13 +12256,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -13866,19 +12281,16 @@ export const kv = $root.kv = (() => {
             Change.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                _depth = $checkDepth(_depth, $util);
+                if (message.key != null && $hasOwn.call(message, "key") && message.key.length)
                     writer.uint32(10).bytes(message.key);
-                if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value.length)
+                if (message.value != null && $hasOwn.call(message, "value") && message.value.length)
                     writer.uint32(18).bytes(message.value);
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && $hasOwn.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(24).uint64(message.revision);
-                if (message.deleted != null && $Object.hasOwnProperty.call(message, "deleted") && message.deleted !== false)
+                if (message.deleted != null && $hasOwn.call(message, "deleted") && message.deleted !== false)
                     writer.uint32(32).bool(message.deleted);
-                if (message.ephemeral != null && $Object.hasOwnProperty.call(message, "ephemeral") && message.ephemeral !== false)
+                if (message.ephemeral != null && $hasOwn.call(message, "ephemeral") && message.ephemeral !== false)
                     writer.uint32(40).bool(message.ephemeral);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -13888,17 +12300,12 @@ export const kv = $root.kv = (() => {
             Change.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -13960,13 +12367,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -13985,10 +12386,7 @@ export const kv = $root.kv = (() => {
             OpenSessionRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -13997,17 +12395,12 @@ export const kv = $root.kv = (() => {
             OpenSessionRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -14021,13 +12414,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, tag & 7, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -14048,11 +12435,8 @@ export const kv = $root.kv = (() => {
             OpenSessionResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
                     writer.uint32(8).uint64(message.id);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -14062,17 +12446,12 @@ export const kv = $root.kv = (() => {
             OpenSessionResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -14098,13 +12477,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -14125,11 +12498,8 @@ export const kv = $root.kv = (() => {
             KeepSessionRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
                     writer.uint32(8).uint64(message.id);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -14139,17 +12509,12 @@ export const kv = $root.kv = (() => {
             KeepSessionRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -14175,13 +12540,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -14200,10 +12559,7 @@ export const kv = $root.kv = (() => {
             KeepSessionResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -14212,17 +12568,12 @@ export const kv = $root.kv = (() => {
             KeepSessionResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -14236,13 +12587,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, tag & 7, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -14263,11 +12608,8 @@ export const kv = $root.kv = (() => {
             CloseSessionRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
                     writer.uint32(8).uint64(message.id);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -14277,17 +12619,12 @@ export const kv = $root.kv = (() => {
             CloseSessionRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -14313,13 +12650,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -14338,10 +12669,7 @@ export const kv = $root.kv = (() => {
             CloseSessionResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -14350,17 +12678,12 @@ export const kv = $root.kv = (() => {
             CloseSessionResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -14374,13 +12697,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, tag & 7, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -14399,10 +12716,7 @@ export const kv = $root.kv = (() => {
             MembersRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -14411,17 +12725,12 @@ export const kv = $root.kv = (() => {
             MembersRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -14435,13 +12744,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, tag & 7, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -14462,11 +12765,8 @@ export const kv = $root.kv = (() => {
             MembersResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.membership != null && $Object.hasOwnProperty.call(message, "membership"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.membership != null && $hasOwn.call(message, "membership"))
                     $root.kv.v1.Membership.encode(message.membership, writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -14476,17 +12776,12 @@ export const kv = $root.kv = (() => {
             MembersResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -14509,13 +12804,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -14543,10 +12832,7 @@ export const kv = $root.kv = (() => {
             MembershipChange.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.add != null && message.add.length)
                     for (let i = 0; i < message.add.length; ++i)
                         writer.uint32(10).string(message.add[i]);
@@ -14556,7 +12842,7 @@ export const kv = $root.kv = (() => {
                 if (message.learners != null && message.learners.length)
                     for (let i = 0; i < message.learners.length; ++i)
                         writer.uint32(26).string(message.learners[i]);
-                if (message.addresses != null && $Object.hasOwnProperty.call(message, "addresses"))
+                if (message.addresses != null && $hasOwn.call(message, "addresses"))
                     for (let keys = $Object.keys(message.addresses), i = 0; i < keys.length; ++i)
                         writer.uint32(34).fork().uint32(10).string(keys[i]).uint32(18).string(message.addresses[keys[i]]).ldelim();
                 if (message.$unknowns != null)
@@ -14567,17 +12853,12 @@ export const kv = $root.kv = (() => {
             MembershipChange.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, key, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -14654,13 +12935,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -14690,13 +12965,10 @@ export const kv = $root.kv = (() => {
             PreviewMembersRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.change != null && $Object.hasOwnProperty.call(message, "change"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.change != null && $hasOwn.call(message, "change"))
                     $root.kv.v1.MembershipChange.encode(message.change, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.expectedIndex != null && $Object.hasOwnProperty.call(message, "expectedIndex"))
+                if (message.expectedIndex != null && $hasOwn.call(message, "expectedIndex"))
                     writer.uint32(16).uint64(message.expectedIndex);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -14706,17 +12978,12 @@ export const kv = $root.kv = (() => {
             PreviewMembersRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -14746,13 +13013,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -14777,15 +13038,12 @@ export const kv = $root.kv = (() => {
             PreviewMembersResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.before != null && $Object.hasOwnProperty.call(message, "before"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.before != null && $hasOwn.call(message, "before"))
                     $root.kv.v1.PreviewMembersResponse.Side.encode(message.before, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.after != null && $Object.hasOwnProperty.call(message, "after"))
+                if (message.after != null && $hasOwn.call(message, "after"))
                     $root.kv.v1.PreviewMembersResponse.Side.encode(message.after, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.joint != null && $Object.hasOwnProperty.call(message, "joint") && message.joint !== false)
+                if (message.joint != null && $hasOwn.call(message, "joint") && message.joint !== false)
                     writer.uint32(24).bool(message.joint);
                 if (message.behind != null && message.behind.length)
                     for (let i = 0; i < message.behind.length; ++i)
@@ -14798,17 +13056,12 @@ export const kv = $root.kv = (() => {
             PreviewMembersResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -14854,13 +13107,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -14882,17 +13129,14 @@ export const kv = $root.kv = (() => {
                 Side.encode = function (message, writer, _depth) {
                     if (!writer)
                         writer = $Writer.create();
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $util.recursionLimit)
-                        throw $Error("max depth exceeded");
+                    _depth = $checkDepth(_depth, $util);
                     if (message.voters != null && message.voters.length)
                         for (let i = 0; i < message.voters.length; ++i)
                             writer.uint32(10).string(message.voters[i]);
                     if (message.learners != null && message.learners.length)
                         for (let i = 0; i < message.learners.length; ++i)
                             writer.uint32(18).string(message.learners[i]);
-                    if (message.quorum != null && $Object.hasOwnProperty.call(message, "quorum") && message.quorum !== 0)
+                    if (message.quorum != null && $hasOwn.call(message, "quorum") && message.quorum !== 0)
                         writer.uint32(24).uint32(message.quorum);
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
@@ -14902,17 +13146,12 @@ export const kv = $root.kv = (() => {
                 Side.decode = function (reader, length, _end, _depth, _target) {
                     if (!(reader instanceof $Reader))
                         reader = $Reader.create(reader);
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $Reader.recursionLimit)
-                        throw $Error("max depth exceeded");
+                    _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
                         end = reader.len;
                     else {
-                        end = reader.pos + length;
-                        if (end > reader.len)
-                            throw $RangeError("index out of range");
+                        end = $endOfMessage(reader, length);
                         length = reader.len;
                         reader.len = end;
                     }
@@ -14954,13 +13193,7 @@ export const kv = $root.kv = (() => {
                         }
                         $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
-                    if (length !== $undefined) {
-                        if (reader.pos !== end)
-                            throw $RangeError("index out of range");
-                        reader.len = length;
-                    }
-                    if (_end !== $undefined)
-                        throw $Error("missing end group");
+                    $leaveMessage(reader, length, end, _end);
                     return message;
                 };
 
@@ -14990,13 +13223,10 @@ export const kv = $root.kv = (() => {
                 Behind.encode = function (message, writer, _depth) {
                     if (!writer)
                         writer = $Writer.create();
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $util.recursionLimit)
-                        throw $Error("max depth exceeded");
-                    if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    _depth = $checkDepth(_depth, $util);
+                    if (message.id != null && $hasOwn.call(message, "id") && message.id !== "")
                         writer.uint32(10).string(message.id);
-                    if (message.lag != null && $Object.hasOwnProperty.call(message, "lag"))
+                    if (message.lag != null && $hasOwn.call(message, "lag"))
                         writer.uint32(16).uint64(message.lag);
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
@@ -15006,17 +13236,12 @@ export const kv = $root.kv = (() => {
                 Behind.decode = function (reader, length, _end, _depth, _target) {
                     if (!(reader instanceof $Reader))
                         reader = $Reader.create(reader);
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $Reader.recursionLimit)
-                        throw $Error("max depth exceeded");
+                    _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
                         end = reader.len;
                     else {
-                        end = reader.pos + length;
-                        if (end > reader.len)
-                            throw $RangeError("index out of range");
+                        end = $endOfMessage(reader, length);
                         length = reader.len;
                         reader.len = end;
                     }
@@ -15049,13 +13274,7 @@ export const kv = $root.kv = (() => {
                         }
                         $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
-                    if (length !== $undefined) {
-                        if (reader.pos !== end)
-                            throw $RangeError("index out of range");
-                        reader.len = length;
-                    }
-                    if (_end !== $undefined)
-                        throw $Error("missing end group");
+                    $leaveMessage(reader, length, end, _end);
                     return message;
                 };
 
@@ -15090,17 +13309,14 @@ export const kv = $root.kv = (() => {
             ChangeMembersRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.change != null && $Object.hasOwnProperty.call(message, "change"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.change != null && $hasOwn.call(message, "change"))
                     $root.kv.v1.MembershipChange.encode(message.change, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.expectedIndex != null && $Object.hasOwnProperty.call(message, "expectedIndex"))
+                if (message.expectedIndex != null && $hasOwn.call(message, "expectedIndex"))
                     writer.uint32(16).uint64(message.expectedIndex);
-                if (message.failIfBehind != null && $Object.hasOwnProperty.call(message, "failIfBehind") && message.failIfBehind !== false)
+                if (message.failIfBehind != null && $hasOwn.call(message, "failIfBehind") && message.failIfBehind !== false)
                     writer.uint32(24).bool(message.failIfBehind);
-                if (message.allowUnreachable != null && $Object.hasOwnProperty.call(message, "allowUnreachable") && message.allowUnreachable !== false)
+                if (message.allowUnreachable != null && $hasOwn.call(message, "allowUnreachable") && message.allowUnreachable !== false)
                     writer.uint32(32).bool(message.allowUnreachable);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -15110,17 +13326,12 @@ export const kv = $root.kv = (() => {
             ChangeMembersRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -15168,13 +13379,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -15195,11 +13400,8 @@ export const kv = $root.kv = (() => {
             ChangeMembersResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.membership != null && $Object.hasOwnProperty.call(message, "membership"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.membership != null && $hasOwn.call(message, "membership"))
                     $root.kv.v1.Membership.encode(message.membership, writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -15209,17 +13411,12 @@ export const kv = $root.kv = (() => {
             ChangeMembersResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -15242,13 +13439,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -15269,11 +13460,8 @@ export const kv = $root.kv = (() => {
             TransferLeadershipRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.target != null && $Object.hasOwnProperty.call(message, "target") && message.target !== "")
+                _depth = $checkDepth(_depth, $util);
+                if (message.target != null && $hasOwn.call(message, "target") && message.target !== "")
                     writer.uint32(10).string(message.target);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -15283,17 +13471,12 @@ export const kv = $root.kv = (() => {
             TransferLeadershipRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -15319,13 +13502,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -15344,10 +13521,7 @@ export const kv = $root.kv = (() => {
             TransferLeadershipResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -15356,17 +13530,12 @@ export const kv = $root.kv = (() => {
             TransferLeadershipResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -15380,13 +13549,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, tag & 7, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -15405,10 +13568,7 @@ export const kv = $root.kv = (() => {
             SnapshotRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -15417,17 +13577,12 @@ export const kv = $root.kv = (() => {
             SnapshotRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -15441,13 +13596,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, tag & 7, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -15469,13 +13618,10 @@ export const kv = $root.kv = (() => {
             SnapshotResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.index != null && $hasOwn.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
                     writer.uint32(8).uint64(message.index);
-                if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                if (message.term != null && $hasOwn.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
                     writer.uint32(16).uint64(message.term);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -15485,17 +13631,12 @@ export const kv = $root.kv = (() => {
             SnapshotResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -15530,13 +13671,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -15555,10 +13690,7 @@ export const kv = $root.kv = (() => {
             CheckRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -15567,17 +13699,12 @@ export const kv = $root.kv = (() => {
             CheckRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -15591,13 +13718,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, tag & 7, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -15621,13 +13742,10 @@ export const kv = $root.kv = (() => {
             CheckResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.ok != null && $Object.hasOwnProperty.call(message, "ok") && message.ok !== false)
+                _depth = $checkDepth(_depth, $util);
+                if (message.ok != null && $hasOwn.call(message, "ok") && message.ok !== false)
                     writer.uint32(8).bool(message.ok);
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && $hasOwn.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
                     writer.uint32(16).uint64(message.index);
                 if (message.members != null && message.members.length)
                     for (let i = 0; i < message.members.length; ++i)
@@ -15640,17 +13758,12 @@ export const kv = $root.kv = (() => {
             CheckResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -15693,13 +13806,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -15720,17 +13827,14 @@ export const kv = $root.kv = (() => {
                 Member.encode = function (message, writer, _depth) {
                     if (!writer)
                         writer = $Writer.create();
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $util.recursionLimit)
-                        throw $Error("max depth exceeded");
-                    if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    _depth = $checkDepth(_depth, $util);
+                    if (message.id != null && $hasOwn.call(message, "id") && message.id !== "")
                         writer.uint32(10).string(message.id);
-                    if (message.status != null && $Object.hasOwnProperty.call(message, "status") && message.status !== "")
+                    if (message.status != null && $hasOwn.call(message, "status") && message.status !== "")
                         writer.uint32(18).string(message.status);
-                    if (message.digest != null && $Object.hasOwnProperty.call(message, "digest") && message.digest !== "")
+                    if (message.digest != null && $hasOwn.call(message, "digest") && message.digest !== "")
                         writer.uint32(26).string(message.digest);
-                    if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                    if (message.reason != null && $hasOwn.call(message, "reason") && message.reason !== "")
                         writer.uint32(34).string(message.reason);
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
@@ -15740,17 +13844,12 @@ export const kv = $root.kv = (() => {
                 Member.decode = function (reader, length, _end, _depth, _target) {
                     if (!(reader instanceof $Reader))
                         reader = $Reader.create(reader);
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $Reader.recursionLimit)
-                        throw $Error("max depth exceeded");
+                    _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
                         end = reader.len;
                     else {
-                        end = reader.pos + length;
-                        if (end > reader.len)
-                            throw $RangeError("index out of range");
+                        end = $endOfMessage(reader, length);
                         length = reader.len;
                         reader.len = end;
                     }
@@ -15803,13 +13902,7 @@ export const kv = $root.kv = (() => {
                         }
                         $readUnknown(reader, message, start, tag, wireType, _depth);
                     }
-                    if (length !== $undefined) {
-                        if (reader.pos !== end)
-                            throw $RangeError("index out of range");
-                        reader.len = length;
-                    }
-                    if (_end !== $undefined)
-                        throw $Error("missing end group");
+                    $leaveMessage(reader, length, end, _end);
                     return message;
                 };
 
@@ -15833,11 +13926,8 @@ export const kv = $root.kv = (() => {
             ConfigureRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.changes != null && $Object.hasOwnProperty.call(message, "changes"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.changes != null && $hasOwn.call(message, "changes"))
                     $root.kv.v1.Settings.encode(message.changes, writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -15847,17 +13937,12 @@ export const kv = $root.kv = (() => {
             ConfigureRequest.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -15880,13 +13965,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -15907,11 +13986,8 @@ export const kv = $root.kv = (() => {
             ConfigureResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.settings != null && $Object.hasOwnProperty.call(message, "settings"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.settings != null && $hasOwn.call(message, "settings"))
                     $root.kv.v1.Settings.encode(message.settings, writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -15921,17 +13997,12 @@ export const kv = $root.kv = (() => {
             ConfigureResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -15954,13 +14025,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -16032,25 +14097,22 @@ export const kv = $root.kv = (() => {
             Settings.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.heartbeatIntervalMs != null && $Object.hasOwnProperty.call(message, "heartbeatIntervalMs"))
+                _depth = $checkDepth(_depth, $util);
+                if (message.heartbeatIntervalMs != null && $hasOwn.call(message, "heartbeatIntervalMs"))
                     writer.uint32(9).double(message.heartbeatIntervalMs);
-                if (message.electionTimeoutMs != null && $Object.hasOwnProperty.call(message, "electionTimeoutMs"))
+                if (message.electionTimeoutMs != null && $hasOwn.call(message, "electionTimeoutMs"))
                     $root.kv.v1.Span.encode(message.electionTimeoutMs, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.maxEntryBytes != null && $Object.hasOwnProperty.call(message, "maxEntryBytes"))
+                if (message.maxEntryBytes != null && $hasOwn.call(message, "maxEntryBytes"))
                     writer.uint32(24).uint64(message.maxEntryBytes);
-                if (message.maxPending != null && $Object.hasOwnProperty.call(message, "maxPending"))
+                if (message.maxPending != null && $hasOwn.call(message, "maxPending"))
                     writer.uint32(32).uint64(message.maxPending);
-                if (message.maxUncommittedBytes != null && $Object.hasOwnProperty.call(message, "maxUncommittedBytes"))
+                if (message.maxUncommittedBytes != null && $hasOwn.call(message, "maxUncommittedBytes"))
                     writer.uint32(40).uint64(message.maxUncommittedBytes);
-                if (message.snapshotThresholdEntries != null && $Object.hasOwnProperty.call(message, "snapshotThresholdEntries"))
+                if (message.snapshotThresholdEntries != null && $hasOwn.call(message, "snapshotThresholdEntries"))
                     writer.uint32(48).uint64(message.snapshotThresholdEntries);
-                if (message.snapshotThresholdBytes != null && $Object.hasOwnProperty.call(message, "snapshotThresholdBytes"))
+                if (message.snapshotThresholdBytes != null && $hasOwn.call(message, "snapshotThresholdBytes"))
                     writer.uint32(56).uint64(message.snapshotThresholdBytes);
-                if (message.retainedEntries != null && $Object.hasOwnProperty.call(message, "retainedEntries"))
+                if (message.retainedEntries != null && $hasOwn.call(message, "retainedEntries"))
                     writer.uint32(64).uint64(message.retainedEntries);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -16060,17 +14122,12 @@ export const kv = $root.kv = (() => {
             Settings.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -16142,13 +14199,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -16170,13 +14221,10 @@ export const kv = $root.kv = (() => {
             Span.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.min != null && $Object.hasOwnProperty.call(message, "min") && !$Object.is(message.min, 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.min != null && $hasOwn.call(message, "min") && !$Object.is(message.min, 0))
                     writer.uint32(9).double(message.min);
-                if (message.max != null && $Object.hasOwnProperty.call(message, "max") && !$Object.is(message.max, 0))
+                if (message.max != null && $hasOwn.call(message, "max") && !$Object.is(message.max, 0))
                     writer.uint32(17).double(message.max);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -16186,17 +14234,12 @@ export const kv = $root.kv = (() => {
             Span.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -16231,13 +14274,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -16266,10 +14303,7 @@ export const kv = $root.kv = (() => {
             Membership.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $util);
                 if (message.voters != null && message.voters.length)
                     for (let i = 0; i < message.voters.length; ++i)
                         writer.uint32(10).string(message.voters[i]);
@@ -16279,10 +14313,10 @@ export const kv = $root.kv = (() => {
                 if (message.outgoing != null && message.outgoing.length)
                     for (let i = 0; i < message.outgoing.length; ++i)
                         writer.uint32(26).string(message.outgoing[i]);
-                if (message.addresses != null && $Object.hasOwnProperty.call(message, "addresses"))
+                if (message.addresses != null && $hasOwn.call(message, "addresses"))
                     for (let keys = $Object.keys(message.addresses), i = 0; i < keys.length; ++i)
                         writer.uint32(34).fork().uint32(10).string(keys[i]).uint32(18).string(message.addresses[keys[i]]).ldelim();
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && $hasOwn.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
                     writer.uint32(40).uint64(message.index);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -16292,17 +14326,12 @@ export const kv = $root.kv = (() => {
             Membership.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, key, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -16388,13 +14417,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -16427,19 +14450,16 @@ export const kv = $root.kv = (() => {
             PeerStatus.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.matchIndex != null && $Object.hasOwnProperty.call(message, "matchIndex") && (typeof message.matchIndex === "object" ? message.matchIndex.low || message.matchIndex.high : message.matchIndex !== 0))
+                if (message.matchIndex != null && $hasOwn.call(message, "matchIndex") && (typeof message.matchIndex === "object" ? message.matchIndex.low || message.matchIndex.high : message.matchIndex !== 0))
                     writer.uint32(16).uint64(message.matchIndex);
-                if (message.nextIndex != null && $Object.hasOwnProperty.call(message, "nextIndex") && (typeof message.nextIndex === "object" ? message.nextIndex.low || message.nextIndex.high : message.nextIndex !== 0))
+                if (message.nextIndex != null && $hasOwn.call(message, "nextIndex") && (typeof message.nextIndex === "object" ? message.nextIndex.low || message.nextIndex.high : message.nextIndex !== 0))
                     writer.uint32(24).uint64(message.nextIndex);
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== "")
+                if (message.state != null && $hasOwn.call(message, "state") && message.state !== "")
                     writer.uint32(34).string(message.state);
-                if (message.lastContactMs != null && $Object.hasOwnProperty.call(message, "lastContactMs"))
+                if (message.lastContactMs != null && $hasOwn.call(message, "lastContactMs"))
                     writer.uint32(41).double(message.lastContactMs);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -16449,17 +14469,12 @@ export const kv = $root.kv = (() => {
             PeerStatus.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -16519,13 +14534,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -16581,64 +14590,61 @@ export const kv = $root.kv = (() => {
             InstanceReport.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                if (message.address != null && $hasOwn.call(message, "address") && message.address !== "")
                     writer.uint32(18).string(message.address);
-                if (message.storeId != null && $Object.hasOwnProperty.call(message, "storeId") && message.storeId !== "")
+                if (message.storeId != null && $hasOwn.call(message, "storeId") && message.storeId !== "")
                     writer.uint32(26).string(message.storeId);
-                if (message.commandVersion != null && $Object.hasOwnProperty.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
+                if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
                     writer.uint32(32).uint64(message.commandVersion);
-                if (message.incarnation != null && $Object.hasOwnProperty.call(message, "incarnation") && (typeof message.incarnation === "object" ? message.incarnation.low || message.incarnation.high : message.incarnation !== 0))
+                if (message.incarnation != null && $hasOwn.call(message, "incarnation") && (typeof message.incarnation === "object" ? message.incarnation.low || message.incarnation.high : message.incarnation !== 0))
                     writer.uint32(40).uint64(message.incarnation);
-                if (message.sequence != null && $Object.hasOwnProperty.call(message, "sequence") && (typeof message.sequence === "object" ? message.sequence.low || message.sequence.high : message.sequence !== 0))
+                if (message.sequence != null && $hasOwn.call(message, "sequence") && (typeof message.sequence === "object" ? message.sequence.low || message.sequence.high : message.sequence !== 0))
                     writer.uint32(48).uint64(message.sequence);
-                if (message.clusterUuid != null && $Object.hasOwnProperty.call(message, "clusterUuid") && message.clusterUuid !== "")
+                if (message.clusterUuid != null && $hasOwn.call(message, "clusterUuid") && message.clusterUuid !== "")
                     writer.uint32(58).string(message.clusterUuid);
-                if (message.hasLog != null && $Object.hasOwnProperty.call(message, "hasLog") && message.hasLog !== false)
+                if (message.hasLog != null && $hasOwn.call(message, "hasLog") && message.hasLog !== false)
                     writer.uint32(64).bool(message.hasLog);
-                if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                if (message.term != null && $hasOwn.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
                     writer.uint32(72).uint64(message.term);
-                if (message.leaderAddress != null && $Object.hasOwnProperty.call(message, "leaderAddress") && message.leaderAddress !== "")
+                if (message.leaderAddress != null && $hasOwn.call(message, "leaderAddress") && message.leaderAddress !== "")
                     writer.uint32(82).string(message.leaderAddress);
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== "")
+                if (message.state != null && $hasOwn.call(message, "state") && message.state !== "")
                     writer.uint32(90).string(message.state);
-                if (message.leaves != null && $Object.hasOwnProperty.call(message, "leaves") && message.leaves !== false)
+                if (message.leaves != null && $hasOwn.call(message, "leaves") && message.leaves !== false)
                     writer.uint32(96).bool(message.leaves);
-                if (message.isUrgent != null && $Object.hasOwnProperty.call(message, "isUrgent") && message.isUrgent !== false)
+                if (message.isUrgent != null && $hasOwn.call(message, "isUrgent") && message.isUrgent !== false)
                     writer.uint32(104).bool(message.isUrgent);
                 if (message.view != null && message.view.length)
                     for (let i = 0; i < message.view.length; ++i)
                         writer.uint32(114).string(message.view[i]);
-                if (message.viewId != null && $Object.hasOwnProperty.call(message, "viewId") && (typeof message.viewId === "object" ? message.viewId.low || message.viewId.high : message.viewId !== 0))
+                if (message.viewId != null && $hasOwn.call(message, "viewId") && (typeof message.viewId === "object" ? message.viewId.low || message.viewId.high : message.viewId !== 0))
                     writer.uint32(120).uint64(message.viewId);
-                if (message.formation != null && $Object.hasOwnProperty.call(message, "formation"))
+                if (message.formation != null && $hasOwn.call(message, "formation"))
                     $root.kv.v1.Formation.encode(message.formation, writer.uint32(130).fork(), _depth + 1).ldelim();
                 if (message.confirmed != null && message.confirmed.length)
                     for (let i = 0; i < message.confirmed.length; ++i)
                         writer.uint32(138).string(message.confirmed[i]);
-                if (message.roster != null && $Object.hasOwnProperty.call(message, "roster"))
+                if (message.roster != null && $hasOwn.call(message, "roster"))
                     $root.kv.v1.Roster.encode(message.roster, writer.uint32(146).fork(), _depth + 1).ldelim();
-                if (message.isDraining != null && $Object.hasOwnProperty.call(message, "isDraining") && message.isDraining !== false)
+                if (message.isDraining != null && $hasOwn.call(message, "isDraining") && message.isDraining !== false)
                     writer.uint32(152).bool(message.isDraining);
-                if (message.willLeave != null && $Object.hasOwnProperty.call(message, "willLeave") && message.willLeave !== false)
+                if (message.willLeave != null && $hasOwn.call(message, "willLeave") && message.willLeave !== false)
                     writer.uint32(160).bool(message.willLeave);
-                if (message.hasDirectory != null && $Object.hasOwnProperty.call(message, "hasDirectory") && message.hasDirectory !== false)
+                if (message.hasDirectory != null && $hasOwn.call(message, "hasDirectory") && message.hasDirectory !== false)
                     writer.uint32(168).bool(message.hasDirectory);
                 if (message.discovered != null && message.discovered.length)
                     for (let i = 0; i < message.discovered.length; ++i)
                         writer.uint32(178).string(message.discovered[i]);
-                if (message.lastIndex != null && $Object.hasOwnProperty.call(message, "lastIndex") && (typeof message.lastIndex === "object" ? message.lastIndex.low || message.lastIndex.high : message.lastIndex !== 0))
+                if (message.lastIndex != null && $hasOwn.call(message, "lastIndex") && (typeof message.lastIndex === "object" ? message.lastIndex.low || message.lastIndex.high : message.lastIndex !== 0))
                     writer.uint32(184).uint64(message.lastIndex);
-                if (message.lastTerm != null && $Object.hasOwnProperty.call(message, "lastTerm") && (typeof message.lastTerm === "object" ? message.lastTerm.low || message.lastTerm.high : message.lastTerm !== 0))
+                if (message.lastTerm != null && $hasOwn.call(message, "lastTerm") && (typeof message.lastTerm === "object" ? message.lastTerm.low || message.lastTerm.high : message.lastTerm !== 0))
                     writer.uint32(192).uint64(message.lastTerm);
-                if (message.predecessor != null && $Object.hasOwnProperty.call(message, "predecessor") && message.predecessor !== "")
+                if (message.predecessor != null && $hasOwn.call(message, "predecessor") && message.predecessor !== "")
                     writer.uint32(202).string(message.predecessor);
-                if (message.label != null && $Object.hasOwnProperty.call(message, "label") && message.label !== "")
+                if (message.label != null && $hasOwn.call(message, "label") && message.label !== "")
                     writer.uint32(210).string(message.label);
                 if (message.healedFrom != null && message.healedFrom.length)
                     for (let i = 0; i < message.healedFrom.length; ++i)
@@ -16646,11 +14652,11 @@ export const kv = $root.kv = (() => {
                 if (message.removed != null && message.removed.length)
                     for (let i = 0; i < message.removed.length; ++i)
                         writer.uint32(226).string(message.removed[i]);
-                if (message.stopsFirst != null && $Object.hasOwnProperty.call(message, "stopsFirst") && message.stopsFirst !== false)
+                if (message.stopsFirst != null && $hasOwn.call(message, "stopsFirst") && message.stopsFirst !== false)
                     writer.uint32(232).bool(message.stopsFirst);
-                if (message.mayReturn != null && $Object.hasOwnProperty.call(message, "mayReturn") && message.mayReturn !== false)
+                if (message.mayReturn != null && $hasOwn.call(message, "mayReturn") && message.mayReturn !== false)
                     writer.uint32(240).bool(message.mayReturn);
-                if (message.backupId != null && $Object.hasOwnProperty.call(message, "backupId") && (typeof message.backupId === "object" ? message.backupId.low || message.backupId.high : message.backupId !== 0))
+                if (message.backupId != null && $hasOwn.call(message, "backupId") && (typeof message.backupId === "object" ? message.backupId.low || message.backupId.high : message.backupId !== 0))
                     writer.uint32(248).uint64(message.backupId);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -16660,17 +14666,12 @@ export const kv = $root.kv = (() => {
             InstanceReport.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -16955,13 +14956,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -16988,22 +14983,19 @@ export const kv = $root.kv = (() => {
             Formation.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.clusterUuid != null && $Object.hasOwnProperty.call(message, "clusterUuid") && message.clusterUuid !== "")
+                _depth = $checkDepth(_depth, $util);
+                if (message.clusterUuid != null && $hasOwn.call(message, "clusterUuid") && message.clusterUuid !== "")
                     writer.uint32(10).string(message.clusterUuid);
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && $hasOwn.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
                     writer.uint32(16).uint64(message.index);
-                if (message.commandVersion != null && $Object.hasOwnProperty.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
+                if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
                     writer.uint32(24).uint64(message.commandVersion);
                 if (message.founders != null && message.founders.length)
                     for (let i = 0; i < message.founders.length; ++i)
                         $root.kv.v1.Founder.encode(message.founders[i], writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.predecessor != null && $Object.hasOwnProperty.call(message, "predecessor") && message.predecessor !== "")
+                if (message.predecessor != null && $hasOwn.call(message, "predecessor") && message.predecessor !== "")
                     writer.uint32(42).string(message.predecessor);
-                if (message.heals != null && $Object.hasOwnProperty.call(message, "heals") && message.heals !== false)
+                if (message.heals != null && $hasOwn.call(message, "heals") && message.heals !== false)
                     writer.uint32(48).bool(message.heals);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -17013,17 +15005,12 @@ export const kv = $root.kv = (() => {
             Formation.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -17093,13 +15080,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -17123,17 +15104,14 @@ export const kv = $root.kv = (() => {
             Founder.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                if (message.address != null && $hasOwn.call(message, "address") && message.address !== "")
                     writer.uint32(18).string(message.address);
-                if (message.viewId != null && $Object.hasOwnProperty.call(message, "viewId") && (typeof message.viewId === "object" ? message.viewId.low || message.viewId.high : message.viewId !== 0))
+                if (message.viewId != null && $hasOwn.call(message, "viewId") && (typeof message.viewId === "object" ? message.viewId.low || message.viewId.high : message.viewId !== 0))
                     writer.uint32(24).uint64(message.viewId);
-                if (message.isVoter != null && $Object.hasOwnProperty.call(message, "isVoter") && message.isVoter !== false)
+                if (message.isVoter != null && $hasOwn.call(message, "isVoter") && message.isVoter !== false)
                     writer.uint32(32).bool(message.isVoter);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -17143,17 +15121,12 @@ export const kv = $root.kv = (() => {
             Founder.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -17206,13 +15179,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -17239,22 +15206,19 @@ export const kv = $root.kv = (() => {
             Roster.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                _depth = $checkDepth(_depth, $util);
+                if (message.index != null && $hasOwn.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
                     writer.uint32(8).uint64(message.index);
                 if (message.members != null && message.members.length)
                     for (let i = 0; i < message.members.length; ++i)
                         $root.kv.v1.RosterEntry.encode(message.members[i], writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.otherClusters != null && $Object.hasOwnProperty.call(message, "otherClusters") && message.otherClusters !== 0)
+                if (message.otherClusters != null && $hasOwn.call(message, "otherClusters") && message.otherClusters !== 0)
                     writer.uint32(24).uint32(message.otherClusters);
-                if (message.hasJoined != null && $Object.hasOwnProperty.call(message, "hasJoined") && message.hasJoined !== false)
+                if (message.hasJoined != null && $hasOwn.call(message, "hasJoined") && message.hasJoined !== false)
                     writer.uint32(32).bool(message.hasJoined);
-                if (message.mayStop != null && $Object.hasOwnProperty.call(message, "mayStop") && message.mayStop !== false)
+                if (message.mayStop != null && $hasOwn.call(message, "mayStop") && message.mayStop !== false)
                     writer.uint32(40).bool(message.mayStop);
-                if (message.refusal != null && $Object.hasOwnProperty.call(message, "refusal") && message.refusal !== "")
+                if (message.refusal != null && $hasOwn.call(message, "refusal") && message.refusal !== "")
                     writer.uint32(50).string(message.refusal);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -17264,17 +15228,12 @@ export const kv = $root.kv = (() => {
             Roster.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -17344,13 +15303,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
@@ -17387,27 +15340,24 @@ export const kv = $root.kv = (() => {
             RosterEntry.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                _depth = $checkDepth(_depth, $util);
+                if (message.id != null && $hasOwn.call(message, "id") && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                if (message.address != null && $hasOwn.call(message, "address") && message.address !== "")
                     writer.uint32(18).string(message.address);
-                if (message.role != null && $Object.hasOwnProperty.call(message, "role") && message.role !== "")
+                if (message.role != null && $hasOwn.call(message, "role") && message.role !== "")
                     writer.uint32(26).string(message.role);
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== "")
+                if (message.state != null && $hasOwn.call(message, "state") && message.state !== "")
                     writer.uint32(34).string(message.state);
-                if (message.isAutomatic != null && $Object.hasOwnProperty.call(message, "isAutomatic") && message.isAutomatic !== false)
+                if (message.isAutomatic != null && $hasOwn.call(message, "isAutomatic") && message.isAutomatic !== false)
                     writer.uint32(40).bool(message.isAutomatic);
-                if (message.lastContactMs != null && $Object.hasOwnProperty.call(message, "lastContactMs"))
+                if (message.lastContactMs != null && $hasOwn.call(message, "lastContactMs"))
                     writer.uint32(48).uint64(message.lastContactMs);
-                if (message.hasDirectory != null && $Object.hasOwnProperty.call(message, "hasDirectory") && message.hasDirectory !== false)
+                if (message.hasDirectory != null && $hasOwn.call(message, "hasDirectory") && message.hasDirectory !== false)
                     writer.uint32(56).bool(message.hasDirectory);
-                if (message.label != null && $Object.hasOwnProperty.call(message, "label") && message.label !== "")
+                if (message.label != null && $hasOwn.call(message, "label") && message.label !== "")
                     writer.uint32(66).string(message.label);
-                if (message.stopsFirst != null && $Object.hasOwnProperty.call(message, "stopsFirst") && message.stopsFirst !== false)
+                if (message.stopsFirst != null && $hasOwn.call(message, "stopsFirst") && message.stopsFirst !== false)
                     writer.uint32(72).bool(message.stopsFirst);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -17417,17 +15367,12 @@ export const kv = $root.kv = (() => {
             RosterEntry.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
+                _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
+                    end = $endOfMessage(reader, length);
                     length = reader.len;
                     reader.len = end;
                 }
@@ -17523,13 +15468,7 @@ export const kv = $root.kv = (() => {
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
+                $leaveMessage(reader, length, end, _end);
                 return message;
             };
 
