@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { constants, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
-import { chmod, mkdir, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
+import { chmod, mkdir, open, readdir, readFile, rename, stat, unlink } from 'node:fs/promises';
 import { connect } from 'node:net';
 import type { Server, Socket } from 'node:net';
 import { dirname, join, resolve } from 'node:path';
@@ -97,7 +97,8 @@ export class MeetingPoint {
     if (!this.#needsJsonRecord && (await hasEarlierReleaseJoined(this.path))) removeSentinel(this.path);
     const sockets = names.filter((name) => name.endsWith('.sock') && name !== sentinelName);
     // A leftover socket is harmless, because names are not reused. The next host tries to remove it again.
-    await Promise.allSettled(sockets.map((name) => rm(join(this.path, name), { force: true })));
+    // `rm` would call lstat. After an lstat of a socket, Node.js can load the next module without resolving its symlinks.
+    await Promise.allSettled(sockets.map((name) => unlink(join(this.path, name))));
     for (const name of [recordName, jsonRecordName]) {
       if (names.includes(name))
         await retryWhileBusy(() => rename(join(this.path, name), join(this.path, draftOf(name))));

@@ -1,6 +1,6 @@
 // The contract suite. Each case states one promise of the manual, uses only the public API of the built package, and runs
 // unchanged in every mode. Cases that share a cluster run concurrently, so each uses its own key and lock names.
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, rm, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import * as current from '@raft/embedded';
@@ -87,6 +87,13 @@ function modeOf(name: string): Mode {
 const closings: Promise<void>[] = [];
 afterAll(() => Promise.all(closings));
 
+/** Unlinks the sockets first, because `rm` would break a concurrent import (see `meeting-point.ts`). */
+async function remove(root: string): Promise<void> {
+  for (const name of await readdir(root, { recursive: true }))
+    if (name.endsWith('.sock')) await unlink(join(root, name));
+  await rm(root, { recursive: true, force: true });
+}
+
 async function importRelease(): Promise<typeof current> {
   return import(pathToFileURL(join(await builtRelease(commit), 'packages/embedded/dist/index.js')).href);
 }
@@ -146,7 +153,7 @@ async function startCluster(setup: Setup, options: JoinOptions): Promise<TestClu
     // The clients would wait for a quorum to close their sessions.
     for (const { kv, member } of started) for (const client of [kv, member.kv]) client.close();
     const stopped = Promise.all(started.map(({ stopMachine }) => stopMachine()));
-    closings.push(stopped.then(() => rm(root, { recursive: true, force: true })));
+    closings.push(stopped.then(() => remove(root)));
   }
 
   const [a, b, c] = await Promise.all([start('a'), start('b'), start('c')]);
