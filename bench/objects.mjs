@@ -4,7 +4,7 @@ import { count } from './harness/flags.mjs';
 import { freeAddresses, kill, startWorker } from './harness/processes.mjs';
 import { failuresOf } from './harness/report.mjs';
 
-/** @typedef {import('../scripts/child.mjs').Child<import('./workers/objects-member.mjs').Commands>} Member */
+/** @typedef {import('./workers/objects-member.mjs').Commands} Commands */
 
 const maxBlockMs = 50;
 
@@ -28,7 +28,7 @@ export const flags = {
  */
 export async function run(values, directory) {
   const bootstrap = Object.fromEntries((await freeAddresses(3)).map((address, at) => [at + 1, address]));
-  /** @type {(id: string) => Promise<Member>} */
+  /** @type {(id: string) => ReturnType<typeof startWorker<Commands>>} */
   const start = (id) => startWorker('objects-member', { ...values, id, bootstrap, directory: join(directory, id) });
   const members = await Promise.all(Object.keys(bootstrap).map(start));
   const megabytes = await members[0].call('fill');

@@ -126,8 +126,8 @@ export const bugs = {
   'a majority founds a cluster without asking the others': {
     violates: 'state machine safety',
     file: 'extensions/founding.ts',
-    replace: '!configuration.voters.every((id) => newcomers.has(id))',
-    with: '2 * newcomers.size <= configuration.voters.length',
+    replace: 'configuration.voters.every((id) => newcomers.has(id))',
+    with: '2 * newcomers.size > configuration.voters.length',
   },
   'a campaign does not wake quiescent followers': {
     violates: 'recovery',

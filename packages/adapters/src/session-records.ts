@@ -50,8 +50,10 @@ export class SessionRecords {
   }
 
   async get(id: string): Promise<SessionRecord | undefined> {
-    const pending = [this.#writes.get(id), this.#updates.get(id), this.#writes.get(allSessions)];
-    if (pending.some(Boolean)) await Promise.all(pending);
+    const pending = [this.#writes.get(id), this.#updates.get(id), this.#writes.get(allSessions)].filter(
+      (write) => write !== undefined,
+    );
+    if (pending.length > 0) await Promise.all(pending);
     const found = await this.#call((limits) => this.#kv.get(this.#prefix + id, limits));
     return found && decodeLive(found.value);
   }

@@ -86,7 +86,7 @@ export class LifetimeTable {
     return read(this.#pages[row >>> pageBits]!, row);
   }
 
-  /** Without a stamp, the row gets that of `interval`. All earlier intervals must have ended. */
+  /** Without a stamp, the row gets the stamp of `interval`. All earlier intervals must have ended. */
   set(row: number, { ttlMs, renewedIndex, stamp, dueAt }: Lifetime, interval: TickInterval): void {
     const page = this.#writable(row >>> pageBits, interval);
     const { cells, bound } = page;

@@ -26,7 +26,7 @@ export class ServedSubscriptions {
   readonly #all = new Set<ServedSubscription>();
   readonly #parked = new Map<string, ServedSubscription>();
   readonly #ends = new ResponseThrottle(endsPerIteration);
-  /** Distinguishes this server's cursors from those of other servers and earlier processes. */
+  /** Distinguishes this server's cursors from cursors of other servers and earlier processes. */
   #prefix: string | undefined;
   #cursors = 0;
 
