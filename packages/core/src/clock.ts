@@ -1,5 +1,5 @@
-import { realTime } from './real-time.js';
-import type { Timer } from './real-time.js';
+import { realTime } from './util/real-time.js';
+import type { Timer } from './util/real-time.js';
 
 export type { Timer };
 

@@ -1,4 +1,4 @@
-import { describeThrown } from './thrown.js';
+import { describeThrown } from './util/thrown.js';
 import type { Address, LogIndex, NodeId } from './types.js';
 
 /** All error codes. Codes are stable, but messages may change. */

@@ -18,7 +18,7 @@ export type {
   ObjectQueries,
   ObjectsDefinition,
 } from './functions/keyed/types.js';
-export { structuredCodec } from './functions/structured-codec.js';
+export { structuredCodec } from './serializer/structured-codec.js';
 export { startNode } from './functions/start-node.js';
 export type { FunctionsNode, FunctionsSession, StartNodeOptions, TransportOptions } from './functions/start-node.js';
 export { createNode } from './node/start/create-node.js';
@@ -90,7 +90,7 @@ export type {
   TransportErrorCode,
 } from './errors.js';
 export { silent } from './logger.js';
-export { warnOfMisspeltOptions } from './check-options.js';
+export { warnOfMisspeltOptions } from './util/check-options.js';
 export type { Logger, LogLevel } from './logger.js';
 
 // For metrics and traces.
@@ -100,8 +100,8 @@ export { proposeTraced } from './observe/trace.js';
 export type { Tracer } from './observe/trace.js';
 
 // For storage backends, transports and simulators.
-export { onAbort } from './abort.js';
-export { BusyMap } from './busy-map.js';
+export { onAbort } from './util/abort.js';
+export { BusyMap } from './util/busy-map.js';
 export { seededRandom, systemClock } from './clock.js';
 export type { Clock, Random, Timer } from './clock.js';
 export type {
@@ -124,7 +124,7 @@ export type {
   TimeoutNow,
 } from './messages.js';
 export { crc32 } from './node/snapshots/crc32.js';
-export { isBulk, messageBytes } from './message-bytes.js';
+export { isBulk, messageBytes } from './util/message-bytes.js';
 export { decodeConfiguration, encodeConfiguration } from './consensus/configuration.js';
 export type {
   ChangeOptions,
@@ -140,8 +140,8 @@ export type {
   GroupVerification,
   Verification,
 } from './inspection.js';
-export { encodeRecoveryEntry } from './recovery.js';
-export type { RecoveryEntryOptions } from './recovery.js';
+export { encodeRecoveryEntry } from './consensus/extensions/recovery.js';
+export type { RecoveryEntryOptions } from './consensus/extensions/recovery.js';
 export type { LogBatch, Restored, SnapshotReader, SnapshotWriter, Storage, StorageIdentity } from './storage.js';
 export type {
   Call,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { onAbort } from '../src/abort.js';
+import { onAbort } from '../src/util/abort.js';
 
 test('tasks on one signal share a listener and can be unregistered individually', async () => {
   const warnings: string[] = [];

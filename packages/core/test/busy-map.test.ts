@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { BusyMap } from '../src/busy-map.js';
+import { BusyMap } from '../src/util/busy-map.js';
 
 test('BusyMap has the same contents and order as a Map after many insertions and deletions', () => {
   // Delete each key a random number of steps after inserting it, like calls that complete out of order.

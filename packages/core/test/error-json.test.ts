@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withErrorJson } from '../src/error-json.js';
+import { withErrorJson } from '../src/util/error-json.js';
 
 function logged(error: Error): unknown {
   let line = '';

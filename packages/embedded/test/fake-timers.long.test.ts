@@ -19,7 +19,7 @@ async function reloadRealTime(): Promise<void> {
   const original = { ...realTime };
   onTestFinished(() => void Object.assign(realTime, original));
   vi.resetModules();
-  Object.assign(realTime, (await import('../../core/src/real-time.js')).realTime);
+  Object.assign(realTime, (await import('../../core/src/util/real-time.js')).realTime);
 }
 
 afterEach(() => {

@@ -18,10 +18,10 @@ export type {
   JsonStore,
   JsonWatch,
 } from './client/json-types.js';
-export type { Lease } from './client/lease.js';
-export type { LockInfo, RevokeLeaseResult } from './client/lease-admin.js';
-export type { LeaseOptions } from './client/leases.js';
-export type { Job, LockHandle, LockOptions, TryLockResult } from './client/locks.js';
+export type { Lease } from './client/leases/lease.js';
+export type { LockInfo, RevokeLeaseResult } from './client/leases/lease-admin.js';
+export type { LeaseOptions } from './client/leases/leases.js';
+export type { Job, LockHandle, LockOptions, TryLockResult } from './client/locks/locks.js';
 export type { OnceOptions, OnceResult } from './jobs/once.js';
 export type { Comparison, KeyLifetime, Operation, Transaction } from './client/transactions.js';
 export type {

@@ -44,10 +44,16 @@ import type { JsonOptions, JsonStore } from './client/json-types.js';
 import { PrefixedJson } from './client/json.js';
 import { DeleteCommand, GetRequest, SetCommand, TtlSetCommand } from './client/key-request.js';
 import { KvDispatcher } from './client/kv-dispatcher.js';
-import { listLeases, listLocks, type LockInfo, revokeLease, type RevokeLeaseResult } from './client/lease-admin.js';
-import { resolveOwner } from './client/lease-owner.js';
-import type { Lease } from './client/lease.js';
-import { type LeaseOptions, Leases } from './client/leases.js';
+import {
+  listLeases,
+  listLocks,
+  type LockInfo,
+  revokeLease,
+  type RevokeLeaseResult,
+} from './client/leases/lease-admin.js';
+import { resolveOwner } from './client/leases/lease-owner.js';
+import type { Lease } from './client/leases/lease.js';
+import { type LeaseOptions, Leases } from './client/leases/leases.js';
 import {
   type Job,
   type LockHandle,
@@ -55,7 +61,7 @@ import {
   Locks,
   semaphoreOptionNames,
   type TryLockResult,
-} from './client/locks.js';
+} from './client/locks/locks.js';
 import { type KvMirror, Mirror, type MirrorOptions, type Prepare } from './client/mirror.js';
 import { once, type OnceOptions, type OnceResult } from './jobs/once.js';
 import { clientParts } from './client/parts.js';

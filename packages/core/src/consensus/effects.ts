@@ -1,6 +1,6 @@
 import type { InstallSnapshot, InstallSnapshotResponse, Message, ProposeResponse } from '../messages.js';
 import type { LogBatch } from '../storage.js';
-import type { Suggestion } from '../suggestion.js';
+import type { Suggestion } from '../util/suggestion.js';
 import type { LogIndex, NodeId, Term } from '../types.js';
 
 /** The work the host must do after a flush, in any order. It may pass in new events before this work completes. */

@@ -1,10 +1,10 @@
-import { requireSync } from '../callbacks.js';
+import { requireSync } from '../util/callbacks.js';
 import { CommandRejectedError, CommandVersionError, InvalidArgumentError } from '../errors.js';
 import { COMMAND_NAMES, missingCommandMessage } from '../node/commands/command-names.js';
 import type { CommandNames } from '../node/commands/command-names.js';
 import type { CommandVersions } from '../node/commands/command-versions.js';
 import { STATE_TOKEN } from '../node/start/machine-lease.js';
-import { copyThrown, isFlatError } from './deep-copy.js';
+import { copyThrown, isFlatError } from '../serializer/deep-copy.js';
 import type { FunctionCall, FunctionResult, FunctionsStateMachine, StateFunctions } from './types.js';
 import type { Format } from './format.js';
 

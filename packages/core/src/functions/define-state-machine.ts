@@ -1,4 +1,4 @@
-import { checkObject } from '../check-arguments.js';
+import { checkObject } from '../util/check-arguments.js';
 import { InvalidArgumentError } from '../errors.js';
 import { joined } from '../node/snapshots/chunks.js';
 import { checkFunctions, digestOf, dispatchCalls, runCommand, runQuery } from './calls.js';

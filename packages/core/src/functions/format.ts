@@ -1,10 +1,10 @@
 import { InvalidArgumentError } from '../errors.js';
 import type { Codec } from '../state-machine.js';
-import { describeThrown } from '../thrown.js';
-import { findDifference } from './difference.js';
-import { copyJson, decodeJson, encodeJson } from './json.js';
+import { describeThrown } from '../util/thrown.js';
+import { findDifference } from '../serializer/difference.js';
+import { copyJson, decodeJson, encodeJson } from '../serializer/json.js';
 import { runReadOnly } from './read-only.js';
-import { structuredCodec } from './structured-codec.js';
+import { structuredCodec } from '../serializer/structured-codec.js';
 
 /** How a state machine from plain functions encodes and copies values. `what` names the value in errors. */
 export interface Format {

@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from '../errors.js';
-import { deepCopy } from './deep-copy.js';
-import { findDifference } from './difference.js';
-import { isBinary, isObject, lockOf } from './objects.js';
+import { deepCopy } from '../serializer/deep-copy.js';
+import { findDifference } from '../serializer/difference.js';
+import { isBinary, isObject, lockOf } from '../serializer/objects.js';
 
 /**
  * Runs a query so that it cannot change the state. Throws {@link InvalidArgumentError} if it tries. The result, or the

@@ -1,5 +1,5 @@
-import { guardLogger } from '../callbacks.js';
-import { checkObject, checkOptional, wrongType } from '../check-arguments.js';
+import { guardLogger } from '../util/callbacks.js';
+import { checkObject, checkOptional, wrongType } from '../util/check-arguments.js';
 import type { Clock, Random } from '../clock.js';
 import { systemClock } from '../clock.js';
 import { InvalidArgumentError } from '../errors.js';

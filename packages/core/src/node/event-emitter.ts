@@ -1,4 +1,4 @@
-import { guard, logFailure } from '../callbacks.js';
+import { guard, logFailure } from '../util/callbacks.js';
 import type { Logger } from '../logger.js';
 import type { NodeEvents } from './api.js';
 

@@ -2,8 +2,8 @@ import { membersOf } from '../consensus/configuration.js';
 import type { Effects, Laggard, MissingVotes, Stranger } from '../consensus/effects.js';
 import type { Raft } from '../consensus/raft.js';
 import type { Logger } from '../logger.js';
-import { describeSuggestion } from '../suggestion.js';
-import type { Suggestion } from '../suggestion.js';
+import { describeSuggestion } from '../util/suggestion.js';
+import type { Suggestion } from '../util/suggestion.js';
 import type { Configuration, LogIndex, NodeId } from '../types.js';
 import type { EventEmitter } from './event-emitter.js';
 

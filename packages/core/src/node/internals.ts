@@ -1,5 +1,5 @@
 import { type Clock, systemClock } from '../clock.js';
-import { packageVersion } from '../package-version.js';
+import { packageVersion } from '../util/package-version.js';
 
 /** What our own packages need from a node beyond its public API. Measurements are in `Instruments`. */
 export interface NodeInternals {

@@ -1,7 +1,7 @@
-import { bindContext } from '../async-context.js';
-import { guard, isThenable, onRejection } from '../callbacks.js';
-import { checkList, checkOptional, checkType } from '../check-arguments.js';
-import { checkCallOptions, isArrayCallback, noOptions } from '../check-options.js';
+import { bindContext } from '../util/async-context.js';
+import { guard, isThenable, onRejection } from '../util/callbacks.js';
+import { checkList, checkOptional, checkType } from '../util/check-arguments.js';
+import { checkCallOptions, isArrayCallback, noOptions } from '../util/check-options.js';
 import { systemClock } from '../clock.js';
 import {
   AbortedError,
@@ -16,11 +16,11 @@ import type { JobContext } from '../job.js';
 import { Instruments } from '../observe/instruments.js';
 import type { StateMachine, StateMachineCodecs } from '../state-machine.js';
 import type { Restored, Storage } from '../storage.js';
-import { describeThrown } from '../thrown.js';
+import { describeThrown } from '../util/thrown.js';
 import type { Transport } from '../transport.js';
 import { EntryType } from '../types.js';
 import type { LogIndex, NodeId } from '../types.js';
-import { commonVersion, coveringVersion } from '../version-pairs.js';
+import { commonVersion, coveringVersion } from '../consensus/extensions/version-pairs.js';
 import type {
   BackupOptions,
   CallOptions,

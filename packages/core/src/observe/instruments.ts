@@ -1,7 +1,7 @@
 import type { Clock } from '../clock.js';
 import type { Logger } from '../logger.js';
 import type { RaftNode } from '../node/api.js';
-import { mixedVersions, packageVersion } from '../package-version.js';
+import { mixedVersions, packageVersion } from '../util/package-version.js';
 import type { Connector } from '../transport.js';
 import { Observer } from './observer.js';
 import { SentMessages } from './sent-messages.js';

@@ -1,6 +1,6 @@
-import { guard, guardLogger, logFailure } from '../callbacks.js';
-import { checkObject, checkOptional, checkType } from '../check-arguments.js';
-import { checkOptions } from '../check-options.js';
+import { guard, guardLogger, logFailure } from '../util/callbacks.js';
+import { checkObject, checkOptional, checkType } from '../util/check-arguments.js';
+import { checkOptions } from '../util/check-options.js';
 import { systemClock } from '../clock.js';
 import type { Clock } from '../clock.js';
 import type { Logger } from '../logger.js';

@@ -1,5 +1,5 @@
-import { checkType } from '../check-arguments.js';
-import { checkCallOptions } from '../check-options.js';
+import { checkType } from '../util/check-arguments.js';
+import { checkCallOptions } from '../util/check-options.js';
 import type { ProposeOptions, RaftNode } from '../node/api.js';
 import type { LogIndex } from '../types.js';
 

@@ -3,7 +3,7 @@ import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { describe, expect, expectTypeOf, onTestFinished, test } from 'vitest';
 import { seed } from '../../../../tests/support/seed.js';
-import { decodeJson } from '../../src/functions/json.js';
+import { decodeJson } from '../../src/serializer/json.js';
 import { ObjectTable } from '../../src/functions/keyed/table.js';
 import {
   CommandRejectedError,

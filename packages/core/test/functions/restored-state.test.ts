@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { decodeJson, encodeJson } from '../../src/functions/json.js';
+import { decodeJson, encodeJson } from '../../src/serializer/json.js';
 import { defineStateMachine } from '../../src/index.js';
 
 // eslint-disable-next-line typescript/no-explicit-any -- Each case has its own state.

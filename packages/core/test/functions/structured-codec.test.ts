@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { findDifference } from '../../src/functions/difference.js';
+import { findDifference } from '../../src/serializer/difference.js';
 import { structuredCodec } from '../../src/index.js';
 import { liveAndRestored, scripted } from './support.js';
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { describe, expect, test, vi } from 'vitest';
-import { guardLogger } from '../../src/callbacks.js';
+import { guardLogger } from '../../src/util/callbacks.js';
 import { createNode, InvalidArgumentError, systemClock } from '../../src/index.js';
 import { resolveOptions } from '../../src/node/options/resolve-options.js';
 import type { Options } from './support/cluster.js';

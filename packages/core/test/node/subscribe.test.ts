@@ -1,7 +1,7 @@
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { afterEach, describe, expect, expectTypeOf, test } from 'vitest';
-import { deepEqual } from '../../src/functions/deep-equal.js';
+import { deepEqual } from '../../src/serializer/deep-equal.js';
 import { defineStateMachine, startNode } from '../../src/index.js';
 import { testCluster } from './support/cluster.js';
 import type { Member, TestCluster } from './support/cluster.js';

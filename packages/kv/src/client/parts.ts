@@ -1,7 +1,7 @@
 import type { Dispatcher } from '@raft/service/internal';
 import type { KeyValueResponse } from '../wire/response.js';
-import type { Leases } from './leases.js';
-import type { Locks } from './locks.js';
+import type { Leases } from './leases/leases.js';
+import type { Locks } from './locks/locks.js';
 import type { Updates } from './updates.js';
 
 interface ClientParts {

@@ -13,7 +13,7 @@ import { type Bytes, checkBytes } from '../bytes.js';
 import type { KvValue, TransactionResult } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';
 import { type Arguments, checkItems, checkName, rejectUndefined } from './arguments.js';
-import { HeldLease, type Lease } from './lease.js';
+import { HeldLease, type Lease } from './leases/lease.js';
 import { leaseScope } from './protocol.js';
 
 /** A condition of a transaction. The revision, create revision and version of an absent key are 0. */

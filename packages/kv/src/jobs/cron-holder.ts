@@ -1,8 +1,8 @@
 import type { JobContext } from '@raft/core';
 import { Attempt, retryDelayMs } from '@raft/core/internal';
 import type { Dispatcher } from '@raft/service/internal';
-import { retryWhileFull } from '../client/lease-requests.js';
-import type { HeldLease } from '../client/lease.js';
+import { retryWhileFull } from '../client/leases/lease-requests.js';
+import type { HeldLease } from '../client/leases/lease.js';
 import { LinkedController } from '../client/signals.js';
 import { LeaseLostError } from '../errors.js';
 import type { KeyValueResponse } from '../wire/response.js';

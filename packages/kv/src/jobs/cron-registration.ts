@@ -1,7 +1,7 @@
 import type { JobContext, LogIndex } from '@raft/core';
 import { captureContext, type InContext } from '@raft/core/internal';
 import type { Dispatcher } from '@raft/service/internal';
-import type { LockRequest } from '../client/lock-queue.js';
+import type { LockRequest } from '../client/locks/lock-queue.js';
 import { errorReporter } from '../client/report-errors.js';
 import type { Due } from '../due-queue.js';
 import type { KeyValueResponse } from '../wire/response.js';

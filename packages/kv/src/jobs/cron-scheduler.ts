@@ -9,7 +9,7 @@ import { AbortedError, type CallOptions, type LogIndex, onAbort, type Timer } fr
 import { MAX_TIMER_MS, retryDelayMs } from '@raft/core/internal';
 import type { Dispatcher } from '@raft/service/internal';
 import { toBinary, toBytes } from '../bytes.js';
-import type { Locks } from '../client/locks.js';
+import type { Locks } from '../client/locks/locks.js';
 import { LinkedController } from '../client/signals.js';
 import { WatchCursor } from '../client/watch-cursor.js';
 import { DueQueue } from '../due-queue.js';

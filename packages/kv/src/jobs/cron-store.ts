@@ -2,8 +2,8 @@ import { type CallOptions, InvalidArgumentError, type LogIndex } from '@raft/cor
 import type { kvV1 } from '@raft/proto';
 import { type Dispatcher, protoRequest } from '@raft/service/internal';
 import { toBinary, toBytes } from '../bytes.js';
-import { attemptMsFor, callWhileHeld, idempotentWrite, readRequest } from '../client/lease-requests.js';
-import type { HeldLease } from '../client/lease.js';
+import { attemptMsFor, callWhileHeld, idempotentWrite, readRequest } from '../client/leases/lease-requests.js';
+import type { HeldLease } from '../client/leases/lease.js';
 import { LeaseLostError } from '../errors.js';
 import type { KvValue } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';

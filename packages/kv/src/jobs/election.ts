@@ -4,8 +4,8 @@ import type { Dispatcher } from '@raft/service/internal';
 import type { Bytes } from '../bytes.js';
 import { LeaseLostError } from '../errors.js';
 import type { KeyValueResponse } from '../wire/response.js';
-import type { LockRequest } from '../client/lock-queue.js';
-import type { Job, Locks } from '../client/locks.js';
+import type { LockRequest } from '../client/locks/lock-queue.js';
+import type { Job, Locks } from '../client/locks/locks.js';
 import { errorReporter } from '../client/report-errors.js';
 import { LinkedController, whenAborted } from '../client/signals.js';
 

@@ -1,9 +1,9 @@
 import type { CallOptions } from '@raft/core';
 import type { Dispatcher } from '@raft/service/internal';
 import { concat, toBinary, toBytes } from '../bytes.js';
-import { attemptMsFor, callWhileHeld, idempotentWrite, readRequest } from '../client/lease-requests.js';
-import type { HeldLease } from '../client/lease.js';
-import type { LockRequest } from '../client/lock-queue.js';
+import { attemptMsFor, callWhileHeld, idempotentWrite, readRequest } from '../client/leases/lease-requests.js';
+import type { HeldLease } from '../client/leases/lease.js';
+import type { LockRequest } from '../client/locks/lock-queue.js';
 import { LeaseLostError } from '../errors.js';
 import type { KeyValueResponse } from '../wire/response.js';
 import { decodeOnceRecord, encodeRecord, failedSuffix, type OnceRecord } from './records.js';

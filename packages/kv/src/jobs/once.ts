@@ -3,10 +3,10 @@ import { type Attempt, checkInteger, checkOptions, checkType } from '@raft/core/
 import type { Dispatcher, History } from '@raft/service/internal';
 import { type Bytes, concat, toBinary, toBytes } from '../bytes.js';
 import { checkName } from '../client/arguments.js';
-import { maxOutageMs, retryWhileFull } from '../client/lease-requests.js';
-import type { HeldLease } from '../client/lease.js';
-import type { LockRequest } from '../client/lock-queue.js';
-import { type Job, type LockOptions, lockOptionNames, type Locks } from '../client/locks.js';
+import { maxOutageMs, retryWhileFull } from '../client/leases/lease-requests.js';
+import type { HeldLease } from '../client/leases/lease.js';
+import type { LockRequest } from '../client/locks/lock-queue.js';
+import { type Job, type LockOptions, lockOptionNames, type Locks } from '../client/locks/locks.js';
 import { abortedError } from '../client/signals.js';
 import { LeaseLostError } from '../errors.js';
 import type { KeyValueResponse } from '../wire/response.js';

@@ -1,8 +1,8 @@
 import { type LogIndex, RaftError } from '@raft/core';
 import type { kvV1 } from '@raft/proto';
 import type { Dispatcher } from '@raft/service/internal';
-import { idempotentWrite } from '../client/lease-requests.js';
-import type { HeldLease } from '../client/lease.js';
+import { idempotentWrite } from '../client/leases/lease-requests.js';
+import type { HeldLease } from '../client/leases/lease.js';
 import { maxListItems } from '../limits.js';
 import type { KeyValueResponse } from '../wire/response.js';
 

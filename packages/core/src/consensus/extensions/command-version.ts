@@ -1,6 +1,6 @@
 import type { AppendEntries, MemberVersion, RequestVote, RequestVoteResponse } from '../../messages.js';
 import type { Configuration, NodeId } from '../../types.js';
-import { commonVersion, coveringVersion, supportsVersion } from '../../version-pairs.js';
+import { commonVersion, coveringVersion, supportsVersion } from './version-pairs.js';
 import { membersOf } from '../configuration.js';
 import type { Progress } from '../progress.js';
 import type { Follower, Leader, RaftState } from '../state.js';

@@ -1,6 +1,6 @@
 import type { Message, RequestVote, RequestVoteResponse } from '../../messages.js';
-import { describeSuggestion } from '../../suggestion.js';
-import type { Suggestion } from '../../suggestion.js';
+import { describeSuggestion } from '../../util/suggestion.js';
+import type { Suggestion } from '../../util/suggestion.js';
 import { EntryType } from '../../types.js';
 import type { Configuration, NodeId } from '../../types.js';
 import { encodeConfiguration } from '../configuration.js';

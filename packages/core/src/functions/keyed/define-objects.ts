@@ -1,4 +1,4 @@
-import { checkInteger, checkObject, checkOptional, wrongType } from '../../check-arguments.js';
+import { checkInteger, checkObject, checkOptional, wrongType } from '../../util/check-arguments.js';
 import { CommandRejectedError, InvalidArgumentError } from '../../errors.js';
 import { Changes, CHANGES } from '../../node/reads/changes.js';
 import type { Scope } from '../../node/reads/changes.js';

@@ -7,7 +7,7 @@ import {
   TimeoutError,
   UnknownOutcomeError,
 } from '../../errors.js';
-import { describeThrown } from '../../thrown.js';
+import { describeThrown } from '../../util/thrown.js';
 import type { NodeId } from '../../types.js';
 import type { CallOptions, CheckResult, MemberCheck } from '../api.js';
 import type { PendingCalls } from '../calls/pending-calls.js';

@@ -11,7 +11,7 @@ import {
   UnknownOutcomeError,
 } from '../../errors.js';
 import type { RaftErrorCode } from '../../errors.js';
-import { describeThrown } from '../../thrown.js';
+import { describeThrown } from '../../util/thrown.js';
 import type { NodeId } from '../../types.js';
 import type { MembershipChange, MembershipOptions } from '../api.js';
 

@@ -1,5 +1,5 @@
-import { onAbort } from '../../abort.js';
-import { calleeTimeoutMs } from '../../callee-timeout.js';
+import { onAbort } from '../../util/abort.js';
+import { calleeTimeoutMs } from '../../util/callee-timeout.js';
 import type { Clock, Random } from '../../clock.js';
 import type { RaftError } from '../../errors.js';
 import type { NodeId } from '../../types.js';

@@ -1,5 +1,5 @@
-import { checkOptional, checkTimeout } from '../../check-arguments.js';
-import { callOptionNames, checkCallOptions, checkOptions } from '../../check-options.js';
+import { checkOptional, checkTimeout } from '../../util/check-arguments.js';
+import { callOptionNames, checkCallOptions, checkOptions } from '../../util/check-options.js';
 import type { Clock, Random } from '../../clock.js';
 import { AbortedError, StorageError } from '../../errors.js';
 import type { BackupOptions, RaftNode, SnapshotInfo } from '../api.js';

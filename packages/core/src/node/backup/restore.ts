@@ -1,10 +1,10 @@
-import { wrongType } from '../../check-arguments.js';
+import { wrongType } from '../../util/check-arguments.js';
 import type { Clock } from '../../clock.js';
 import { CommandVersionError, InvalidArgumentError, NodeStoppedError } from '../../errors.js';
-import { FIXED_JUMP } from '../../recovery.js';
+import { FIXED_JUMP } from '../../consensus/extensions/recovery.js';
 import type { StateMachine } from '../../state-machine.js';
 import type { LogIndex } from '../../types.js';
-import { describeVersion, supportsVersion } from '../../version-pairs.js';
+import { describeVersion, supportsVersion } from '../../consensus/extensions/version-pairs.js';
 import { TimeSlice } from '../snapshots/time-slice.js';
 import { unframeSnapshot } from '../snapshots/unframing.js';
 import { BackupCheck } from './format.js';

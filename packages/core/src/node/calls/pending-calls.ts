@@ -1,4 +1,4 @@
-import { onAbort } from '../../abort.js';
+import { onAbort } from '../../util/abort.js';
 import type { Clock, Timer } from '../../clock.js';
 import { AbortedError, TimeoutError } from '../../errors.js';
 import type { RaftError } from '../../errors.js';

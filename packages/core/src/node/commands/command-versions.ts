@@ -1,8 +1,8 @@
-import { requireSync } from '../../callbacks.js';
+import { requireSync } from '../../util/callbacks.js';
 import type { Raft } from '../../consensus/raft.js';
 import { CommandVersionError, InvalidArgumentError } from '../../errors.js';
 import type { Configuration, NodeId } from '../../types.js';
-import { describeVersion, secondVersion, supportsVersion } from '../../version-pairs.js';
+import { describeVersion, secondVersion, supportsVersion } from '../../consensus/extensions/version-pairs.js';
 
 /** Versions the application's commands, to support rolling upgrades. */
 export interface CommandVersions<Command> {

@@ -1,7 +1,7 @@
 import type { Raft } from '../../consensus/raft.js';
 import { CommandRejectedError, ProposalDroppedError, UnknownOutcomeError } from '../../errors.js';
 import type { RaftError } from '../../errors.js';
-import { realTime } from '../../real-time.js';
+import { realTime } from '../../util/real-time.js';
 import { EntryType } from '../../types.js';
 import type { Entry, LogIndex, Term } from '../../types.js';
 import { Rejection } from '../sessions/outcomes.js';

@@ -1,7 +1,7 @@
 // Every kind of job is called here: cron, `once`, `withLock`, and both kinds of `whileLeader`. Their own code decides only
 // when to run the job, and what to store.
-import { onAbort } from '../../abort.js';
-import { captureContext, type InContext } from '../../async-context.js';
+import { onAbort } from '../../util/abort.js';
+import { captureContext, type InContext } from '../../util/async-context.js';
 import { AbortedError, TimeoutError } from '../../errors.js';
 import type { JobContext } from '../../job.js';
 

@@ -1,11 +1,11 @@
-import { captureContext, type InContext } from '../../async-context.js';
+import { captureContext, type InContext } from '../../util/async-context.js';
 import type { Clock } from '../../clock.js';
 import type { JobActivity } from '../../consensus/extensions/state.js';
 import type { Raft } from '../../consensus/raft.js';
 import { AbortedError, RaftError } from '../../errors.js';
 import type { JobContext } from '../../job.js';
 import type { Logger } from '../../logger.js';
-import { describeThrown } from '../../thrown.js';
+import { describeThrown } from '../../util/thrown.js';
 import { EntryType } from '../../types.js';
 import type { LogIndex, Term } from '../../types.js';
 import { Attempt } from './attempt.js';

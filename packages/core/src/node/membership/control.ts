@@ -6,7 +6,7 @@ import type { Logger } from '../../logger.js';
 import type { RecoveryContext } from '../../state-machine.js';
 import type { Transport } from '../../transport.js';
 import type { Address, Configuration, LogIndex, NodeId } from '../../types.js';
-import { coveringVersion } from '../../version-pairs.js';
+import { coveringVersion } from '../../consensus/extensions/version-pairs.js';
 import type { AutopilotStatus, MembershipChange, MembershipOptions } from '../api.js';
 import type { VerifiedBackup } from '../backup/restore.js';
 import { validateMemberVersion } from '../commands/command-versions.js';

@@ -1,5 +1,5 @@
-import { checkFlag, checkInteger, checkObject, fromDecimal } from '../../check-arguments.js';
-import { callOptionNames, checkCallOptions, checkOptions } from '../../check-options.js';
+import { checkFlag, checkInteger, checkObject, fromDecimal } from '../../util/check-arguments.js';
+import { callOptionNames, checkCallOptions, checkOptions } from '../../util/check-options.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
 import type { MembershipChange, MembershipOptions } from '../api.js';

@@ -1,6 +1,6 @@
-import { guard, logFailure } from '../../callbacks.js';
-import { checkObject, checkType, wrongNumber } from '../../check-arguments.js';
-import { checkCallOptions, noOptions } from '../../check-options.js';
+import { guard, logFailure } from '../../util/callbacks.js';
+import { checkObject, checkType, wrongNumber } from '../../util/check-arguments.js';
+import { checkCallOptions, noOptions } from '../../util/check-options.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
 import type { NodeEvents, ProposeOptions } from '../api.js';

@@ -1,4 +1,4 @@
-import { fromDecimal, wrongType } from '../../check-arguments.js';
+import { fromDecimal, wrongType } from '../../util/check-arguments.js';
 import { InvalidArgumentError } from '../../errors.js';
 
 /** Rejects a read level object that could be taken for a weaker level than the caller meant. */

@@ -1,12 +1,12 @@
-import { guardLogger } from '../../callbacks.js';
-import { checkFlag, checkObject, checkOptional, checkType, wrongType } from '../../check-arguments.js';
+import { guardLogger } from '../../util/callbacks.js';
+import { checkFlag, checkObject, checkOptional, checkType, wrongType } from '../../util/check-arguments.js';
 import { systemClock } from '../../clock.js';
 import type { Clock, Random } from '../../clock.js';
 import type { RaftOptions } from '../../consensus/options.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
 import type { Address, NodeId } from '../../types.js';
-import { commonVersion } from '../../version-pairs.js';
+import { commonVersion } from '../../consensus/extensions/version-pairs.js';
 import { commandNamesOf, encodeNames } from '../commands/command-names.js';
 import type { RaftNodeOptions } from './options.js';
 import type { SnapshotOptions } from '../snapshots/snapshots.js';

@@ -1,4 +1,4 @@
-import { checkObject } from '../../check-arguments.js';
+import { checkObject } from '../../util/check-arguments.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { NodeSettings } from './options.js';
 import { resolveOptions } from './resolve-options.js';

@@ -1,9 +1,9 @@
 import type { Clock, Timer } from '../../clock.js';
 import { RaftError } from '../../errors.js';
-import { deepCopy } from '../../functions/deep-copy.js';
-import { deepEqual } from '../../functions/deep-equal.js';
+import { deepCopy } from '../../serializer/deep-copy.js';
+import { deepEqual } from '../../serializer/deep-equal.js';
 import type { Logger } from '../../logger.js';
-import { describeThrown } from '../../thrown.js';
+import { describeThrown } from '../../util/thrown.js';
 
 const CATCH_UP_RETRY_MS = 100;
 

@@ -1,4 +1,4 @@
-import { checkCallOptions } from '../../check-options.js';
+import { checkCallOptions } from '../../util/check-options.js';
 import type { Clock, Timer } from '../../clock.js';
 import {
   AbortedError,

@@ -1,4 +1,4 @@
-import { allocateShared } from '../../shared-memory.js';
+import { allocateShared } from '../../util/shared-memory.js';
 import type { LogIndex } from '../../types.js';
 
 const VERSION = 1;

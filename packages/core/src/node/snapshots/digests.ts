@@ -1,9 +1,9 @@
-import { onAbort } from '../../abort.js';
+import { onAbort } from '../../util/abort.js';
 import type { Clock } from '../../clock.js';
 import { AbortedError, InvalidArgumentError, OverloadedError, TimeoutError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
 import type { StateMachine } from '../../state-machine.js';
-import { describeThrown } from '../../thrown.js';
+import { describeThrown } from '../../util/thrown.js';
 import type { LogIndex } from '../../types.js';
 import type { CallOptions } from '../api.js';
 import type { PendingCall, PendingCalls } from '../calls/pending-calls.js';

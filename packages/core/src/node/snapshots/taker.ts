@@ -2,7 +2,7 @@ import type { Timer } from '../../clock.js';
 import { InvalidArgumentError, NodeStoppedError, StorageError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
 import type { SnapshotWriter } from '../../storage.js';
-import { describeThrown } from '../../thrown.js';
+import { describeThrown } from '../../util/thrown.js';
 import type { LogIndex, SnapshotMeta } from '../../types.js';
 import type { SnapshotInfo } from '../api.js';
 import type { PendingCall } from '../calls/pending-calls.js';

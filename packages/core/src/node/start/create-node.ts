@@ -1,4 +1,4 @@
-import { warnOfMisspeltOptions } from '../../check-options.js';
+import { warnOfMisspeltOptions } from '../../util/check-options.js';
 import type { StateMachine } from '../../state-machine.js';
 import type { NodeFor } from '../api.js';
 import { Node } from '../node.js';

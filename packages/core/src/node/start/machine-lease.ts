@@ -1,6 +1,6 @@
-import { captureContext } from '../../async-context.js';
-import type { InContext } from '../../async-context.js';
-import { isThenable, onRejection } from '../../callbacks.js';
+import { captureContext } from '../../util/async-context.js';
+import type { InContext } from '../../util/async-context.js';
+import { isThenable, onRejection } from '../../util/callbacks.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { Applied, Codec, StateMachine } from '../../state-machine.js';
 import type { GroupId, LogIndex, NodeId } from '../../types.js';

@@ -2,7 +2,7 @@ import { StorageError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
 import type { StateMachine } from '../../state-machine.js';
 import type { Restored, Storage } from '../../storage.js';
-import { describeThrown } from '../../thrown.js';
+import { describeThrown } from '../../util/thrown.js';
 import { EntryType } from '../../types.js';
 import type { Entry, LogIndex } from '../../types.js';
 import type { SessionTable } from '../sessions/table.js';

@@ -1,4 +1,4 @@
-import { type LoopBlock, warnOfBlock } from '../../blocked-loop.js';
+import { type LoopBlock, warnOfBlock } from '../../util/blocked-loop.js';
 import type { Effects } from '../../consensus/effects.js';
 import { Raft } from '../../consensus/raft.js';
 import type { NotLeaderError, RaftError } from '../../errors.js';

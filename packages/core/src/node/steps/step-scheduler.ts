@@ -1,4 +1,4 @@
-import { bindContext } from '../../async-context.js';
+import { bindContext } from '../../util/async-context.js';
 import type { Clock, Timer } from '../../clock.js';
 import type { Message } from '../../messages.js';
 

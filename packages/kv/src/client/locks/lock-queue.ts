@@ -1,12 +1,12 @@
 import { type CallOptions, CommandVersionError, RaftError, TimeoutError } from '@raft/core';
 import { type Dispatcher, LongPolls, type PreparedRequest, protoRequest } from '@raft/service/internal';
-import type { KeyValueResponse } from '../wire/response.js';
+import type { KeyValueResponse } from '../../wire/response.js';
 import { LockBatcher } from './lock-batcher.js';
-import { attemptMsFor, maxOutageMs } from './lease-requests.js';
-import type { HeldLease } from './lease.js';
-import type { GrantOptions, Leases } from './leases.js';
-import type { Shutdown } from './shutdown.js';
-import { abortedError, LinkedController } from './signals.js';
+import { attemptMsFor, maxOutageMs } from '../leases/lease-requests.js';
+import type { HeldLease } from '../leases/lease.js';
+import type { GrantOptions, Leases } from '../leases/leases.js';
+import type { Shutdown } from '../shutdown.js';
+import { abortedError, LinkedController } from '../signals.js';
 
 /** The validated arguments of a call. */
 export interface LockRequest {

@@ -1,4 +1,4 @@
-import { InvalidArgumentError } from './errors.js';
+import { InvalidArgumentError } from '../errors.js';
 
 /** Defined by scripts/bundle-library.mjs. */
 declare const RAFT_PACKAGE_VERSION: string | undefined;

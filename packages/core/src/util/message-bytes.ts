@@ -1,4 +1,4 @@
-import type { Message } from './messages.js';
+import type { Message } from '../messages.js';
 
 /** Approximate overhead in bytes of a message, entry or command, used for limits. */
 const headerBytes = 64;

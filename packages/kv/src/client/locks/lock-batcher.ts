@@ -1,5 +1,5 @@
 import { type Clock, onAbort, type Timer } from '@raft/core';
-import { toBinary } from '../bytes.js';
+import { toBinary } from '../../bytes.js';
 
 /** The longest that a request for a lock waits for a release. */
 const maxDelayMs = 5;

@@ -2,7 +2,7 @@ import { type LogIndex, RaftError, TimeoutError } from '@raft/core';
 import { MAX_TIMER_MS } from '@raft/core/internal';
 import type { kvV1 } from '@raft/proto';
 import { type Dispatcher, type History, type PreparedRequest, protoRequest } from '@raft/service/internal';
-import type { KeyValueResponse } from '../wire/response.js';
+import type { KeyValueResponse } from '../../wire/response.js';
 import type { HeldLease } from './lease.js';
 
 // The calls that a lease depends on take their time limits from its TTL. The client's timeout, its `maxInFlight` and

@@ -2,11 +2,11 @@
 import type { CallOptions, LogIndex } from '@raft/core';
 import { callOptionNames, checkInteger, checkOptions } from '@raft/core/internal';
 import { detached, type Dispatcher, type History, protoRequest } from '@raft/service/internal';
-import type { LeaseInfo } from '../types.js';
-import type { KeyValueResponse } from '../wire/response.js';
+import type { LeaseInfo } from '../../types.js';
+import type { KeyValueResponse } from '../../wire/response.js';
 import { revokeRequest } from './lease-requests.js';
-import { leaseScope } from './protocol.js';
-import { stoppable } from './stoppable.js';
+import { leaseScope } from '../protocol.js';
+import { stoppable } from '../stoppable.js';
 
 export interface RevokeLeaseResult {
   readonly existed: boolean;

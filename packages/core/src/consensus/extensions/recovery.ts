@@ -1,6 +1,6 @@
-import { encodeConfiguration, membersOf } from './consensus/configuration.js';
-import { InvalidArgumentError } from './errors.js';
-import type { Configuration, LogIndex } from './types.js';
+import { encodeConfiguration, membersOf } from '../configuration.js';
+import { InvalidArgumentError } from '../../errors.js';
+import type { Configuration, LogIndex } from '../../types.js';
 
 // A recovered cluster must not reuse a log index that the lost cluster handed out as a revision, a session id or a
 // membership index. Nobody knows how far the lost cluster got, so the log jumps to the wall clock in microseconds. A

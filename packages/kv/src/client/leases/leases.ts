@@ -1,18 +1,18 @@
 import { type CallOptions, RaftError } from '@raft/core';
 import { callOptionNames, checkInteger, checkOptions } from '@raft/core/internal';
 import { type Dispatcher, protoRequest } from '@raft/service/internal';
-import { LeaseLostError } from '../errors.js';
-import { defaultLeaseTtlMs } from '../limits.js';
-import type { KeyValueResponse } from '../wire/response.js';
+import { LeaseLostError } from '../../errors.js';
+import { defaultLeaseTtlMs } from '../../limits.js';
+import type { KeyValueResponse } from '../../wire/response.js';
 import type { DelegatedGrant, LeaseObserver, RenewalDelegate } from './delegation.js';
 import { HistoryProbe } from './history-probe.js';
 import { attemptMsFor } from './lease-requests.js';
 import { HeldLease, type LeaseOwner } from './lease.js';
-import { leaseScope } from './protocol.js';
+import { leaseScope } from '../protocol.js';
 import { Renewer } from './renewer.js';
 import { Revoker } from './revoker.js';
-import type { Shutdown } from './shutdown.js';
-import { abortedError, unlessAborted } from './signals.js';
+import type { Shutdown } from '../shutdown.js';
+import { abortedError, unlessAborted } from '../signals.js';
 
 export interface LeaseOptions extends CallOptions {
   /** Milliseconds after the last renewal at which the lease expires. At least 100. Default 10,000. */

@@ -1,5 +1,5 @@
 import type { LogIndex } from '@raft/core';
-import type { LeaseLostError } from '../errors.js';
+import type { LeaseLostError } from '../../errors.js';
 
 // A client can leave its renewals to a client in another thread, which keeps running while this one is blocked.
 

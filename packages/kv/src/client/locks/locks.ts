@@ -1,17 +1,17 @@
 import { type JobContext, onAbort } from '@raft/core';
 import { Attempt, checkInteger, checkTimeout, checkType } from '@raft/core/internal';
 import type { Dispatcher } from '@raft/service/internal';
-import type { Bytes } from '../bytes.js';
-import { LeaseLostError } from '../errors.js';
-import { maxPermits } from '../limits.js';
-import type { KeyValueResponse } from '../wire/response.js';
-import { type Arguments, checkName } from './arguments.js';
-import type { HeldLease } from './lease.js';
-import { type Leases, leaseTtl } from './leases.js';
+import type { Bytes } from '../../bytes.js';
+import { LeaseLostError } from '../../errors.js';
+import { maxPermits } from '../../limits.js';
+import type { KeyValueResponse } from '../../wire/response.js';
+import { type Arguments, checkName } from '../arguments.js';
+import type { HeldLease } from '../leases/lease.js';
+import { type Leases, leaseTtl } from '../leases/leases.js';
 import { type Conditions, LockQueue, type LockRequest } from './lock-queue.js';
-import type { Revoker } from './revoker.js';
-import type { Shutdown } from './shutdown.js';
-import { abortedError } from './signals.js';
+import type { Revoker } from '../leases/revoker.js';
+import type { Shutdown } from '../shutdown.js';
+import { abortedError } from '../signals.js';
 
 export type Job<Result> = (context: JobContext) => Result | PromiseLike<Result>;
 

@@ -1,8 +1,8 @@
 import { InvalidArgumentError } from '@raft/core';
 import { checkType } from '@raft/core/internal';
-import { toBytes } from '../bytes.js';
-import { maxOwnerBytes } from '../limits.js';
-import { nodeModule } from '../node-module.js';
+import { toBytes } from '../../bytes.js';
+import { maxOwnerBytes } from '../../limits.js';
+import { nodeModule } from '../../node-module.js';
 
 /** Returns the label of a client's leases. Throws {@link InvalidArgumentError}. */
 export function resolveOwner(owner: string | undefined): string {

@@ -1,5 +1,5 @@
-import type { Clock } from './clock.js';
-import { type Logger, silent } from './logger.js';
+import type { Clock } from '../clock.js';
+import { type Logger, silent } from '../logger.js';
 
 /** A period in which a timer was due but did not run, on the monotonic clock. */
 export interface LoopBlock {

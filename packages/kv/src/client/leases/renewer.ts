@@ -1,9 +1,9 @@
 import type { LogIndex, Timer } from '@raft/core';
 import { type LoopBlock, MAX_TIMER_MS, warnOfBlock } from '@raft/core/internal';
 import type { Dispatcher } from '@raft/service/internal';
-import { LeaseLostError } from '../errors.js';
-import type { KeyValueResponse } from '../wire/response.js';
-import { DueQueue } from '../due-queue.js';
+import { LeaseLostError } from '../../errors.js';
+import type { KeyValueResponse } from '../../wire/response.js';
+import { DueQueue } from '../../due-queue.js';
 import { attemptMsFor, idempotentWrite } from './lease-requests.js';
 import type { HeldLease } from './lease.js';
 

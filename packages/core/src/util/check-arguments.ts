@@ -1,6 +1,6 @@
 // Checks for the arguments of public functions, whose callers may not be type-checked. Each throws
 // InvalidArgumentError. Messages never contain a string that the caller passed, because it may be a secret.
-import { InvalidArgumentError } from './errors.js';
+import { InvalidArgumentError } from '../errors.js';
 
 /** Timers fire immediately if their delay is larger. */
 export const MAX_TIMER_MS = 0x7fff_ffff;

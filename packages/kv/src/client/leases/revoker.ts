@@ -1,12 +1,12 @@
 import { TimeoutError, UnknownOutcomeError } from '@raft/core';
 import { MAX_TIMER_MS } from '@raft/core/internal';
 import type { Dispatcher } from '@raft/service/internal';
-import { LeaseLostError } from '../errors.js';
-import { minUniqueId } from '../limits.js';
-import type { KeyValueResponse } from '../wire/response.js';
+import { LeaseLostError } from '../../errors.js';
+import { minUniqueId } from '../../limits.js';
+import type { KeyValueResponse } from '../../wire/response.js';
 import { attemptMsFor, idempotentWrite, isFull, maxOutageMs, revokeRequest } from './lease-requests.js';
 import type { HeldLease } from './lease.js';
-import type { Shutdown } from './shutdown.js';
+import type { Shutdown } from '../shutdown.js';
 
 /** How long a canceled call waits for its cleanup, which then continues in the background. */
 const cleanupWaitMs = 250;

@@ -1,7 +1,7 @@
 import type { Clock, LogIndex } from '@raft/core';
 import type { History, KnownHistory } from '@raft/service/internal';
-import { LeaseLostError } from '../errors.js';
-import type { Due } from '../due-queue.js';
+import { LeaseLostError } from '../../errors.js';
+import type { Due } from '../../due-queue.js';
 import type { LeaseObserver, Renewal } from './delegation.js';
 
 /** A lease that its client renews automatically. */

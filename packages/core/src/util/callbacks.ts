@@ -1,6 +1,6 @@
 import { bindContext } from './async-context.js';
 import { withErrorJson } from './error-json.js';
-import type { Logger } from './logger.js';
+import type { Logger } from '../logger.js';
 
 /**
  * Passes the rejection to `onError` if `result` is a promise. Promises from another realm, as under Jest, and from

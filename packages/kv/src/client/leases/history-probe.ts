@@ -1,6 +1,6 @@
 import { NotLeaderError, type RaftError, type Timer } from '@raft/core';
 import { type Dispatcher, type PreparedRequest, protoRequest } from '@raft/service/internal';
-import type { KeyValueResponse } from '../wire/response.js';
+import type { KeyValueResponse } from '../../wire/response.js';
 import type { HeldLease } from './lease.js';
 
 /** Discovery takes two seconds from the start of the founders to the first lock. A holder must reach them before that. */
