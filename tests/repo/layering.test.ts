@@ -215,6 +215,17 @@ describe('layering', () => {
     expect(problems).toEqual([expect.stringContaining('import cycle packages/kv/src/a.ts → packages/kv/src/b.ts → ')]);
   });
 
+  it("rejects cycles between the node's folders, even if no file is in a cycle", () => {
+    const problems = checkLayering(
+      workspace({
+        'packages/core/src/node/reads/a.ts': `export type { B } from '../calls/b.js';`,
+        'packages/core/src/node/calls/b.ts': `export type { B } from '../reads/c.js';`,
+        'packages/core/src/node/reads/c.ts': `export type B = 1;`,
+      }),
+    );
+    expect(problems).toEqual(['packages/core/src/node: folder cycle reads → calls → reads']);
+  });
+
   it('rejects package cycles and dependencies on higher layers', () => {
     const problems = checkLayering(workspace({}, { 'packages/core': ['@raft/kv'], 'packages/kv': ['raft-server'] }));
     expect(problems).toContain('packages/core: core must have no dependencies, but package.json lists @raft/kv');

@@ -54,6 +54,7 @@ export function checkLayering(workspace: Workspace): string[] {
     ...checkImports(workspace, sources),
     ...checkConsensus(sources),
     ...checkCycles(sources),
+    ...checkNodeFolders(sources),
     ...checkPackageCycles(workspace),
   ].toSorted();
 }
@@ -129,6 +130,19 @@ function checkConsensus(sources: ReadonlyMap<string, Source>): string[] {
 function checkCycles(sources: ReadonlyMap<string, Source>): string[] {
   const graph = new Map([...sources].map(([path, source]) => [path, targets(path, source, sources, { types: true })]));
   return findCycles(graph).map((cycle) => `${cycle[0]}: import cycle ${cycle.join(' → ')}`);
+}
+
+/** Imports between the node's folders point one way, so that each folder can be read without those that use it. */
+function checkNodeFolders(sources: ReadonlyMap<string, Source>): string[] {
+  const folderOf = (path: string): string | undefined => /^packages\/core\/src\/node\/([^/]+)\//.exec(path)?.[1];
+  const graph = new Map<string, string[]>();
+  for (const [path, source] of sources) {
+    const folder = folderOf(path);
+    if (folder === undefined) continue;
+    const used = targets(path, source, sources, { types: true }).flatMap((target) => folderOf(target) ?? []);
+    graph.set(folder, [...new Set([...(graph.get(folder) ?? []), ...used.filter((other) => other !== folder)])]);
+  }
+  return findCycles(graph).map((cycle) => `packages/core/src/node: folder cycle ${cycle.join(' → ')}`);
 }
 
 function checkPackageCycles(workspace: Workspace): string[] {

@@ -46,7 +46,7 @@ import { commandNamesOf } from './commands/command-names.js';
 import type { CommandNames } from './commands/command-names.js';
 import type { CommandVersions } from './commands/command-versions.js';
 import { encodeCommands } from './commands/encode-command.js';
-import type { Payload } from './commands/proposal.js';
+import type { Payload } from './calls/payload.js';
 import { Driver } from './steps/driver.js';
 import { EventEmitter } from './event-emitter.js';
 import { Incidents } from './incidents.js';

@@ -2,9 +2,9 @@ import { wrongType } from '../../util/check-arguments.js';
 import type { Clock } from '../../clock.js';
 import { CommandVersionError, InvalidArgumentError, NodeStoppedError } from '../../errors.js';
 import { FIXED_JUMP } from '../../consensus/extensions/recovery.js';
-import type { StateMachine } from '../../state-machine.js';
 import type { LogIndex } from '../../types.js';
 import { describeVersion, supportsVersion } from '../../consensus/extensions/version-pairs.js';
+import type { FoundingState } from '../snapshots/restore.js';
 import { TimeSlice } from '../snapshots/time-slice.js';
 import { unframeSnapshot } from '../snapshots/unframing.js';
 import { BackupCheck } from './format.js';
@@ -25,10 +25,9 @@ interface RestoreHost {
   hasStopped(): boolean;
 }
 
-export interface VerifiedBackup extends BackupHeader {
+export interface VerifiedBackup extends BackupHeader, FoundingState {
   /** The index at which the restored log starts, given the time in microseconds. `recovery.ts` has the reasons. */
   resumeIndex(clockIndex: LogIndex): LogIndex;
-  loadInto(machine: Pick<StateMachine, 'restore' | 'upgraded'>): Promise<void>;
 }
 
 /** Reads the whole backup, because a state machine cannot be expected to survive corrupt input unchanged. */

@@ -6,7 +6,8 @@ import { coveringVersion, supportsVersion } from '../../consensus/extensions/ver
 import { blockedCommands, commandBlockedError } from './command-names.js';
 import { isSupportedByAll, versionNotEnabledError } from './command-versions.js';
 import type { ProposalQueue } from './proposal-queue.js';
-import type { Payload, Proposal } from './proposal.js';
+import type { Payload } from '../calls/payload.js';
+import type { Proposal } from './proposal.js';
 
 export interface CommandGateOptions {
   readonly forward: boolean;

@@ -4,7 +4,7 @@ import { EntryType } from '../../types.js';
 import type { CommandNames } from './command-names.js';
 import { commandVersionOf } from './command-versions.js';
 import type { CommandVersions } from './command-versions.js';
-import type { Payload } from './proposal.js';
+import type { Payload } from '../calls/payload.js';
 
 const placeholder = new Uint8Array(0);
 

@@ -1,20 +1,9 @@
 import { PartialFailureError, RaftError } from '../../errors.js';
 import type { EntryType, LogIndex } from '../../types.js';
 import type { ProposeOptions, SessionPosition } from '../api.js';
+import type { Payload } from '../calls/payload.js';
 import type { PendingCall, TimedCall } from '../calls/pending-calls.js';
 import type { OrderedPosition } from '../sessions/order.js';
-
-/** The contents of the log entries that one call proposes. */
-export interface Payload {
-  readonly type: EntryType;
-  readonly data: readonly Uint8Array[];
-  /** The command version that the cluster must use before each entry can be appended. Undefined if all are 0. */
-  readonly versions?: readonly number[] | undefined;
-  /** The name of each command, which every member must know. Undefined if none has a name. */
-  readonly names?: readonly (string | undefined)[] | undefined;
-  /** The errors of the commands that cannot be proposed, by position. Their `data` is a placeholder. */
-  readonly invalid?: ReadonlyMap<number, unknown> | undefined;
-}
 
 /** Settles the caller's promise: with the array of results for `proposeMany`, and with the only result otherwise. */
 export interface Proposer extends PendingCall<unknown> {

@@ -21,7 +21,8 @@ import { LoadShedder } from './load-shedder.js';
 import { LoggedProposals } from './logged-proposals.js';
 import { ProposalQueue } from './proposal-queue.js';
 import { Proposal } from './proposal.js';
-import type { Payload, Proposer } from './proposal.js';
+import type { Payload } from '../calls/payload.js';
+import type { Proposer } from './proposal.js';
 
 export interface ProposalsOptions extends ForwardingOptions, CommandGateOptions {
   readonly maxUncommittedBytes: number;

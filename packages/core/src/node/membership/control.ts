@@ -13,7 +13,6 @@ import { validateMemberVersion } from '../commands/command-versions.js';
 import type { Incidents } from '../incidents.js';
 import type { ResolvedOptions } from '../options/resolve-options.js';
 import type { Snapshots } from '../snapshots/snapshots.js';
-import type { StepScheduler } from '../steps/step-scheduler.js';
 import { isDeparting, peerAddresses } from './addresses.js';
 import type { MembershipChanges } from './changes.js';
 
@@ -50,7 +49,7 @@ export interface ControlHost {
   readonly backup: VerifiedBackup | undefined;
   readonly raft: Raft;
   readonly transport: Transport;
-  readonly steps: StepScheduler;
+  readonly steps: { enqueue(input: (now: number) => void): void; schedule(): void };
   readonly changes: MembershipChanges;
   readonly snapshots: Snapshots;
   readonly incidents: Incidents;

@@ -6,7 +6,7 @@ import type { LogIndex } from '../../types.js';
 import type { CallOptions, KeepSessionOptions, Session, SessionPosition } from '../api.js';
 import { DEFAULT_TIMEOUT_MS } from '../calls/pending-calls.js';
 import type { PendingCalls } from '../calls/pending-calls.js';
-import type { Payload } from '../commands/proposal.js';
+import type { Payload } from '../calls/payload.js';
 import { ClientSession } from './client-session.js';
 import type { SessionHost } from './client-session.js';
 import { encodeSessionCommands } from './command-entries.js';

@@ -14,7 +14,7 @@ import type { Logger } from '../../logger.js';
 import type { LogIndex } from '../../types.js';
 import type { CallOptions, Session, SessionPosition } from '../api.js';
 import { DEFAULT_TIMEOUT_MS } from '../calls/pending-calls.js';
-import type { Payload } from '../commands/proposal.js';
+import type { Payload } from '../calls/payload.js';
 import { MAX_UNACKNOWLEDGED } from './table.js';
 
 export interface SessionHost<Command, Result> {

@@ -18,6 +18,11 @@ export interface Restorable {
   readonly sessions: SessionTable;
 }
 
+/** The state that a new cluster starts from, such as a backup. */
+export interface FoundingState {
+  loadInto(machine: Pick<StateMachine, 'restore' | 'upgraded'>): Promise<void>;
+}
+
 /** Whether an error indicates a corrupt snapshot, which can be replaced. Other storage errors are fatal. */
 export function isCorrupt(error: unknown): error is StorageError {
   return error instanceof StorageError && error.code === 'RAFT_STORAGE_CORRUPT';

@@ -9,7 +9,6 @@ import type { RecoveryContext, StateMachine } from '../../state-machine.js';
 import type { SnapshotReader, Storage } from '../../storage.js';
 import type { Configuration, Entry, LogIndex, NodeId, SnapshotMeta } from '../../types.js';
 import type { CallOptions, NodeEvents, SnapshotInfo } from '../api.js';
-import type { VerifiedBackup } from '../backup/restore.js';
 import type { PendingCall, PendingCalls } from '../calls/pending-calls.js';
 import type { Applier } from '../commands/applier.js';
 import { encodeSessions } from '../sessions/table-snapshot.js';
@@ -19,7 +18,7 @@ import { frameSnapshot } from './framing.js';
 import { Mutex } from './mutex.js';
 import { SnapshotReceiver } from './receiver.js';
 import { isCorrupt, restoreSnapshot } from './restore.js';
-import type { Restorable } from './restore.js';
+import type { FoundingState, Restorable } from './restore.js';
 import { SnapshotSender } from './sender.js';
 import type { SenderOptions } from './sender.js';
 import { SnapshotTaker } from './taker.js';
@@ -287,13 +286,13 @@ export class Snapshots {
    * A node that is switching may have the only copy of the data. If its state machine fails, the node keeps running and
    * this rejects. The caller must then retry with the same arguments, because the node cannot return to its old cluster.
    */
-  found(meta: SnapshotMeta, context: RecoveryContext, backup?: VerifiedBackup): Promise<boolean> {
+  found(meta: SnapshotMeta, context: RecoveryContext, backup?: FoundingState): Promise<boolean> {
     const founding = this.#found(meta, context, backup);
     this.#founding = founding.catch(() => 'the caller gets the error');
     return founding;
   }
 
-  async #found(meta: SnapshotMeta, context: RecoveryContext, backup: VerifiedBackup | undefined): Promise<boolean> {
+  async #found(meta: SnapshotMeta, context: RecoveryContext, backup: FoundingState | undefined): Promise<boolean> {
     const { raft, failed } = this.#host;
     const release = await this.#reserve();
     try {
