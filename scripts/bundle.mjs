@@ -42,7 +42,7 @@ const { output } = await bundle.generate({
       {
         name: 'program',
         test: matches(
-          /\/(cli\/src\/|core\/src\/(util\/(abort|callbacks|check-options)|clock|logger|types)\.ts$|server\/src\/(flags\/(?!config-(text|yaml))|node\/(http-connections|listen-error)))/,
+          /\/(cli\/src\/|core\/src\/(util\/(abort|callbacks|check-options|typos)|clock|logger|types)\.ts$|server\/src\/(flags\/(?!config-(text|yaml))|node\/(http-connections|listen-error)))/,
         ),
       },
       // The server shares these with the etcd and HTTP ports, which load on demand.

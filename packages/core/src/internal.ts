@@ -47,6 +47,7 @@ export { checkedChunk } from './node/snapshots/framing.js';
 export { Changes, CHANGES, changesOf, scopeOf } from './node/reads/changes.js';
 export { COMMAND_NAMES, commandNamesOf } from './node/commands/command-names.js';
 export { STATE_TOKEN } from './node/start/machine-lease.js';
+export { countTypos } from './util/typos.js';
 export { describeThrown } from './util/thrown.js';
 export { firstVersion, MAX_SECOND_VERSION, secondVersion, versionPair } from './consensus/extensions/version-pairs.js';
 export { streamBackup } from './node/backup/create.js';

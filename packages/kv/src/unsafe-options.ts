@@ -1,6 +1,6 @@
 // An unknown option usually causes only a warning. These functions recognize the ones that ask for a different
 // operation, such as those of Redis and etcd clients, so that the call fails instead of doing something else.
-import { fromDecimal, type IsUnsafe } from '@raft/core/internal';
+import { countTypos, fromDecimal, type IsUnsafe } from '@raft/core/internal';
 
 const conditionWords = new Set(
   'if unless when only nx xx cas compare condition expect expected prev previous absent exist exists overwrite revision rev etag lock fence fencing'.split(
@@ -72,11 +72,6 @@ function flatten(name: string): string {
   return name.toLowerCase().replaceAll(/[_-]/g, '');
 }
 
-/** Whether the names differ by at most one inserted, deleted or replaced letter, or by two swapped ones. */
 function isTypo(typed: string, name: string): boolean {
-  let at = 0;
-  while (at < name.length && typed[at] === name[at]) at++;
-  const [left, right] = [typed.slice(at), name.slice(at)];
-  if (left.slice(1) === right || left === right.slice(1) || left.slice(1) === right.slice(1)) return true;
-  return left[0] === right[1] && left[1] === right[0] && left.slice(2) === right.slice(2);
+  return countTypos(typed, name, 1) <= 1;
 }

@@ -3,6 +3,7 @@ import { checkObject, isSignal, wrongNumber, wrongType } from './check-arguments
 import { InvalidArgumentError } from '../errors.js';
 import type { Logger } from '../logger.js';
 import type { CallOptions } from '../node/api.js';
+import { countTypos } from './typos.js';
 
 /** The default for an options parameter, for which {@link checkOptions} has nothing to do. */
 export const noOptions: CallOptions = Object.freeze({});
@@ -110,17 +111,9 @@ function intendedName(typed: string, names: readonly string[]): string | undefin
   return names.find((name) => isSimilar(typed, name) || name.toLowerCase() === `if${typed.toLowerCase()}`);
 }
 
-/**
- * Whether `typed` is a prefix of `name` (such as the name without its unit), or differs in at most two adjacent
- * letters.
- */
+/** Whether `typed` is a prefix of `name`, such as the name without its unit, or has at most two typos. */
 function isSimilar(typed: string, name: string): boolean {
   if (typed.length < 3) return false;
   const [from, to] = [typed.toLowerCase(), name.toLowerCase()];
-  const shorter = Math.min(from.length, to.length);
-  let start = 0;
-  while (start < shorter && from[start] === to[start]) start++;
-  let end = 0;
-  while (end < shorter - start && from.at(-1 - end) === to.at(-1 - end)) end++;
-  return start === from.length || (shorter > 4 && Math.max(from.length, to.length) - start - end <= 2);
+  return to.startsWith(from) || (Math.min(from.length, to.length) > 4 && countTypos(from, to, 2) <= 2);
 }
