@@ -269,9 +269,9 @@ describe('raft-client options', () => {
   const bad: [args: string[], message: string][] = [
     [['--peers', 'host'], '--peers: invalid address "host": must be host:port, such as 127.0.0.1:7601'],
     [['--peers', ','], '--peers: invalid address "": must be host:port, such as 127.0.0.1:7601'],
-    [['--peers', '1=h:1,1=h:2'], '--peers lists node 1 twice'],
+    [['--peers', '1=h:1,1=h:2'], '--peers: ID 1 is listed twice'],
     [['--peers', 'h:70000'], '--peers: invalid port 70000 in "h:70000": must be 1-65535'],
-    [['--peers', '1=h:1,2=h:1'], '--peers lists h:1 twice'],
+    [['--peers', '1=h:1,2=h:1'], '--peers: address h:1 is listed twice'],
     [['--peers', ''], '--peers is empty; set a value'],
     [['--transport', 'inmemory'], 'invalid --transport "inmemory": must be grpc or tcp'],
     [['--output', 'xml'], 'invalid --output "xml": must be text, json or raw'],

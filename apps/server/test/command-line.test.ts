@@ -62,7 +62,7 @@ describe('raft-server', () => {
     ['--id 1 --peers 1=a:1,,2=b:2', '--peers: invalid peer ""; use --peers "1=host:port,2=host:port"'],
     [
       '--id 1 --peers 1=localhost:7001,2=127.0.0.1:7001',
-      '--peers assigns 127.0.0.1:7001 (the same as localhost:7001) to both 1 and 2; each node needs a unique address',
+      '--peers: address 127.0.0.1:7001 is listed twice, first as localhost:7001',
     ],
     ['--id 1 --peers 1=127.0.0.1:7001,2=[::1]:7001', { id: '1' }],
     ['--id 1 --peers 1=local-test --transport inmemory', { listen: 'local-test' }],

@@ -188,8 +188,8 @@ describe('the command line of raft-server', () => {
     ],
     [['--id', '1', '--peers', '1=a:0'], '--peers: invalid port 0 in "a:0": must be 1-65535'],
     [['--id', '1', '--peers', '1=a:65536'], '--peers: invalid port 65536 in "a:65536": must be 1-65535'],
-    [['--id', '1', '--peers', '1=a:1,1=b:1'], '--peers lists ID 1 twice; each node needs a unique ID'],
-    [['--id', '1', '--peers', '1=a:1,2=A:1'], '--peers assigns A:1 to both 1 and 2; each node needs a unique address'],
+    [['--id', '1', '--peers', '1=a:1,1=b:1'], '--peers: ID 1 is listed twice'],
+    [['--id', '1', '--peers', '1=a:1,2=A:1'], '--peers: address A:1 is listed twice, first as a:1'],
     [
       ['--id', 'a/b', '--peers', 'a/b=a:1'],
       '--peers: invalid name "a/b": must be 1-64 letters, digits, ".", "_" or "-", starting with a letter or digit',

@@ -4,7 +4,8 @@
  *
  * @internal
  */
-export { checkName, parseAddress, splitList } from './flags/addresses.js';
+export { describeDuplicate, parsePeer, splitList } from '@raft/net/internal';
+export { checkName, parseAddress } from './flags/addresses.js';
 export { CommandLine, wantsJson } from './flags/command-line.js';
 export type { Environment } from './flags/command-line.js';
 export {

@@ -1,5 +1,4 @@
 import { InvalidArgumentError } from '@raft/core';
-import type { Address } from '@raft/core';
 import { checkInteger, checkObject, checkOptional, checkOptions, guardLogger, MAX_TIMER_MS } from '@raft/core/internal';
 import { KvClient } from '@raft/kv';
 import { tlsForDiscovery } from '@raft/net/internal';
@@ -7,8 +6,8 @@ import type { ClientOptions } from '@raft/service';
 import { tcpConnector } from '@raft/transport-tcp';
 import { cronOf } from './cron.js';
 import { discoveringConnector, noInstance } from './discovering-connector.js';
-import { logToStderr, parsePeers } from './options.js';
-import type { JoinOptions } from './options.js';
+import { logToStderr } from './options.js';
+import { parseServers } from './peers.js';
 import type { ClusterConnection, ConnectOptions } from './connection.js';
 
 const optionNames: Readonly<Record<keyof ConnectOptions, true>> = {
@@ -64,12 +63,4 @@ export async function openConnection(options: ConnectOptions): Promise<ClusterCo
   const close = (): Promise<void> => (closing ??= shutDown());
   const cron = cronOf(kv, closeGraceMs, logger, () => closing !== undefined);
   return { kv, ...(own && { app: own.app }), cron, close, [Symbol.asyncDispose]: close };
-}
-
-/** A client needs no ids, so it also accepts a list of plain addresses. */
-function parseServers(peers: NonNullable<ConnectOptions['peers']>): Record<string, Address> | Address[] {
-  const list: unknown =
-    typeof peers === 'string' && !peers.includes('=') ? peers.split(/\s*,\s*/).filter(Boolean) : peers;
-  if (!Array.isArray(list)) return parsePeers(peers as NonNullable<JoinOptions['peers']>);
-  return Object.values(parsePeers(Object.fromEntries(list.map((address: Address, index) => [index + 1, address]))));
 }

@@ -15,7 +15,7 @@ import {
 } from '@raft/core/internal';
 import { parseAddress } from '@raft/net';
 import type { Discover } from '@raft/net';
-import { defaultListen, isReachable, parseDiscover, tryParseAddress } from '@raft/net/internal';
+import { defaultListen, isReachable, parseDiscover } from '@raft/net/internal';
 import { resolveAutopilotSettings } from '@raft/member/internal';
 import type { MemberOptions } from '@raft/member/internal';
 import type { DirectoryUse } from '@raft/storage-common/internal';
@@ -25,6 +25,7 @@ import type { AppStateMachine } from './app/types.js';
 import { parseClusterTokens } from './client-tokens.js';
 import type { ClientTokens } from './client-tokens.js';
 import { expandDirectory } from './directory.js';
+import { isAddress, parsePeers } from './peers.js';
 
 export interface JoinOptions {
   /**
@@ -339,39 +340,6 @@ function checkShape(options: JoinOptions): void {
   checkOptional('join', options.join, 'boolean');
   checkOptional('logger', options.logger, 'function');
   checkOptional('onFatal', options.onFatal, 'function');
-}
-
-function isAddress(address: unknown): address is Address {
-  return typeof address === 'string' && tryParseAddress(address) !== undefined;
-}
-
-export function parsePeers(given: NonNullable<JoinOptions['peers']>): Record<NodeId, Address> {
-  const invalid = (reason: string): Error =>
-    new InvalidArgumentError(`invalid peers: ${reason}; expected a list such as "1=a:7001,2=b:7001,3=c:7001"`);
-  if (typeof given !== 'string' && (typeof given !== 'object' || given === null || Array.isArray(given))) {
-    throw invalid('not a string or an object of addresses by id');
-  }
-  const entries =
-    typeof given === 'string'
-      ? given
-          .replace(/,\s*$/, '')
-          .split(',')
-          .map((entry) => entry.split('=').map((part) => part.trim()))
-      : Object.entries(given);
-  const peers = new Map<NodeId, Address>();
-  for (const entry of entries) {
-    const [id, address] = entry;
-    // The message omits the URL, which may contain a password.
-    if (entry.join().includes('://') && !isAddress(address)) throw invalid('an address must be host:port, not a URL');
-    if (entry.length !== 2 || !id || !isAddress(address)) {
-      throw invalid(`${JSON.stringify(entry.join('='))} is not id=host:port`);
-    }
-    if (peers.has(id)) throw invalid(`id ${id} is listed twice`);
-    if ([...peers.values()].includes(address)) throw invalid(`address ${address} is listed twice`);
-    peers.set(id, address);
-  }
-  if (peers.size === 0) throw invalid('no members are listed');
-  return Object.fromEntries(peers);
 }
 
 export const logToStderr: Logger = (level, message, fields) => {

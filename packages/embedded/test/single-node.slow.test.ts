@@ -75,7 +75,7 @@ it.each<[object, string]>([
   [{ id: '1', peers: {} }, 'no members'],
   [{ id: '1', peers: ['127.0.0.1:1'] }, 'invalid peers'],
   [{ id: '1', peers: '1=127.0.0.1' }, '"1=127.0.0.1" is not id=host:port'],
-  [{ id: '1', peers: `${peers},1=127.0.0.1:3` }, 'id 1 is listed twice'],
+  [{ id: '1', peers: `${peers},1=127.0.0.1:3` }, 'ID 1 is listed twice'],
   [{ id: '1', peers: `${peers},3=127.0.0.1:2` }, 'address 127.0.0.1:2 is listed twice'],
   [{ id: '1', peers, clusterId: 'single-node' }, 'reserved'],
   [{ closeGraceMs: -1 }, 'invalid closeGraceMs'],

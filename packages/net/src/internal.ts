@@ -14,6 +14,8 @@ export { checksPerTimeout } from './link/liveness.js';
 export { lookupHost } from './link/lookup.js';
 export { Outbound } from './link/outbound.js';
 export type { DialOptions } from './link/outbound.js';
+export { describeDuplicate, parsePeer, splitList } from './link/peer-list.js';
+export type { ListedPeer } from './link/peer-list.js';
 export { socketEnd } from './link/socket-failure.js';
 export { SerialWriter } from './link/writer.js';
 export type { NextMessage } from './link/writer.js';

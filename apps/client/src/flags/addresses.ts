@@ -1,33 +1,26 @@
 import { UsageError } from '@raft/cli';
-import { parseAddress } from '@raft/cli/internal';
+import { describeDuplicate, parseAddress, parsePeer, splitList } from '@raft/cli/internal';
 
 /** Parses `host:port,host:port` or `1=host:port,2=host:port`. Throws a {@link UsageError} that names `source`. */
 export function parseServers(text: string, source = '--peers'): readonly string[] {
-  const items = splitMembers(text);
-  const ids = items.flatMap((item) =>
-    item.includes('=') ? parseId(item.slice(0, item.lastIndexOf('=')), source) : [],
-  );
-  const addresses = items.map((item) => item.slice(item.lastIndexOf('=') + 1).trim());
-  for (const address of addresses) parseAddress(address, source);
-  const twice = findDuplicate([...ids.map((id) => `node ${id}`), ...addresses.map((one) => one.toLowerCase())]);
-  if (twice !== undefined) throw new UsageError(`${source} lists ${twice} twice`);
-  return addresses;
+  const peers = splitList(text).map(parsePeer);
+  for (const { id, address } of peers) {
+    if (id !== undefined) parseId(id, source);
+    parseAddress(address, source);
+  }
+  const duplicate = describeDuplicate(peers, (address) => [address.toLowerCase()]);
+  if (duplicate !== undefined) throw new UsageError(`${source}: ${duplicate}`);
+  return peers.map(({ address }) => address);
 }
 
 /** Parses `ID=HOST:PORT`. Throws {@link UsageError}. */
 export function parseMember(text: string): { readonly id: string; readonly address: string } {
-  const [, id, address] = /^(.+)=([^=]+)$/s.exec(text) ?? [];
-  if (id === undefined || address === undefined) {
+  const { id, address } = parsePeer(text);
+  if (!id || !address) {
     throw new UsageError(`invalid member ${JSON.stringify(text)}: expected ID=HOST:PORT, such as 4=127.0.0.1:7604`);
   }
-  parseAddress(address.trim(), 'members');
-  return { id: parseId(id, 'members'), address: address.trim() };
-}
-
-/** Splits a list at commas, except at `\,`. A trailing comma is ignored, because scripts often generate one. */
-export function splitMembers(text: string): string[] {
-  const items = text.replace(/(?<!\\),\s*$/, '').split(/(?<!\\),/);
-  return items.map((item) => item.trim());
+  parseAddress(address, 'members');
+  return { id: parseId(id, 'members'), address };
 }
 
 /** An application can give its nodes any ID, so this rejects only what must be a mistake. Throws {@link UsageError}. */

@@ -1,7 +1,7 @@
 import type { MembershipChange } from '@raft/core';
 import { UsageError } from '@raft/cli';
-import { shellQuote } from '@raft/cli/internal';
-import { findDuplicate, hasAddress, parseId, parseMember, splitMembers } from './addresses.js';
+import { shellQuote, splitList } from '@raft/cli/internal';
+import { findDuplicate, hasAddress, parseId, parseMember } from './addresses.js';
 
 /** The request of `members …`. */
 export type MembersRequest =
@@ -37,7 +37,7 @@ function readChange([action, ...words]: readonly string[]): MembershipChange {
   if (!changes.some((change) => change === action)) {
     throw new UsageError(`unknown command: members ${action}; usage: ${membersUsage}`);
   }
-  const members = words.flatMap(splitMembers);
+  const members = words.flatMap(splitList);
   if (action === 'replace') return readReplacement(members);
   if (members.length === 0) throw new UsageError(`members ${action} needs a member: ${membersUsage}`);
   if (action === 'promote') return { add: readIds(members) };

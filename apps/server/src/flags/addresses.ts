@@ -1,4 +1,4 @@
-import { checkName, parseAddress, splitList } from '@raft/cli/internal';
+import { checkName, describeDuplicate, parseAddress, parsePeer, splitList } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
 
 /**
@@ -6,28 +6,18 @@ import { UsageError } from '../usage-error.js';
  * valid address. Throws {@link UsageError} with a message that names `flag`.
  */
 export function parsePeers(text: string, flag: string, anyAddress = false): ReadonlyMap<string, string> {
-  const peers = new Map<string, string>();
-  const idByEndpoint = new Map<string, string>();
-  for (const item of splitList(text)) {
-    const [, id, address] = /^([^=\s]+)=(\S+)$/.exec(item) ?? [];
-    if (id === undefined || address === undefined) {
+  const peers = splitList(text).map((item) => {
+    const { id, address } = parsePeer(item);
+    if (!id || !address || /\s/.test(id + address)) {
       throw new UsageError(`${flag}: invalid peer ${JSON.stringify(item)}; use ${flag} "1=host:port,2=host:port"`);
     }
-    checkName(id, flag);
-    const endpoints = anyAddress ? [address] : endpointsOf(parseAddress(address, flag));
-    if (peers.has(id)) throw new UsageError(`${flag} lists ID ${id} twice; each node needs a unique ID`);
-    const other = endpoints.map((endpoint) => idByEndpoint.get(endpoint)).find((found) => found !== undefined);
-    if (other !== undefined) {
-      const otherAddress = peers.get(other) ?? '';
-      const same = otherAddress.toLowerCase() === address.toLowerCase() ? '' : ` (the same as ${otherAddress})`;
-      throw new UsageError(
-        `${flag} assigns ${address}${same} to both ${other} and ${id}; each node needs a unique address`,
-      );
-    }
-    peers.set(id, address);
-    for (const endpoint of endpoints) idByEndpoint.set(endpoint, id);
-  }
-  return peers;
+    return { id: checkName(id, flag), address };
+  });
+  const duplicate = describeDuplicate(peers, (address) =>
+    anyAddress ? [address] : endpointsOf(parseAddress(address, flag)),
+  );
+  if (duplicate !== undefined) throw new UsageError(`${flag}: ${duplicate}`);
+  return new Map(peers.map(({ id, address }) => [id, address]));
 }
 
 /** Normalizes an address for comparison. `localhost` expands to both loopback addresses. */

@@ -23,9 +23,3 @@ export function checkName(name: string, source: string): string {
     `${source}: invalid name ${JSON.stringify(name)}: must be 1-64 letters, digits, ".", "_" or "-", starting with a letter or digit`,
   );
 }
-
-/** Splits a comma-separated list. A trailing comma is ignored, because scripts often generate one. */
-export function splitList(text: string): string[] {
-  const items = text.replace(/,\s*$/, '').split(',');
-  return items.map((item) => item.trim());
-}
