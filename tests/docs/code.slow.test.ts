@@ -80,7 +80,9 @@ const blocks = manual
   .filter(({ language, text }) => language === 'ts' && !text.includes("from '@nestjs/"));
 /** Guides and package READMEs are separate projects, so that a guide sees only what the install from Git provides. */
 const projects = ['guides', 'workspace'] as const;
-const projectOf = (path: string): (typeof projects)[number] => (isGuide(path) ? 'guides' : 'workspace');
+// The main README shows both ways to install.
+const projectOf = (path: string, code: string): (typeof projects)[number] =>
+  isGuide(path) || (path === 'README.md' && !code.includes("'@raft/")) ? 'guides' : 'workspace';
 const programs = blocks.filter(({ runs }) => runs);
 let folder: string;
 
@@ -105,7 +107,7 @@ beforeAll(async () => {
   await save('workspace/given.ts', withPackageImports(given));
   for (const [name, text] of referenceChecks()) await save(`workspace/reference/${name}.ts`, withPackageImports(text));
   for (const { path, line, file = `line-${line}.ts`, text } of blocks)
-    await save(join(projectOf(path), path, file), text);
+    await save(join(projectOf(path, text), path, file), text);
   for (const [path, heading, from, type] of tables) {
     const names = type.match(/(?<!\.)\b(?!Exclude)[A-Z]\w+/g)?.join(', ');
     const rows = namesInTables(path, heading).map((name) => `${name}: true`);
@@ -129,7 +131,9 @@ it.each(projects)('the code in the docs type-checks, and its option lists are co
 
 it('the runnable examples finish and print what their comments say', async ({ signal }) => {
   // Run them all in one process, because starting Node.js takes longer than most examples.
-  const files = programs.map(({ path, file = '' }) => `./${projectOf(path)}/out/${path}/${file.replace(/ts$/, 'js')}`);
+  const files = programs.map(
+    ({ path, text, file = '' }) => `./${projectOf(path, text)}/out/${path}/${file.replace(/ts$/, 'js')}`,
+  );
   await save('all.js', files.map((file) => `console.log('${file}');\nawait import('${file}');\n`).join(''));
   const { stdout } = await execute(process.execPath, [join(folder, 'all.js')], { cwd: folder, signal });
   const promised = programs.map(({ text }, at) => [

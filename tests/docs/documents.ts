@@ -28,8 +28,8 @@ export function blocksOf(path: string, text: string = read(path)): Block[] {
   }));
 }
 
-/** Guides import what the README's install from Git provides. A package's README uses the package's own name. */
-export const isGuide = (path: string): boolean => /^(README|docs\/)/.test(path);
+/** Guides import what the install from Git provides. A package's README uses the package's own name. */
+export const isGuide = (path: string): boolean => path.startsWith('docs/');
 
 /** Converts a guide's imports for the workspace and the tarballs, which have the same modules under `@raft/`. */
 export const withPackageImports = (code: string): string => code.replaceAll("'raft-for-typescript/", "'@raft/");

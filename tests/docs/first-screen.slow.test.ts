@@ -17,7 +17,7 @@ let env: Record<string, string>;
 
 beforeAll(async () => {
   cwd = await mkdtemp(join(tmpdir(), 'raft-readme-'));
-  for (const name of ['raft-client', 'raft-cluster']) await symlink(join(root, name), join(cwd, name));
+  for (const name of ['raft-client', 'raft-cluster', 'raft-server']) await symlink(join(root, name), join(cwd, name));
   env = {
     RAFT_CLUSTER_BASE_PORT: String(await freeBasePort()),
     RAFT_TIMEOUT: '60s',
@@ -47,7 +47,8 @@ function shape(text: string): string[] {
 }
 
 it("the README's first commands produce the documented output", async () => {
-  expect(shape(await type(blockWith('cluster --detach')))).toEqual(shape(blockWith('stop with:')));
+  const [start = ''] = blockWith('cluster --detach').split('\n');
+  expect(shape(await type(start))).toEqual(shape(blockWith('stop with:')));
   const commands = blockWith('# hello raft').trim().split('\n');
   const answers = commands.map((line) => /# (.*)/.exec(line)?.[1]);
   expect(answers).toContain('hello raft');
@@ -56,4 +57,24 @@ it("the README's first commands produce the documented output", async () => {
   for (const [at, command] of commands.entries()) {
     if (answers[at] !== undefined) expect(await type(command)).toBe(`${answers[at]}\n`);
   }
+});
+
+it("the README's servers form a cluster by hand, and keep serving when one stops", async () => {
+  const base = await freeBasePort();
+  const linesWith = (part: string): string[] =>
+    blockWith(part)
+      .replaceAll(/:700(\d)/g, (_, id) => `:${base + Number(id)}`)
+      .trim()
+      .split('\n');
+  const servers = linesWith('./raft-server').map((line) => startLine(`exec ${line}`, { cwd }));
+  onTestFinished(async () => {
+    for (const { kill } of servers) kill('SIGKILL');
+    await Promise.all(servers.map(({ ended }) => ended));
+  });
+  expect(servers).toHaveLength(3);
+  const [set = '', get = ''] = linesWith('--op set');
+  expect(await type(set)).toBe('ok\n');
+  servers[0]!.kill('SIGINT');
+  await servers[0]!.ended;
+  expect(await type(get)).toBe('blue\n');
 });

@@ -54,3 +54,16 @@ test("the README's cron example works from packed tarballs in an empty folder", 
   expect([[], [beforeKill.toSorted().at(-1)]]).toContainEqual(repeated);
   await single.says(/^sending report \S+Z$/m);
 });
+
+test("the README's state machine runs with the three packages that it installs", { timeout: 600_000 }, async () => {
+  const blockWith = (part: string): string => blocksOf('README.md').find(({ text }) => text.includes(part))?.text ?? '';
+  const folder = await mkdtemp(join(tmpdir(), 'raft-three-packages-'));
+  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  await shell(root, `set -e\n${blockWith('pack:all').replaceAll('../', `${folder}/`)}`);
+  const cwd = join(folder, 'counter');
+  expect(await shell(cwd, 'echo node_modules/*/*')).toBe(
+    'node_modules/@raft/core node_modules/@raft/storage-memory node_modules/@raft/transport-memory\n',
+  );
+  await writeFile(join(cwd, 'counter.ts'), blockWith('defineStateMachine'));
+  expect(await shell(cwd, 'npx -y tsx counter.ts')).toBe('5\n');
+});
