@@ -51,7 +51,11 @@ test.for([
   onTestFinished(() => app.kill('SIGKILL'));
   await app.says(/sending report/);
   const post = (): Promise<Response> => fetch(`http://127.0.0.1:${port}/reports`, { method: 'POST' });
-  for (let count = 0; count < 100; count++) expect(await (await post()).json()).toHaveProperty('token');
+  // A burst must neither bypass the limit nor fail the requests within it.
+  const burst = await Promise.all(Array.from({ length: 300 }, post));
+  const allowed = burst.filter(({ status }) => status !== 429);
+  expect(allowed).toHaveLength(100);
+  for (const response of allowed) expect(await response.json()).toHaveProperty('token');
   const limited = await post();
   expect(limited.status).toBe(429);
   expect(limited.headers.get('Retry-After')).toMatch(/^[1-9]\d?$/);
