@@ -43,7 +43,7 @@ const jobName = text('name', 'The cron job to run or remove', verbatim);
 const jobLimit = integer('limit', 'Maximum number of jobs of each kind', { min: 1, max: 1_000_000, default: 1000 });
 const fromLine = integer('from-line', 'Skip the lines before this one', { ...positive, default: 1 });
 const levels = 'linearizable, lease, local, at-least=REVISION or bounded-staleness=DURATION';
-const consistency = custom('consistency', levels, parseConsistency, {
+const consistency = custom('consistency', `Read level: ${levels}`, parseConsistency, {
   defaultDescription: 'linearizable',
   warn(given, source) {
     const [, staleness] = /^bounded-staleness=(.*)$/.exec(given) ?? [];
@@ -301,7 +301,7 @@ export const program: Program = {
   describe: 'Read and write keys, and operate a cluster. On a terminal, omit the command to start a prompt.',
   groups,
   commands,
-  commandFlag: text('op', 'The command, as a flag: --op set --key KEY --value VALUE'),
+  commandFlag: text('op', 'The command, as a flag: "--op set --key KEY --value VALUE"'),
   envPrefix: 'RAFT_',
   sharedEnvOnly: true,
   epilogue:

@@ -46,7 +46,7 @@ export const lockFlags: {
 };
 
 export const lockDetails: string =
-  'The command gets the fencing token in RAFT_FENCING_TOKEN, and its exit code becomes that of raft-client.\n' +
+  'The command gets the fencing token in RAFT_FENCING_TOKEN, and raft-client exits with the same code as the command.\n' +
   'The lock is held until the command and the processes that it started have ended. If it is lost, they are stopped.';
 
 export const leaseActions: readonly string[] = ['list', 'revoke'];

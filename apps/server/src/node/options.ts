@@ -77,11 +77,15 @@ const raft = {
     maxSeconds: plausibleSeconds.heartbeat,
     default: 100,
   }),
-  electionTimeoutMs: range('election-timeout', 'min-max; min is at least two heartbeat intervals', {
-    ...milliseconds,
-    maxSeconds: plausibleSeconds.election,
-    default: { min: 500, max: 1000 },
-  }),
+  electionTimeoutMs: range(
+    'election-timeout',
+    'Wait before an election, as min-max; min is at least two heartbeat intervals',
+    {
+      ...milliseconds,
+      maxSeconds: plausibleSeconds.election,
+      default: { min: 500, max: 1000 },
+    },
+  ),
   priority: integer('priority', 'The node with the highest priority leads; 0: only if no other node can', {
     min: 0,
     max: 1000,
