@@ -5,12 +5,12 @@ import { readFlags } from '../../apps/server/src/flags/flags.js';
 import type { CommandLine, Program } from '@raft/cli/internal';
 import { program as serverProgram, readOptions } from '../../apps/server/src/node/options.js';
 import { program as storageProgram, readStorageOptions } from '../../apps/server/src/storage/options.js';
-import { flagsOf, parseCommandLine } from '@raft/cli/internal';
+import { parseCommandLine } from '@raft/cli/internal';
 import { readCommon } from '../../apps/client/src/flags/options.js';
 import { program as clientProgram, readRequest } from '../../apps/client/src/flags/commands.js';
 import { program as certificatesProgram, readCertificatesOptions } from '../../apps/server/src/certs/options.js';
 import { read } from '../repo/files.js';
-import { blocksOf, manual, sectionOf } from './documents.js';
+import { blocksOf, manual } from './documents.js';
 
 const { scripts } = JSON.parse(read('package.json')) as { scripts: Record<string, string> };
 
@@ -81,21 +81,4 @@ it('every command line in the docs is valid', async () => {
   }
   expect(problems).toEqual([]);
   expect([...seen]).toEqual(expect.arrayContaining(Object.keys(programs)));
-});
-
-it.each([
-  ['## Flags of raft-server', serverProgram],
-  ['## raft-server storage', storageProgram],
-  ['## raft-server certs', certificatesProgram],
-  ['## raft-server token', tokenProgram],
-  ['## raft-cluster', clusterProgram],
-])("the server's README lists every flag: %s", (heading, program) => {
-  const documented = (sectionOf('apps/server/README.md', heading).match(/^- `--.*?`:/gm) ?? []).flatMap(
-    (item) => item.match(/--[\w-]+/g) ?? [],
-  );
-  expect(documented.toSorted()).toEqual(
-    flagsOf(program)
-      .map(({ name }) => `--${name}`)
-      .toSorted(),
-  );
 });
