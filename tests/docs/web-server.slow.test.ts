@@ -35,7 +35,8 @@ afterAll(async () => rm(cwd, { recursive: true, force: true }));
 
 /** Runs the first code block that contains `part`. */
 function run(part: string, port: number, index: number, edits: Record<string, string> = {}): RunningProgram {
-  let code = blocksOf('docs/deploying.md').find((block) => block.text.includes(part))?.text ?? '';
+  const blocks = ['docs/deploying.md', 'docs/deploying-machines.md'].flatMap((path) => blocksOf(path));
+  let code = blocks.find((block) => block.text.includes(part))?.text ?? '';
   for (const [from, to] of Object.entries({
     'joinCluster({': `joinCluster({ listen: '127.0.0.1:${port + index}',`,
     ...edits,
@@ -68,7 +69,7 @@ const probe = ({ url }: Instance): Promise<number | 'down'> =>
 
 /** Returns the inline code that starts with `prefix`, with which a recipe changes the server. */
 function inlineCode(prefix: string): string {
-  const spans = read('docs/deploying.md').split('`');
+  const spans = read('docs/deploying-kubernetes.md').split('`');
   return spans.find((span) => span.startsWith(prefix)) ?? expect.unreachable(`no code starts with ${prefix}`);
 }
 

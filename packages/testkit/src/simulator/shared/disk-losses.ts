@@ -37,7 +37,7 @@ export class DiskLosses {
 
   /**
    * Whether every node that counts this node's vote has been told a store id for it. Otherwise, the node could vote
-   * twice or forget a committed entry unnoticed, which Raft does not survive (docs/operations.md).
+   * twice or forget a committed entry unnoticed, which Raft does not survive (docs/membership.md).
    *
    * Any configuration since the node joined will do, so a bug that drops a store id later does not prevent the fault.
    */
