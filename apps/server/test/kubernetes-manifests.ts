@@ -17,7 +17,11 @@ export interface Container {
 
 export interface Pod {
   readonly containers: readonly [Container];
-  readonly volumes: readonly { readonly name: string; readonly secret?: { readonly secretName: string } }[];
+  readonly volumes: readonly {
+    readonly name: string;
+    readonly secret?: { readonly secretName: string };
+    readonly emptyDir?: object;
+  }[];
 }
 
 export interface Kustomization {

@@ -68,7 +68,12 @@ function startContainer(
       .replace(/^0\.0\.0\.0:(\d+)$/, (_, port: string) => `127.0.0.1:${portOf(name, Number(port))}`)
       .replaceAll(/(raft-\d)\.raft:7600/g, (_, peer: string) => `127.0.0.1:${portOf(peer, 7600)}`);
   const env = Object.entries({ ...environmentOf(container, name), ...(file === 'stateful-set.yaml' ? extraEnv : {}) });
-  const line = command ?? [...(container.command ?? ['raft-server']), ...(container.args ?? [])];
+  let line = command ?? [...(container.command ?? ['raft-server']), ...(container.args ?? [])];
+  for (const mount of container.volumeMounts) {
+    if (!pod.volumes.some((volume) => volume.name === mount.name && volume.emptyDir)) continue;
+    mkdirSync(join(directory, mount.name), { recursive: true });
+    line = line.map((word) => word.replaceAll(`${mount.mountPath}/`, `${mount.name}/`));
+  }
   return spawn(line.map(localize), Object.fromEntries(env.map(([key, value]) => [key, localize(value)])));
 }
 
@@ -178,6 +183,8 @@ test('the guide installs, scales, repairs and recovers a cluster', { timeout: 90
   await follow('Install');
   await admin('raft-client set greeting hello');
   await follow('Back up and restore');
+  await follow('Back up and restore', 1);
+  expect(readFileSync(join(directory, 'monday.backup'), 'latin1')).toContain('greeting');
   const { clusterUuid } = await statusOf('raft-0');
   await expectCluster(three, clusterUuid);
 

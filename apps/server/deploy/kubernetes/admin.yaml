@@ -49,7 +49,12 @@ spec:
             - name: admin
               mountPath: /secrets
               readOnly: true
+            - name: backups
+              mountPath: /backups
       volumes:
+        # `raft-client backup` writes a file, and the root file system is read-only.
+        - name: backups
+          emptyDir: {}
         - name: admin
           secret:
             secretName: raft-admin
