@@ -306,9 +306,10 @@ export const program: Program = {
   sharedEnvOnly: true,
   epilogue:
     'Connection, security and format flags can be set in the environment: RAFT_PEERS, RAFT_TLS_KEY, and so on.\n' +
-    'Exit codes: 0 success, 1 failed and certainly not applied, 2 usage error, 3 outcome unknown, 4 key not found,\n' +
-    '5 the history that a watch needs is no longer available, 6 the output could not be written,\n' +
-    '7 the comparisons of a transaction failed, 124 the lock was not acquired, 125 the lock was lost.',
+    'Exit codes: 0 success, 1 failed and certainly not applied, 2 usage error, 3 outcome unknown,\n' +
+    '4 key, lease or job not found, 5 the history that a watch needs is no longer available,\n' +
+    '6 the output could not be written, 7 the comparisons of a transaction failed, 124 the lock was not acquired,\n' +
+    '125 the lock was lost, 126 the command under the lock could not be run, 127 it was not found.',
 };
 
 /** Returns warnings about a valid command line that may not mean what the user expects. */

@@ -37,14 +37,17 @@ const flags = {
 };
 const tls = toggle('tls', 'Encrypt all traffic, with certificates that are created in the directory');
 const showNames = toggle('http-show-names', 'Show lock and job names, and job errors, over HTTP');
+const serverDefault = { defaultDescription: 'as in raft-server' };
 const forwarded = {
   heartbeat: text('heartbeat-interval', 'Time between heartbeats, such as 100ms', {
+    ...serverDefault,
     warn: (given, source) => describeMissingUnit(given, source, plausibleSeconds.heartbeat),
   }),
   election: text('election-timeout', 'Range of the election timeout, such as 500ms-1s', {
+    ...serverDefault,
     warn: (given, source) => describeMissingUnit(given, source, plausibleSeconds.election),
   }),
-  logLevel: text('log-level', 'Minimum level to log'),
+  logLevel: text('log-level', 'Minimum level to log', serverDefault),
 };
 
 export const program: Program = {
