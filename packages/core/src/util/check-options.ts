@@ -107,13 +107,16 @@ function describe(method: string, name: string, known: readonly string[]): strin
   return `unknown option "${name}" for ${method}; ${fix}`;
 }
 
+/** Returns the closest match, because a user who follows a wrong suggestion may turn on another feature. */
 function intendedName(typed: string, names: readonly string[]): string | undefined {
-  return names.find((name) => isSimilar(typed, name) || name.toLowerCase() === `if${typed.toLowerCase()}`);
-}
-
-/** Whether `typed` is a prefix of `name`, such as the name without its unit, or has at most two typos. */
-function isSimilar(typed: string, name: string): boolean {
-  if (typed.length < 3) return false;
-  const [from, to] = [typed.toLowerCase(), name.toLowerCase()];
-  return to.startsWith(from) || (Math.min(from.length, to.length) > 4 && countTypos(from, to, 2) <= 2);
+  if (typed.length < 3) return undefined;
+  const from = typed.toLowerCase();
+  const find = (matches: (to: string) => boolean): string | undefined =>
+    names.find((name) => matches(name.toLowerCase()));
+  const withTypos = (limit: number): string | undefined =>
+    find((to) => Math.min(from.length, to.length) > 4 && countTypos(from, to, limit) <= limit);
+  // A prefix is usually the name without its unit.
+  return (
+    find((to) => to === from || to === `if${from}`) ?? withTypos(1) ?? find((to) => to.startsWith(from)) ?? withTypos(2)
+  );
 }
