@@ -60,6 +60,7 @@ describe('raft-server', () => {
       },
     ],
     ['--id 1 --peers 1=a:1,,2=b:2', '--peers: invalid peer ""; use --peers "1=host:port,2=host:port"'],
+    ['--id 1 --peers 1=a:1;2=b:2', '--peers: invalid peer "1=a:1;2=b:2"; use --peers "1=host:port,2=host:port"'],
     [
       '--id 1 --peers 1=localhost:7001,2=127.0.0.1:7001',
       '--peers: address 127.0.0.1:7001 is listed twice, first as localhost:7001',

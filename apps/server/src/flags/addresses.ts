@@ -8,7 +8,8 @@ import { UsageError } from '../usage-error.js';
 export function parsePeers(text: string, flag: string, anyAddress = false): ReadonlyMap<string, string> {
   const peers = splitList(text).map((item) => {
     const { id, address } = parsePeer(item);
-    if (!id || !address || /\s/.test(id + address)) {
+    // An "=" in the ID usually means that a comma is missing.
+    if (!id || !address || id.includes('=') || /\s/.test(id + address)) {
       throw new UsageError(`${flag}: invalid peer ${JSON.stringify(item)}; use ${flag} "1=host:port,2=host:port"`);
     }
     return { id: checkName(id, flag), address };
