@@ -19,6 +19,9 @@ console.log(
 );
 const guide = ['core', 'storage-memory', 'transport-memory', 'storage-file', 'transport-tcp', 'testkit'];
 for (const [what, use] of Object.entries({
+  'A library with files and TCP': ['@raft/core', '@raft/storage-file', '@raft/transport-tcp'],
+  'A library with LevelDB and gRPC': ['@raft/core', '@raft/storage-level', '@raft/transport-grpc'],
+  'A library in one process': ['@raft/core', '@raft/storage-memory', '@raft/transport-memory'],
   'Your state machine with storage, transports and tests': guide.map((name) => `@raft/${name}`),
   'Locks and leader-only jobs inside your application': ['@raft/embedded'],
   'Sessions, rate limits and a cache for a web application': ['@raft/embedded', '@raft/adapters'],
@@ -29,9 +32,6 @@ for (const [what, use] of Object.entries({
     'storage-file',
     'transport-tcp',
   ].map((name) => `@raft/${name}`),
-  'A library with files and TCP': ['@raft/core', '@raft/storage-file', '@raft/transport-tcp'],
-  'A library with LevelDB and gRPC': ['@raft/core', '@raft/storage-level', '@raft/transport-grpc'],
-  'A library in one process': ['@raft/core', '@raft/storage-memory', '@raft/transport-memory'],
 }))
   console.log(`# ${what}\nnpm install ${withSiblings(use).map(tarballOf).join(' ')}\n`);
 

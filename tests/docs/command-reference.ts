@@ -69,8 +69,7 @@ function programSection(program: Program): string[] {
 function commandSection(program: Program, name: string, command: Subcommand): string[] {
   const { usage, describe, details, operands = [], flags = [], uses } = command;
   const fullName = `${program.name} ${name}`;
-  const requiredFlags = /--.*/.exec(program.usage)?.[0];
-  const blocks = [`### ${fullName}`, synopsis(fullName, usage ?? requiredFlags), paragraph(describe)];
+  const blocks = [`### ${fullName}`, synopsis(fullName, usage), paragraph(describe)];
   // Details that start with the command's name list its forms.
   if (details?.startsWith(`${name} `)) blocks.push(synopsis(details.replaceAll(' | ', '\n  | ')));
   else if (details !== undefined) blocks.push(paragraph(details));

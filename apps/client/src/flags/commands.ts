@@ -191,6 +191,7 @@ const commands: Readonly<Record<Request['command'], ClientCommand>> = {
   watch: {
     usage: 'KEY',
     describe: 'Print each change of a key, or of all keys with --prefix',
+    details: 'The watch fails when no server has responded for --timeout, which defaults to 1m here.',
     operands: [key],
     flags: [prefix, ...Object.values(watch)],
     read: (line, bytes) => ({ command: 'watch', select: readSelection(bytes), ...line.read(watch) }),

@@ -28,11 +28,16 @@ const peers = custom('peers', 'Members of the new cluster, including this node: 
 export type StorageCommand = 'dump' | 'verify' | 'diff' | 'repair' | 'recover';
 
 const commands = {
-  dump: { describe: 'Print every record with its position' },
-  verify: { describe: 'Check all checksums and the consistency of the records' },
-  diff: { describe: 'Find the first difference between the logs of two nodes', flags: [other] },
-  repair: { describe: 'Truncate the log at the first corrupt record', flags: [apply, copyTo] },
+  dump: { usage: '--data DIR', describe: 'Print every record with its position' },
+  verify: { usage: '--data DIR', describe: 'Check all checksums and the consistency of the records' },
+  diff: {
+    usage: '--data DIR --other DIR',
+    describe: 'Find the first difference between the logs of two nodes',
+    flags: [other],
+  },
+  repair: { usage: '--data DIR', describe: 'Truncate the log at the first corrupt record', flags: [apply, copyTo] },
   recover: {
+    usage: '--data DIR --new-cluster-id ID',
     describe: 'Start a new cluster from this node after the majority is permanently lost',
     flags: [apply, copyTo, newClusterId, peers],
   },
