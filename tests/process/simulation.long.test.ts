@@ -19,7 +19,9 @@ function simulate(args: readonly string[], env: Record<string, string> = {}): { 
 
 const hashes = (lines: readonly string[]): string[] => lines.filter((line) => /^\d+ [0-9a-f]{16}$/.test(line)).sort();
 
-describe('simulated clusters', () => {
+// A test timeout cannot interrupt spawnSync, so it would only fail a batch that has already passed on a slow machine.
+// The simulator's worker threads time out per seed.
+describe('simulated clusters', { timeout: 0 }, () => {
   it('of five nodes keep their invariants over 300 seeds that cover every fault and feature', () => {
     const { code, lines } = simulate([
       '--level',
@@ -35,20 +37,20 @@ describe('simulated clusters', () => {
     if (code !== 0) throw new Error(lines.join('\n'));
     console.log(lines.at(-1));
     expect(lines.at(-1)).toMatch(/^300 seeds passed in .* leader changes, .* operations checked$/);
-  }, 900_000);
+  });
 
   it('serve a steady load again soon after each kind of fault', () => {
     const { code, lines } = simulate(['--level', 'recovery', '--seeds', '40', '--demand-coverage']);
     if (code !== 0) throw new Error(lines.join('\n'));
     console.log(lines.at(-1));
-  }, 300_000);
+  });
 
   it('run at the node level and then at the recovery level by default', () => {
     expect(simulate(['--seeds', '1']).lines.filter((line) => line.startsWith('1 seeds passed'))).toEqual([
       expect.stringContaining('leader changes'),
       expect.stringMatching(/longest recovery \d+ ms \(seed 1\)/),
     ]);
-  }, 300_000);
+  });
 
   it('are deterministic across processes and Node.js options', () => {
     const plain = simulate(['--seeds', '12', '--hashes']);
@@ -57,7 +59,7 @@ describe('simulated clusters', () => {
       NODE_OPTIONS: '--max-semi-space-size=2 --stack-trace-limit=5',
     });
     expect(hashes(other.lines)).toEqual(hashes(plain.lines));
-  }, 300_000);
+  });
 
   it('report the seed that timed out, with its event log, also when it is rerun alone', () => {
     for (const [from, seeds] of [

@@ -7,6 +7,7 @@ import { isLong } from '../support/tier.js';
 const program = fileURLToPath(new URL('../../packages/testkit/dist/simulator/main.js', import.meta.url));
 
 // The batches that must cover every fault have fixed seeds. These explore new ones on each run of the long tier.
+// There is no test timeout, because it cannot interrupt spawnSync. The simulator's worker threads time out per seed.
 test.for([
   { level: 'core', seeds: isLong ? 300 : 20 },
   { level: 'node', seeds: isLong ? 60 : 4 },
@@ -15,8 +16,8 @@ test.for([
     level,
     seeds,
   })),
-])('the $level simulator finds no violation in $seeds seeds', { timeout: 900_000 }, ({ level, seeds }) => {
-  const args = [program, '--level', level, '--from', String(seed), '--seeds', String(seeds), '--workers', '1'];
+])('the $level simulator finds no violation in $seeds seeds', { timeout: 0 }, ({ level, seeds }) => {
+  const args = [program, '--level', level, '--from', String(seed), '--seeds', String(seeds)];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
   expect(status, `${stdout}${stderr}`).toBe(0);
   expect(stdout).toContain(`${seeds} seeds passed`);
