@@ -82,6 +82,11 @@ describe('the command line of raft-server', () => {
     await expect(parse(args)).rejects.toThrow(why);
   });
 
+  it.each(['a=b', 'a=b:1'])('accepts the in-process address %j', async (address) => {
+    const { peers } = await parse(['--id', '1', '--peers', `1=${address}`, '--transport', 'inmemory']);
+    expect(peers).toEqual(new Map([['1', address]]));
+  });
+
   it('parses every flag', async () => {
     const options = await parse([
       ...['--id', 'a.b', '--peers', 'a.b=[::1]:7001, c=host:7002', '--transport=tcp', '--storage', 'simplefile'],

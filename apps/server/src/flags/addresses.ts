@@ -1,4 +1,4 @@
-import { checkName, describeDuplicate, parseAddress, parsePeer, splitList } from '@raft/cli/internal';
+import { checkName, describeDuplicate, parseAddress, splitList } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
 
 /**
@@ -7,9 +7,10 @@ import { UsageError } from '../usage-error.js';
  */
 export function parsePeers(text: string, flag: string, anyAddress = false): ReadonlyMap<string, string> {
   const peers = splitList(text).map((item) => {
-    const { id, address } = parsePeer(item);
-    // An "=" in the ID usually means that a comma is missing.
-    if (!id || !address || id.includes('=') || /\s/.test(id + address)) {
+    // A server's ID cannot contain "=", so unlike in `parsePeer`, the first one always ends the ID.
+    const [, id, address] = /^([^=\s]+)\s*=\s*(\S+)$/.exec(item) ?? [];
+    // A second "=" usually means that a comma is missing.
+    if (id === undefined || address === undefined || (!anyAddress && address.includes('='))) {
       throw new UsageError(`${flag}: invalid peer ${JSON.stringify(item)}; use ${flag} "1=host:port,2=host:port"`);
     }
     return { id: checkName(id, flag), address };
