@@ -12,7 +12,8 @@ const long = `${folders}/**/*.long.test.ts`;
 const ofCommands =
   '{apps/client,apps/server,examples,tests/docs,tests/platforms,tests/process}/**/*.{slow,long}.test.ts';
 const contract = 'packages/embedded/test/contract/*.test.ts';
-const exclude = [...configDefaults.exclude, ofCommands, contract];
+const pm2 = 'packages/embedded/test/shared/pm2.long.test.ts';
+const exclude = [...configDefaults.exclude, ofCommands, contract, pm2];
 const fromBuild = { server: { deps: { external: [/\/dist\//] } } };
 
 export default defineConfig({
@@ -43,6 +44,9 @@ export default defineConfig({
       { extends: true, test: { name: 'contract', include: [contract], ...fromBuild, maxConcurrency: 50 } },
       // Long tests measure their heap or spawn many processes, which takes longer from a worker with a large heap.
       { ...fromSource, test: { name: 'isolated', include: [long], exclude } },
+      // Runs last, by itself. Its takeovers must finish within the default deadline of a call, which they can miss if its
+      // six workers share the CPU with other tests.
+      { ...fromSource, test: { name: 'alone', include: [pm2], sequence: { groupOrder: 1 } } },
       // Reloading the sources for each file would take longer than running most of the files.
       {
         ...fromSource,

@@ -58,7 +58,13 @@ export class Events {
       const job = all.findLast(({ type }) => type === 'jobStarted');
       return writes.has(job?.pid ?? 0) ? [...writes].filter(([, made]) => made >= 10).map(([pid]) => pid) : [];
     };
-    await vi.waitFor(() => assert.equal(busy().length, count), { interval: 100 });
+    await vi
+      .waitFor(() => assert.equal(busy().length, count), { interval: 100 })
+      .catch((cause: unknown) => {
+        const reported = this.all().filter(({ type }) => type !== 'counted' && type !== 'pause');
+        const lines = reported.map(({ pid, type, value = '' }) => `${pid} ${type} ${value}`);
+        throw new Error(`expected ${count} busy workers, but they reported:\n${lines.join('\n')}`, { cause });
+      });
     return busy();
   }
 
