@@ -44,7 +44,7 @@ export default defineConfig({
       { extends: true, test: { name: 'contract', include: [contract], ...fromBuild, maxConcurrency: 50 } },
       // Long tests measure their heap or spawn many processes, which takes longer from a worker with a large heap.
       { ...fromSource, test: { name: 'isolated', include: [long], exclude } },
-      // Runs last, by itself. Its takeovers must finish within the default deadline of a call, which they can miss if its
+      // Runs last, and alone. Its takeovers must finish within the default deadline of a call, which they can miss if its
       // six workers share the CPU with other tests.
       { ...fromSource, test: { name: 'alone', include: [pm2], sequence: { groupOrder: 1 } } },
       // Reloading the sources for each file would take longer than running most of the files.
