@@ -37,8 +37,6 @@ function createCluster({ latestOfNode2 = 2 } = {}) {
       stateMachine,
       commandVersions: { ...stateMachine.commandVersions, latest: id === '2' ? latestOfNode2 : 2 },
       priority: id === '3' ? 0 : 1,
-      heartbeatIntervalMs: 10,
-      electionTimeoutMs: { min: 100, max: 200 },
       logger: () => {},
     });
     onTestFinished(async () => node.stop());

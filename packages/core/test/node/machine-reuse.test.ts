@@ -13,10 +13,9 @@ type Counter = ReturnType<typeof counter>;
 const optionsFor = (stateMachine: Counter = counter()) => ({
   id: '1',
   bootstrap: { 1: 'a' },
-  transport: memoryNetwork().transport,
+  // A standalone node elects itself without waiting for an election timeout.
+  transport: (identity: { nodeId: string }) => Object.assign(memoryNetwork().transport(identity), { standalone: true }),
   storage: memoryStorage(),
-  heartbeatIntervalMs: 5,
-  electionTimeoutMs: { min: 25, max: 50 },
   stateMachine,
 });
 type Options = ReturnType<typeof optionsFor>;

@@ -120,8 +120,6 @@ test('a subscription to a defined state machine has the type of its query', asyn
     storage: memoryStorage(),
     transport: memoryNetwork().transport({ nodeId: '1', address: 'one' }),
     stateMachine: counter(),
-    heartbeatIntervalMs: 10,
-    electionTimeoutMs: { min: 50, max: 100 },
   });
   const values: boolean[] = [];
   node.subscribe(['exceeds', 1], (value, previous) => {
