@@ -8,19 +8,20 @@ const program = fileURLToPath(new URL('../../packages/testkit/dist/simulator/mai
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
 function simulate(args: readonly string[], env: Record<string, string> = {}): { code: number | null; lines: string[] } {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [program, ...args], {
+  const { status, stdout, stderr, error } = spawnSync(process.execPath, [program, ...args], {
     cwd: root,
     encoding: 'utf8',
     env: { ...process.env, ...env },
     maxBuffer: 64 * 1024 * 1024,
+    timeout: 3_600_000,
   });
+  if (error !== undefined) throw error;
   return { code: status, lines: `${stdout}${stderr}`.trimEnd().split('\n') };
 }
 
 const hashes = (lines: readonly string[]): string[] => lines.filter((line) => /^\d+ [0-9a-f]{16}$/.test(line)).sort();
 
-// A test timeout cannot interrupt spawnSync, so it would only fail a batch that has already passed on a slow machine.
-// The simulator's worker threads time out per seed.
+// A test timeout cannot interrupt spawnSync, so `simulate` has its own timeout for hangs.
 describe('simulated clusters', { timeout: 0 }, () => {
   it('of five nodes keep their invariants over 300 seeds that cover every fault and feature', () => {
     const { code, lines } = simulate([

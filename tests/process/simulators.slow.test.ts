@@ -7,7 +7,7 @@ import { isLong } from '../support/tier.js';
 const program = fileURLToPath(new URL('../../packages/testkit/dist/simulator/main.js', import.meta.url));
 
 // The batches that must cover every fault have fixed seeds. These explore new ones on each run of the long tier.
-// There is no test timeout, because it cannot interrupt spawnSync. The simulator's worker threads time out per seed.
+// A test timeout cannot interrupt spawnSync, so the call has its own timeout for hangs.
 test.for([
   { level: 'core', seeds: isLong ? 300 : 20 },
   { level: 'node', seeds: isLong ? 60 : 4 },
@@ -18,7 +18,8 @@ test.for([
   })),
 ])('the $level simulator finds no violation in $seeds seeds', { timeout: 0 }, ({ level, seeds }) => {
   const args = [program, '--level', level, '--from', String(seed), '--seeds', String(seeds)];
-  const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+  const { status, stdout, stderr, error } = spawnSync(process.execPath, args, { encoding: 'utf8', timeout: 3_600_000 });
+  if (error !== undefined) throw error;
   expect(status, `${stdout}${stderr}`).toBe(0);
   expect(stdout).toContain(`${seeds} seeds passed`);
 });
