@@ -87,6 +87,11 @@ describe('the command line of raft-server', () => {
     expect(peers).toEqual(new Map([['1', address]]));
   });
 
+  it("accepts spaces around a peer's equals sign", async () => {
+    const { peers } = await parse(['--id', '1', '--peers', '1 = host:7001']);
+    expect(peers).toEqual(new Map([['1', 'host:7001']]));
+  });
+
   it('parses every flag', async () => {
     const options = await parse([
       ...['--id', 'a.b', '--peers', 'a.b=[::1]:7001, c=host:7002', '--transport=tcp', '--storage', 'simplefile'],
