@@ -67,6 +67,30 @@ describe('committing entries from earlier terms (paper, section 5.4.2, figure 8)
   });
 });
 
+describe('an acknowledgment from an earlier term (paper, section 5.1)', () => {
+  it('does not commit the entry that has replaced the acknowledged one', () => {
+    const cluster = new Cluster({ nodes: 5 });
+    cluster.elect('1');
+    cluster.propose('1');
+    const index = cluster.propose('1');
+    cluster.deliver('1', '2');
+    const late = cluster.take('2', '1');
+    expect(late.at(-1)).toMatchObject({ term: 1, matchIndex: index });
+    cluster.dropAll();
+    // Node 3 overwrites both entries on node 1, which then wins term 3.
+    cluster.isolate('2');
+    cluster.elect('3');
+    cluster.call('3', (raft, now) => raft.transferLeadership('1', now));
+    cluster.deliver('3', '1');
+    for (const id of ['3', '4']) cluster.exchange('1', id);
+    cluster.isolate('1', '3');
+    cluster.settle();
+    expect(['1', '2', '3'].map((id) => cluster.raft(id).termAt(index))).toEqual([3, 1, 3]);
+    for (const message of late) cluster.inject(message);
+    expect(cluster.view('1')).toMatchObject({ role: 'leader', commitIndex: index - 1 });
+  });
+});
+
 describe('a new leader (paper, section 8)', () => {
   it('appends an empty entry in its term, which also commits the earlier entries', () => {
     const cluster = new Cluster({ logs: { 1: [1, 1, 1], 2: [1, 1], 3: [] } });

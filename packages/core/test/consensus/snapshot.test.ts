@@ -125,6 +125,26 @@ describe('InstallSnapshot (paper, figure 13)', () => {
     expect(cluster.disks.get('4')?.snapshot?.meta.configuration.addresses).toEqual({ 4: 'four:1' });
   });
 
+  it("a member replaces its configuration with the snapshot's, and needs a quorum of the new voters (step 8)", () => {
+    const cluster = behind({ nonMembers: ['4', '5'] });
+    cluster.change('1', { add: ['4', '5'] });
+    cluster.beat('1', 3 * HEARTBEAT_MS);
+    cluster.takeSnapshot('1');
+    const { configuration, configurationIndex, firstIndex } = cluster.raft('1');
+    expect(configuration).toMatchObject({ voters: ['1', '2', '3', '4', '5'], outgoing: [] });
+    // Node 3 can learn of the change only from the snapshot.
+    expect(firstIndex).toBeGreaterThan(configurationIndex);
+    cluster.heal();
+    cluster.beat('1', 3 * HEARTBEAT_MS);
+    expect(cluster.raft('3').configuration).toEqual(configuration);
+    expect(cluster.raft('3').configurationIndex).toBe(configurationIndex);
+    cluster.isolate('2', '3');
+    cluster.pass(ELECTION_MS.max);
+    cluster.timeout('3');
+    cluster.settle();
+    expect(cluster.raft('3').role).not.toBe('leader');
+  });
+
   it('a log that conflicts with the snapshot is discarded entirely', () => {
     const cluster = new Cluster({
       retainedEntries: 0,
@@ -225,6 +245,25 @@ describe('InstallSnapshot (paper, figure 13)', () => {
     cluster.inject({ type: 'installSnapshot', from: '1', to: '2', term: 1, round: 1, ...chunk(snapshot) });
     cluster.deliver('2', '1');
     expect(cluster.view('1')).toMatchObject({ role: 'follower', term: 2 });
+  });
+
+  it('a response from an earlier term does not confirm a read', () => {
+    const cluster = installing();
+    cluster.deliver('1', '3');
+    const late = cluster.wire('installSnapshotResponse', '3', '1');
+    expect(late).toMatchObject([{ term: 1 }]);
+    cluster.dropAll();
+    cluster.isolate('3');
+    cluster.crash('1');
+    cluster.restart('1');
+    cluster.elect('1');
+    // Heartbeat rounds start over in each term, so the late response seems to acknowledge the round of this read.
+    const read = cluster.read('1');
+    expect(late[0]!.round).toBeGreaterThanOrEqual(cluster.wire('appendEntries', '1', '2').at(-1)!.round);
+    cluster.inject(late[0]!);
+    expect(cluster.reads.has(read)).toBe(false);
+    cluster.settle();
+    expect(cluster.reads.get(read)).toBe(cluster.raft('1').commitIndex);
   });
 
   it('a follower that is waiting for a snapshot gets heartbeats with prevLogIndex 0', () => {

@@ -119,6 +119,25 @@ describe('a member that returns with a different store ID', () => {
     expect(cluster.raft('1').role).toBe('follower');
   });
 
+  it.each([
+    ['removed', { remove: ['3'] }],
+    ['demoted', { learners: ['3'] }],
+  ])('does not count toward the outgoing majority while it is being %s (paper, section 6)', (_, change) => {
+    const cluster = recorded({ nonMembers: ['4'] });
+    cluster.isolate('2');
+    // Nodes 1 and 4 are a majority of the new voters. The outgoing majority depends on node 3.
+    const index = cluster.change('1', { add: ['4'], ...change }) as number;
+    cluster.wipe('3', 'new');
+    const read = cluster.read('1');
+    cluster.beat('1', 3 * HEARTBEAT_MS);
+    expect(cluster.raft('1').commitIndex).toBe(index - 1);
+    expect(cluster.reads.has(read)).toBe(false);
+    for (const id of ['3', '4']) expect(cluster.raft('1').progress.get(id)?.matchIndex).toBe(index);
+    cluster.heal();
+    cluster.beat('1', 2 * HEARTBEAT_MS);
+    expect(cluster.raft('1').configuration).toMatchObject({ voters: ['1', '2', '4'], outgoing: [] });
+  });
+
   it('is reported once per store ID, even if it alternates with a process that has the old storage', () => {
     const cluster = recorded();
     const { 3: old } = cluster.raft('1').configuration.stores;
