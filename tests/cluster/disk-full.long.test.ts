@@ -1,9 +1,6 @@
 import { StorageError } from '@raft/core';
 import type { Storage } from '@raft/core';
-import { KvClient } from '@raft/kv';
 import { memoryStorage } from '@raft/storage-memory';
-import { grpcConnector } from '@raft/transport-grpc';
-import { tcpConnector } from '@raft/transport-tcp';
 import { afterEach, describe, expect, test } from 'vitest';
 import { runClient } from '../../apps/client/src/cli.js';
 import { startServer } from '../../apps/server/src/node/compose.js';
@@ -11,10 +8,15 @@ import type { RunningServer } from '../../apps/server/src/node/compose.js';
 import { readFlags } from '../../apps/server/src/flags/flags.js';
 import { program, readOptions } from '../../apps/server/src/node/options.js';
 import { freeBasePort } from '../support/ports.js';
+import { skipStalls } from '../support/stall-free-clock.js';
 import { until } from '../support/until.js';
 
 // Tests what a user sees when the servers' disks are full. The first write may have an unknown outcome, because its
 // command may already be in a log. Later writes are rejected with the reason.
+
+// A leader that stalls for an election timeout steps down, and nodes with a full disk do not campaign, so no leader
+// would be left to report the error.
+skipStalls();
 
 let servers: RunningServer[] = [];
 
@@ -41,8 +43,7 @@ async function start(transport: string, size: number, disk: { isFull: boolean })
   servers = await Promise.all(
     addresses.map(async (_, at) => {
       const args = ['--id', String(at + 1), '--peers', peers, '--transport', transport, '--storage', 'inmemory'];
-      const quickly = ['--heartbeat-interval', '20', '--election-timeout', '100-200'];
-      const given = await readFlags(program, [...args, ...quickly], {}, '0');
+      const given = await readFlags(program, args, {}, '0');
       if (typeof given === 'string') throw new Error(`unexpected help or version output: ${given}`);
       const options = readOptions(given);
       const storage = { needsData: false, make: async () => limited(disk) };
@@ -51,21 +52,6 @@ async function start(transport: string, size: number, disk: { isFull: boolean })
   );
   await until(() => servers.every((server) => server.status().leaderId !== undefined), 'all know a leader');
   return addresses.join(',');
-}
-
-/**
- * Raises the election timeout to keep the leader in place. A leader that stalls for an election timeout steps down, and
- * nodes with a full disk do not campaign, so no leader would be left to report the error. The timeout stays below that
- * of `set`, because a leader tries to transfer leadership for that long before it rejects commands.
- */
-async function keepLeader(peers: string, transport: string): Promise<void> {
-  const addresses = peers.split(',');
-  const connector = transport === 'tcp' ? tcpConnector() : grpcConnector();
-  await using client = new KvClient({ peers: addresses, connector, timeoutMs: 20_000 });
-  const settings = { electionTimeoutMs: { min: 2000, max: 2500 } };
-  await Promise.all(addresses.map(async (address) => client.configure(address, settings)));
-  // The read waits for a new leader in case the previous one has stepped down.
-  await client.get('before');
 }
 
 interface Outcome {
@@ -90,7 +76,6 @@ describe.each(['tcp', 'grpc'])('raft-client over %s', (transport) => {
     const disk = { isFull: false };
     const peers = await start(transport, size, disk);
     expect((await set(peers, transport, 'before')).code).toBe(0);
-    await keepLeader(peers, transport);
     disk.isFull = true;
     const met = await set(peers, transport, 'met');
     // Either the command reached a log, or only its session did and the command was never proposed.

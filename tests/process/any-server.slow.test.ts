@@ -41,7 +41,7 @@ describe.each(['tcp', 'grpc'] as const)('a client that can reach only one follow
   beforeAll(async () => {
     directory = await mkdtemp(join(tmpdir(), 'raft-any-'));
     const timeouts = ['handshake', 'silence', 'peer'].flatMap((name) => [`--${name}-timeout`, `${timeoutMs}`]);
-    const flags = ['--heartbeat-interval', '50', '--election-timeout', '400-800', ...timeouts];
+    const flags = ['--heartbeat-interval', '50', ...timeouts];
     servers = new ServerCluster({
       transport,
       storage: 'inmemory',
@@ -116,7 +116,7 @@ describe.each(['tcp', 'grpc'] as const)('a client that can reach only one follow
       const { address, leader } = await follower();
       const client = await behind(address, true);
       await client.set('k', '0');
-      await setElectionTimeout(servers, connectors.tcp, { min: 400, max: 800 });
+      await setElectionTimeout(servers, connectors.tcp, { min: 500, max: 1000 });
       const killed = servers.kill(leader);
       for (let i = 1; i <= 20; i++) expect(await client.set('k', `${i}`)).toBeDefined();
       await killed;

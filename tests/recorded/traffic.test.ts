@@ -145,7 +145,7 @@ async function startCurrentNode(kind: 'tcp' | 'grpc', id: string, bootstrap: Rec
     transport,
     storage,
     stateMachine: new KvStateMachine(),
-    electionTimeoutMs: id === '1' ? { min: 200, max: 300 } : { min: 20_000, max: 30_000 },
+    ...(id !== '1' && { electionTimeoutMs: { min: 20_000, max: 30_000 } }),
   });
   serve = kvService(node);
   await transport.start();

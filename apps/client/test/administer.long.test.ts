@@ -14,7 +14,7 @@ let env: Record<string, string>;
 
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'raft-administer-'));
-  const flags = ['--heartbeat-interval', '50', '--election-timeout', '250-500'];
+  const flags = ['--heartbeat-interval', '50'];
   fleet = new ServerFleet({ transport: 'grpc', storage: 'inmemory', directory, basePort: await freeBasePort(), flags });
   const peers = Object.fromEntries(['1', '2', '3'].map((id) => [id, fleet.address(id)]));
   for (const id of Object.keys(peers)) fleet.startFounder(id, peers);
@@ -223,7 +223,7 @@ describe('cluster administration with raft-client', () => {
   it('reports a missing leader without waiting for the longer membership change timeout', async () => {
     const [first = '', ...others] = (await members()).voters;
     // The node must notice the loss of its leader or its quorum well before the client times out.
-    expect((await client('configure', first, 'election-timeout=250-500')).code).toBe(0);
+    expect((await client('configure', first, 'election-timeout=500-1000')).code).toBe(0);
     await Promise.all(others.map(async (id) => fleet.kill(id)));
     const args = ['members', 'remove', first, '--peers', fleet.address(first)];
     const outcome = { stderr: '' };

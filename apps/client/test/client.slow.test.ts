@@ -23,7 +23,7 @@ afterAll(async () => rm(directory, { recursive: true, force: true }));
 async function startServers(transport: 'tcp' | 'grpc', size: number): Promise<void> {
   used = transport;
   const basePort = await freeBasePort();
-  const flags = ['--heartbeat-interval', '20', '--election-timeout', '50-100'];
+  const flags = ['--heartbeat-interval', '20'];
   servers = new ServerCluster({ transport, storage: 'inmemory', directory, basePort, size, flags });
   servers.startAll();
   // Even a single server steps down if it stalls for an election timeout.

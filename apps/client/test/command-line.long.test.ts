@@ -9,7 +9,7 @@ const clientFile = fileURLToPath(new URL('../dist/main.js', import.meta.url));
 
 async function startServer(...flags: string[]) {
   const address = `127.0.0.1:${await freeBasePort()}`;
-  const place = ['--id', '1', '--peers', `1=${address}`, '--transport', 'tcp', '--election-timeout', '200-300'];
+  const place = ['--id', '1', '--peers', `1=${address}`, '--transport', 'tcp'];
   const server = stopAfterTest(start('server', [...place, '--stop-on-stdin-end', ...flags]));
   await server.says(/leader in term/);
   return { server, address, env: { RAFT_PEERS: address, RAFT_TRANSPORT: 'tcp' } };

@@ -13,13 +13,11 @@ let server: ServerCluster;
 
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'raft-typed-'));
-  const flags = ['--heartbeat-interval', '50', '--election-timeout', '100-200'];
   server = new ServerCluster({
     transport: 'tcp',
     storage: 'inmemory',
     directory,
     size: 1,
-    flags,
     basePort: await freeBasePort(),
   });
   server.startAll();

@@ -145,7 +145,6 @@ describe('command output', () => {
       storage: 'inmemory',
       directory,
       size: 1,
-      flags: ['--heartbeat-interval', '50', '--election-timeout', '100-200'],
       basePort: await freeBasePort(),
     });
     server.startAll();

@@ -6,8 +6,8 @@ import { runClient } from '../src/cli.js';
 export const steadyTimeout = '5000-6000';
 
 /**
- * Raises the election timeout of running servers to prevent unexpected elections. Servers start with a short timeout so
- * that their first election is fast.
+ * Raises the election timeout of running servers to prevent unexpected elections. Servers start with the default timeout
+ * so that their first election is fast.
  */
 export async function makeSteady(addresses: readonly string[], transport: 'tcp' | 'grpc'): Promise<void> {
   let said = '';

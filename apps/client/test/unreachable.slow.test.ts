@@ -233,7 +233,6 @@ describe('a client that cannot reach any server', () => {
         directory: '',
         basePort: basePort + at,
         size: 1,
-        flags: ['--heartbeat-interval', '50', '--election-timeout', '100-200'],
       });
       closing.push(async () => servers.killAll());
       servers.startAll();

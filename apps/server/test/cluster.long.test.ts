@@ -26,10 +26,7 @@ afterEach(async () => {
   if ((await processes().catch(() => [])).some(isRunning)) await cluster('stop');
 });
 
-/** Short election timeouts and dedicated ports. */
-const flags = (): string[] => [
-  ...['--base-port', String(basePort), '--heartbeat-interval', '50', '--election-timeout', '250-500'],
-];
+const flags = (): string[] => ['--base-port', String(basePort), '--heartbeat-interval', '50'];
 
 async function cluster(...args: string[]): Promise<Outcome> {
   return run('cluster', args, { cwd });

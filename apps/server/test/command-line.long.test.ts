@@ -75,8 +75,7 @@ describe('documented command lines', () => {
 });
 
 describe('a data directory', () => {
-  const server = (): string =>
-    `raft-server --id 1 --peers 1=127.0.0.1:${port} --transport inmemory --election-timeout 200-300`;
+  const server = (): string => `raft-server --id 1 --peers 1=127.0.0.1:${port} --transport inmemory`;
 
   it('expands ~, but uses the literal path if only that one has data', async () => {
     const first = typed(`${server()} --storage simplefile --data=~/raft`);
@@ -134,8 +133,7 @@ describe('a data directory', () => {
 });
 
 describe('a node with existing data', () => {
-  const line = (rest: string): string =>
-    `raft-server --id 1 --transport tcp --election-timeout 200-300 --storage simplefile --data data ${rest}`;
+  const line = (rest: string): string => `raft-server --id 1 --transport tcp --storage simplefile --data data ${rest}`;
 
   it('rejects --join if it bootstrapped a cluster', async () => {
     const peers = `1=127.0.0.1:${port}`;

@@ -26,11 +26,10 @@ afterEach(async () => {
   running = [];
 });
 
-/** Starts a single node with a short election timeout. */
+/** Starts a single node. */
 function single(args: readonly string[], options: RunOptions = {}): RunningProgram {
   const own = ['--id', '1', '--peers', `1=127.0.0.1:${port}`, '--http', `127.0.0.1:${port + 100}`];
-  const quickly = ['--heartbeat-interval', '20', '--election-timeout', '50-100'];
-  const program = start('server', [...own, ...quickly, ...args], options);
+  const program = start('server', [...own, ...args], options);
   running.push(program);
   return program;
 }
@@ -142,7 +141,7 @@ describe('a node whose disk fails', () => {
       const durable = ['--transport', 'tcp', '--storage', storage, '--data', data];
       const program = single(durable);
       await waitForLeader();
-      // On a busy machine, a short timeout could start a new election, and writing the vote would fail before the
+      // On a busy machine, a stall could start a new election, and writing the vote would fail before the
       // client's command does.
       expect((await client('configure', '--all', 'election-timeout=20s-30s')).code).toBe(0);
       await waitForLeader();

@@ -48,7 +48,7 @@ it('a single instance with a clusterId still opens the directory that it created
 
 it("a single instance rejects a member's directory that has its clusterId", async () => {
   const options = { directory: await temporaryDirectory(), clusterId: 'shop', id: 1 };
-  const member = { ...options, peers: '1=127.0.0.1:0', electionTimeoutMs: { min: 200, max: 250 } };
+  const member = { ...options, peers: '1=127.0.0.1:0' };
   const first = await start(member);
   await first.ready();
   await first.close();

@@ -35,7 +35,6 @@ async function start(id, options) {
     stateMachine,
     storage: fileStorage({ directory: join(directory, id, 'log') }),
     heartbeatIntervalMs: 50,
-    electionTimeoutMs: { min: 100, max: 200 },
     snapshotThresholdEntries: 10,
     retainedEntries: 0,
     snapshotChunkBytes: 20,
@@ -67,7 +66,7 @@ async function verify(node, level) {
 const node = await start('leader', { bootstrap: { leader: 'leader' } });
 const found = await verify(node);
 console.log(`found ${found}`);
-// The short election timeout speeds up the start, but a stall on a busy machine would make the leader step down.
+// With the default election timeout, a long stall on a busy machine would make the leader step down.
 node.configure({ electionTimeoutMs: { min: 2000, max: 4000 } });
 for (let i = found + 1; i <= found + commands; i += 3) {
   const batch = [i, i + 1, i + 2].map((amount) => ({ account: names[amount % names.length], amount }));

@@ -18,7 +18,6 @@ import { memoryNetwork } from '@raft/transport-memory';
  */
 
 const timeoutMs = 30_000;
-const electionTimeoutMs = { min: 200, max: 250 };
 /** The events that any node has logged. */
 export const events = new Set();
 /** @type {import('@raft/core').Logger} */
@@ -49,7 +48,6 @@ const backend = (make) => async (directory, onFatal) => {
     transport: memoryNetwork().transport({ nodeId: '1', clusterId: 'test' }),
     storage: make({ directory, logger }),
     stateMachine: keyList(),
-    electionTimeoutMs,
     logger,
   });
   node.on('fatal', ({ error }) => onFatal(error));
@@ -65,7 +63,6 @@ const server = (storage) => async (directory, onFatal) => {
   const main = fileURLToPath(new URL('../../../../apps/server/dist/main.js', import.meta.url));
   const peers = `1=127.0.0.1:${process.env['FULL_DISK_PORT']}`;
   const flags = ['--id', '1', '--peers', peers, '--transport', 'tcp', '--storage', storage, '--data', directory];
-  flags.push('--election-timeout', `${electionTimeoutMs.min}ms-${electionTimeoutMs.max}ms`);
   const child = spawn(process.execPath, [main, ...flags, '--log-format', 'json', '--stop-on-stdin-end']);
   let log = '';
   const exited = once(child, 'close').then(([code]) => code === 0 || onFatal(new Error(log)));
