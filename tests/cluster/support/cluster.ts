@@ -27,6 +27,7 @@ export interface ClusterOptions {
   readonly node?: Partial<Options>;
 }
 
+// These are below the defaults, so a test file must call `skipStalls` or set longer ones.
 const heartbeatIntervalMs = 25;
 const electionTimeoutMs = { min: 150, max: 300 };
 

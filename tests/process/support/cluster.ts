@@ -1,7 +1,13 @@
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Connector } from '@raft/core';
+import { grpcConnector } from '@raft/transport-grpc';
+import { tcpConnector } from '@raft/transport-tcp';
 import { start } from './programs.js';
 import type { RunningProgram } from './programs.js';
+
+export const connectors: Readonly<Record<'tcp' | 'grpc', () => Connector>> = { tcp: tcpConnector, grpc: grpcConnector };
 
 export interface ClusterOptions {
   readonly transport: 'tcp' | 'grpc';
@@ -29,17 +35,28 @@ export interface Status {
   readonly snapshotIndex: number;
 }
 
-/** Server processes that a test can start, kill and restart by node ID. */
+/** Server processes that a test can start, kill and restart by node ID. Node IDs are 1 to 9. */
 export class ServerCluster {
+  /** The founding members. Any other node starts empty, and waits to be added to the cluster. */
   readonly ids: readonly string[];
   readonly addresses: readonly string[];
+  readonly peers: Readonly<Record<string, string>>;
   readonly #options: ClusterOptions;
   readonly #running = new Map<string, RunningProgram>();
 
   constructor(options: ClusterOptions) {
     this.#options = options;
     this.ids = Array.from({ length: options.size ?? 3 }, (_, at) => String(at + 1));
-    this.addresses = this.ids.map((_, at) => `127.0.0.1:${options.basePort + at}`);
+    this.addresses = this.ids.map((id) => this.address(id));
+    this.peers = Object.fromEntries(this.ids.map((id) => [id, this.address(id)]));
+  }
+
+  address(id: string): string {
+    return `127.0.0.1:${this.#options.basePort + Number(id) - 1}`;
+  }
+
+  pid(id: string): number {
+    return this.#running.get(id)?.pid ?? 0;
   }
 
   /** Starts a node. `root` selects the checkout to run the server from, and defaults to this one. */
@@ -47,7 +64,8 @@ export class ServerCluster {
     const { transport, storage, directory, flags = [] } = this.#options;
     if (this.#running.has(id)) throw new Error(`node ${id} is already running`);
     const peers = this.ids.map((id, at) => `${id}=${this.addresses[at]}`).join(',');
-    const place = ['--id', id, '--peers', peers, '--transport', transport, '--http', this.#http(id)];
+    const membership = this.ids.includes(id) ? ['--peers', peers] : ['--join', '--listen', this.address(id)];
+    const place = ['--id', id, ...membership, '--transport', transport, '--http', this.#http(id)];
     const data = storage === 'inmemory' ? [] : ['--data', join(directory, id)];
     const args = [...place, '--storage', storage, ...data, '--stop-on-stdin-end', ...flags, ...ownFlags];
     const program = start('server', args, root === undefined ? {} : { root });
@@ -73,6 +91,12 @@ export class ServerCluster {
     program?.kill('SIGTERM');
     await program?.ended;
     this.#running.delete(id);
+  }
+
+  /** Kills a node and deletes its data. */
+  async wipe(id: string): Promise<void> {
+    await this.kill(id);
+    await rm(join(this.#options.directory, id), { recursive: true, force: true });
   }
 
   /** Suspends a node's process until `continue` is called. */
@@ -103,17 +127,25 @@ export class ServerCluster {
     }
   }
 
-  /** Waits until a majority agrees on a leader. */
+  /** Waits until a majority of the founding members agrees on a leader. */
   async leader(timeoutMs = 60_000): Promise<string> {
-    return this.#eventually('no leader', timeoutMs, (all) => {
+    return this.eventually('no leader', timeoutMs, (all) => {
       const votes = (id: string): number => all.filter(({ leaderId }) => leaderId === id).length;
       return this.ids.find((id) => votes(id) * 2 > this.ids.length);
     });
   }
 
+  /** Waits for a leader, and returns the one with the highest term. Unlike `leader`, this works after membership changes. */
+  async latestLeader(timeoutMs = 60_000): Promise<string> {
+    return this.eventually('no leader', timeoutMs, (all) => {
+      const leaders = all.filter(({ role }) => role === 'leader').toSorted((a, b) => b.term - a.term);
+      return leaders[0]?.id;
+    });
+  }
+
   /** Waits until all nodes are up and have applied the same log. */
   async converged(timeoutMs = 60_000): Promise<number> {
-    return this.#eventually('not all nodes caught up', timeoutMs, (all) => {
+    return this.eventually('not all nodes caught up', timeoutMs, (all) => {
       const [first] = all;
       const same = all.every(
         ({ appliedIndex, lastIndex }) => appliedIndex === first?.lastIndex && lastIndex === appliedIndex,
@@ -122,26 +154,23 @@ export class ServerCluster {
     });
   }
 
-  async #eventually<T>(what: string, timeoutMs: number, look: (all: Status[]) => T | undefined): Promise<T> {
+  async eventually<T>(what: string, timeoutMs: number, look: (all: Status[]) => T | undefined): Promise<T> {
     const deadline = performance.now() + timeoutMs;
     for (;;) {
       // Do not wait for a paused node. The next round asks again.
-      const all = await Promise.all(this.ids.map(async (id) => this.status(id, 1000)));
+      const all = await Promise.all([...this.#running.keys()].map(async (id) => this.status(id, 1000)));
       const known = all.filter((status) => status !== undefined);
       const found = look(known);
       if (found !== undefined) return found;
-      if (performance.now() > deadline) throw new Error(`${what} within ${timeoutMs} ms: ${this.describe(known)}`);
+      if (performance.now() > deadline) {
+        const logs = [...this.#running].map(([id, program]) => `--- node ${id}\n${program.output().slice(-2000)}`);
+        throw new Error(`${what} within ${timeoutMs} ms: ${JSON.stringify(known)}\n${logs.join('\n')}`);
+      }
       await sleep(20);
     }
   }
 
-  /** Formats the nodes' statuses and the tails of their logs for a failure message. */
-  describe(known: readonly Status[]): string {
-    const logs = [...this.#running].map(([id, program]) => `--- node ${id}\n${program.output().slice(-2000)}`);
-    return `${JSON.stringify(known)}\n${logs.join('\n')}`;
-  }
-
   #http(id: string): string {
-    return `127.0.0.1:${this.#options.basePort + 100 + this.ids.indexOf(id)}`;
+    return `127.0.0.1:${this.#options.basePort + 99 + Number(id)}`;
   }
 }

@@ -1,11 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Connector } from '@raft/core';
 import { RaftError } from '@raft/core';
 import { KvClient } from '@raft/kv';
-import { grpcConnector } from '@raft/transport-grpc';
-import { tcpConnector } from '@raft/transport-tcp';
 import { until } from '../../support/until.js';
-import { ServerCluster } from './cluster.js';
+import { connectors, ServerCluster } from './cluster.js';
 import { keyOf, valueOf } from './load.js';
 
 export interface FailoverOptions {
@@ -37,11 +34,6 @@ export interface FailoverReport {
   readonly unknownDone: number;
 }
 
-const connectors: Readonly<Record<FailoverOptions['transport'], () => Connector>> = {
-  tcp: tcpConnector,
-  grpc: grpcConnector,
-};
-
 /** The outcome of each write. */
 interface Ledger {
   readonly acknowledged: Set<number>;
@@ -59,7 +51,7 @@ interface Ledger {
 export async function runFailover(options: FailoverOptions): Promise<FailoverReport> {
   const cluster = new ServerCluster({ ...options, storage: 'simplefile' });
   const client = new KvClient({
-    peers: Object.fromEntries(cluster.ids.map((id, at) => [id, cluster.addresses[at] ?? ''])),
+    peers: cluster.peers,
     connector: connectors[options.transport](),
     timeoutMs: 60_000,
   });

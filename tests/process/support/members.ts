@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { KvClient } from '@raft/kv';
-import { connectors, ServerFleet } from './fleet.js';
-import type { FleetOptions } from './fleet.js';
+import { connectors, ServerCluster } from './cluster.js';
+import type { ClusterOptions } from './cluster.js';
 import { Ledger, verifyLedger, writeLoad } from './load.js';
 
-export interface MembersOptions extends FleetOptions {
+export interface MembersOptions extends ClusterOptions {
   readonly callers: number;
   readonly valueBytes: number;
   /** Writes that have to be acknowledged between two steps. */
@@ -44,8 +44,8 @@ const steps: readonly Step[] = [
  * each step. Throws if an acknowledged write is lost or a change does not complete.
  */
 export async function runMembers(options: MembersOptions): Promise<MembersReport> {
-  const fleet = new ServerFleet(options);
-  const peers = Object.fromEntries(['1', '2', '3'].map((id) => [id, fleet.address(id)]));
+  const cluster = new ServerCluster(options);
+  const { peers } = cluster;
   const client = new KvClient({
     peers,
     connector: connectors[options.transport](),
@@ -54,7 +54,7 @@ export async function runMembers(options: MembersOptions): Promise<MembersReport
   });
   const ledger = new Ledger();
   try {
-    for (const id of ['1', '2', '3']) fleet.startFounder(id, peers);
+    cluster.startAll();
     await client.set('first', 'write', { timeoutMs: 60_000 });
     const begun = performance.now();
     const load = writeLoad(client, ledger, options);
@@ -64,7 +64,7 @@ export async function runMembers(options: MembersOptions): Promise<MembersReport
         await ledger.moreAcknowledged(options.writesPerStep);
         ledger.longestGap();
         const from = performance.now();
-        await take(step, fleet, client, ledger);
+        await take(step, cluster, client, ledger);
         await ledger.moreAcknowledged(options.writesPerStep);
         report.push({ step: step.name, ms: round(performance.now() - from), longestGapMs: round(ledger.longestGap()) });
       }
@@ -85,26 +85,26 @@ export async function runMembers(options: MembersOptions): Promise<MembersReport
     };
   } finally {
     client.close();
-    await fleet.killAll();
+    await cluster.killAll();
   }
 }
 
-async function take(step: Step, fleet: ServerFleet, client: KvClient, ledger: Ledger): Promise<void> {
-  for (const id of step.start) fleet.startJoining(id);
+async function take(step: Step, cluster: ServerCluster, client: KvClient, ledger: Ledger): Promise<void> {
+  for (const id of step.start) cluster.start(id);
   const change = {
     add: step.add,
     remove: step.remove,
-    addresses: Object.fromEntries(step.add.map((id) => [id, fleet.address(id)])),
+    addresses: Object.fromEntries(step.add.map((id) => [id, cluster.address(id)])),
   };
-  const leader = await fleet.leader();
+  const leader = await cluster.latestLeader();
   const changing = changeWithRetries(client, change);
   // Wait for a few writes, so that the leader is likely to be killed in the middle of the change.
   await ledger.moreAcknowledged(20);
-  await fleet.kill(leader);
+  await cluster.kill(leader);
   await ledger.moreAcknowledged(20);
-  if (!step.remove.includes(leader)) fleet.restart(leader);
+  if (!step.remove.includes(leader)) cluster.start(leader);
   await changing;
-  for (const id of step.remove) await fleet.kill(id);
+  for (const id of step.remove) await cluster.kill(id);
 }
 
 /** Retries a membership change until it has taken effect, because the first attempt's leader gets killed. */

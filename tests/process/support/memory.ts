@@ -1,11 +1,11 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { KvClient } from '@raft/kv';
-import { connectors, ServerFleet } from './fleet.js';
-import type { FleetOptions } from './fleet.js';
+import { connectors, ServerCluster } from './cluster.js';
+import type { ClusterOptions } from './cluster.js';
 import { residentMiB } from './wiped.js';
 
-export interface MemoryOptions extends FleetOptions {
+export interface MemoryOptions extends ClusterOptions {
   readonly writes: number;
   readonly callers: number;
   readonly valueBytes: number;
@@ -25,30 +25,29 @@ export interface MemoryReport {
 
 /** Overwrites a few keys many times with snapshots enabled. Reports memory usage, disk usage and restart time. */
 export async function runMemory(options: MemoryOptions): Promise<MemoryReport> {
-  const fleet = new ServerFleet(options);
-  const ids = ['1', '2', '3'];
-  const peers = Object.fromEntries(ids.map((id) => [id, fleet.address(id)]));
+  const cluster = new ServerCluster(options);
+  const { ids, peers } = cluster;
   const client = new KvClient({ peers, connector: connectors[options.transport](), timeoutMs: 60_000 });
   try {
-    for (const id of ids) fleet.startFounder(id, peers);
+    cluster.startAll();
     await client.get('first');
     const begun = performance.now();
     const samples: MemoryReport['samples'][number][] = [];
     for (let tenth = 1; tenth <= 10; tenth++) {
       const writes = Math.floor((options.writes * tenth) / 10);
       await writeUpTo(client, writes, Math.floor((options.writes * (tenth - 1)) / 10), options);
-      const rssMiB = Math.max(...ids.map((id) => residentMiB(fleet.pid(id))));
+      const rssMiB = Math.max(...ids.map((id) => residentMiB(cluster.pid(id))));
       const directoryMiB = Math.max(...ids.map((id) => directoryBytes(join(options.directory, id)))) / 2 ** 20;
       samples.push({ writes, rssMiB: Math.round(rssMiB), directoryMiB: Math.round(directoryMiB) });
     }
     const seconds = Math.round((performance.now() - begun) / 100) / 10;
-    const snapshotIndex = await fleet.eventually('no snapshot', 60_000, (all) => {
+    const snapshotIndex = await cluster.eventually('no snapshot', 60_000, (all) => {
       const least = Math.min(...all.map(({ snapshotIndex }) => snapshotIndex));
       return all.length === ids.length && least > 0 ? least : undefined;
     });
-    await fleet.killAll();
+    await cluster.killAll();
     const restarted = performance.now();
-    for (const id of ids) fleet.restart(id);
+    cluster.startAll();
     const found = await client.get(keyOf(0));
     if (found?.value.length !== options.valueBytes) throw new Error('a written value was lost');
     return {
@@ -60,7 +59,7 @@ export async function runMemory(options: MemoryOptions): Promise<MemoryReport> {
     };
   } finally {
     client.close();
-    await fleet.killAll();
+    await cluster.killAll();
   }
 }
 

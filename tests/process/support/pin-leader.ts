@@ -20,6 +20,6 @@ export async function pinLeader(servers: ServerCluster, connector: Connector): P
     const leaderId = statuses[0]?.leaderId;
     if (leaderId && statuses.every((status) => status?.leaderId === leaderId)) return;
     // An election started before every server had the new timeout.
-    await setElectionTimeout(servers, connector, { min: 400, max: 800 });
+    await setElectionTimeout(servers, connector, { min: 500, max: 1000 });
   }
 }

@@ -80,7 +80,7 @@ export function describeRollingUpgrade({ commit, commandVersion }: Release, buil
           // Use a low threshold so that every version takes snapshots.
           flags: ['--snapshot-threshold', '300', '--retained-entries', '10'],
         });
-        const peers = Object.fromEntries(cluster.ids.map((id, at) => [id, cluster.addresses[at] ?? '']));
+        const { peers } = cluster;
         const client = new KvClient({ peers, connector: connector(), timeoutMs });
         const ledger = new Ledger();
         const load = writeLoad(client, ledger, { callers: 8, valueBytes, pauseMs });

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { KvClient } from '@raft/kv';
-import { connectors, ServerFleet } from './fleet.js';
-import type { FleetOptions } from './fleet.js';
+import { connectors, ServerCluster } from './cluster.js';
+import type { ClusterOptions } from './cluster.js';
 import { Ledger, verifyLedger, writeLoad } from './load.js';
 
-export interface WipedOptions extends FleetOptions {
+export interface WipedOptions extends ClusterOptions {
   /** Total size of the values in the store before a node is wiped. */
   readonly bytes: number;
   readonly callers: number;
@@ -31,27 +31,27 @@ const fillBytes = 64 * 1024;
 
 /** Wipes a node and waits for a snapshot to restore it while writes continue. Throws if it does not catch up. */
 export async function runWiped(options: WipedOptions): Promise<WipedReport> {
-  const fleet = new ServerFleet(options);
-  const peers = Object.fromEntries(['1', '2', '3'].map((id) => [id, fleet.address(id)]));
+  const cluster = new ServerCluster(options);
+  const { ids, peers } = cluster;
   const client = new KvClient({ peers, connector: connectors[options.transport](), timeoutMs: 60_000 });
   const ledger = new Ledger();
   try {
-    for (const id of Object.keys(peers)) fleet.startFounder(id, peers);
+    cluster.startAll();
     await fill(client, options.bytes);
-    const leader = await fleet.leader();
+    const leader = await cluster.latestLeader();
     const wiped = leader === '1' ? '2' : '1';
     // Compact the logs, so that the wiped node can only catch up from a snapshot.
-    for (const id of Object.keys(peers)) await client.snapshot(id, { timeoutMs: 600_000 });
+    for (const id of ids) await client.snapshot(id, { timeoutMs: 600_000 });
     const load = writeLoad(client, ledger, options);
     try {
       await ledger.moreAcknowledged(options.writesBefore, 600_000);
       const writesBefore = ledger.latenciesMs.length;
       const p99BeforeMs = ledger.percentile(0.99);
-      const memory = new MemoryWatch(fleet.pid(leader));
-      await fleet.wipe(wiped);
+      const memory = new MemoryWatch(cluster.pid(leader));
+      await cluster.wipe(wiped);
       const restarted = performance.now();
-      fleet.restart(wiped);
-      await fleet.eventually(`node ${wiped} has not caught up`, 600_000, (all) => {
+      cluster.start(wiped);
+      await cluster.eventually(`node ${wiped} has not caught up`, 600_000, (all) => {
         const back = all.find(({ id }) => id === wiped);
         const lead = all.find(({ id }) => id === leader);
         return back && lead && back.snapshotIndex > 0 && back.appliedIndex + 1000 >= lead.commitIndex
@@ -81,7 +81,7 @@ export async function runWiped(options: WipedOptions): Promise<WipedReport> {
     }
   } finally {
     client.close();
-    await fleet.killAll();
+    await cluster.killAll();
   }
 }
 
