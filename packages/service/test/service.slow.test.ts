@@ -181,7 +181,7 @@ describe('an invalid command', () => {
 
 describe('a handwritten state machine', () => {
   it('is served through its codecs', async () => {
-    const { reach } = await startCluster(counter);
+    const { reach } = await startCluster(() => counter());
     const client = closedAfterTest(connect({ ...reach, stateMachine: counter() }));
     expect([await client.propose(2), await client.propose(3), await client.read('total')]).toEqual([2, 5, 5]);
   });

@@ -7,7 +7,7 @@ import {
   type StateMachine,
 } from '@raft/core';
 import { memoryStorage } from '@raft/storage-memory';
-import { type MemoryNetwork, memoryNetwork } from '@raft/transport-memory';
+import { memoryNetwork } from '@raft/transport-memory';
 import { expect, onTestFinished, vi } from 'vitest';
 import { type ClusterClient, nodeService } from '../src/index.js';
 
@@ -31,36 +31,47 @@ export const bank = defineStateMachine({
 });
 
 export interface Cluster<Node> {
-  readonly network: MemoryNetwork;
   readonly nodes: readonly Node[];
   /** The options of a client. */
   readonly reach: { readonly peers: readonly string[]; readonly connector: Connector };
   leader(): Promise<Node>;
+  /** Restarts a node from a snapshot that includes `index`. */
+  restart(id: string, index: number): Promise<void>;
 }
 
-/** Starts three nodes that stop when the test ends. Their addresses are their ids. */
+/** Starts nodes in memory that stop when the test ends. `bootstrap` defaults to three, whose addresses are their IDs. */
 export async function startCluster<Command, Result, Query, Answer>(
-  stateMachine: () => StateMachine<Command, Result, Query, Answer>,
+  stateMachine: (id: string) => StateMachine<Command, Result, Query, Answer>,
   options: Partial<StartNodeOptions<Command, Result, Query, Answer>> = {},
 ): Promise<Cluster<RaftNode<Command, Result, Query, Answer>>> {
   const network = memoryNetwork();
-  const peers = ['1', '2', '3'];
-  const start = (id: string): Promise<unknown> =>
+  const { bootstrap = { 1: '1', 2: '2', 3: '3' } } = options;
+  const ids = Object.keys(bootstrap);
+  const storages = ids.map(() => memoryStorage());
+  const start = (id: string, at: number): Promise<RaftNode<Command, Result, Query, Answer>> =>
     startNode<Command, Result, Query, Answer>({
       id,
-      bootstrap: { 1: '1', 2: '2', 3: '3' },
-      storage: memoryStorage(),
-      transport: network.transport,
-      stateMachine: stateMachine(),
+      bootstrap,
+      storage: storages[at]!,
+      transport: (identity) => network.transport({ ...identity, address: bootstrap[id]! }),
+      stateMachine: stateMachine(id),
       service: nodeService,
       ...options,
     });
-  const nodes = (await Promise.all(peers.map(start))) as RaftNode<Command, Result, Query, Answer>[];
+  const nodes = await Promise.all(ids.map(start));
   onTestFinished(async () => void (await Promise.all(nodes.map((node) => node.stop()))));
   const leader = (): Promise<RaftNode<Command, Result, Query, Answer>> =>
     vi.waitFor(() => nodes.find((node) => node.status().role === 'leader') ?? expect.unreachable());
+  async function restart(id: string, index: number): Promise<void> {
+    const at = ids.indexOf(id);
+    const node = nodes[at]!;
+    await vi.waitFor(() => expect(node.status().appliedIndex).toBeGreaterThanOrEqual(index));
+    await node.snapshot();
+    await node.stop();
+    nodes[at] = await start(id, at);
+  }
   await leader();
-  return { network, nodes, reach: { peers, connector: network.connector() }, leader };
+  return { nodes, reach: { peers: Object.values(bootstrap), connector: network.connector() }, leader, restart };
 }
 
 export function closedAfterTest<Client extends ClusterClient>(client: Client): Client {

@@ -19,10 +19,13 @@ export interface World<Client = TextClient> {
 export type MakeWorld<Client = TextClient> = (options?: Partial<ClientOptions>) => World<Client>;
 
 /** The worlds have a client for the fake servers a, b and c, with minimal backoff and no background requests. */
-export function worldsOf<Client>(create: (options: ClientOptions) => Client): MakeWorld<Client> {
+export function worldsOf<Client>(
+  create: (options: ClientOptions) => Client,
+  encodeError?: ConstructorParameters<typeof FakeServers>[1],
+): MakeWorld<Client> {
   return (options = {}) => {
     const clock = virtualClock();
-    const servers = new FakeServers(clock);
+    const servers = new FakeServers(clock, encodeError);
     const client = create({
       peers: ['a', 'b', 'c'],
       connector: servers,
