@@ -3,29 +3,35 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { run, start } from '../../../tests/process/support/programs.js';
-import { ServerFleet } from '../../../tests/process/support/fleet.js';
+import { ServerCluster } from '../../../tests/process/support/cluster.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { runClient } from '../src/cli.js';
 import { makeSteady, steadyTimeout } from './steady.js';
 
 let directory: string;
-let fleet: ServerFleet;
+let cluster: ServerCluster;
 let env: Record<string, string>;
 
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'raft-administer-'));
   const flags = ['--heartbeat-interval', '50'];
-  fleet = new ServerFleet({ transport: 'grpc', storage: 'inmemory', directory, basePort: await freeBasePort(), flags });
-  const peers = Object.fromEntries(['1', '2', '3'].map((id) => [id, fleet.address(id)]));
-  for (const id of Object.keys(peers)) fleet.startFounder(id, peers);
+  cluster = new ServerCluster({
+    transport: 'grpc',
+    storage: 'inmemory',
+    directory,
+    basePort: await freeBasePort(),
+    flags,
+  });
+  const { peers } = cluster;
+  cluster.startAll();
   env = { RAFT_PEERS: Object.values(peers).join(','), RAFT_TRANSPORT: 'grpc', RAFT_TIMEOUT: '60000' };
-  await fleet.leader();
+  await cluster.latestLeader();
   await makeSteady(Object.values(peers), 'grpc');
   // The first leader may have stepped down before the timeout was raised.
-  await fleet.leader();
+  await cluster.latestLeader();
 });
 afterAll(async () => {
-  await fleet.killAll();
+  await cluster.killAll();
   await rm(directory, { recursive: true, force: true });
 });
 
@@ -42,9 +48,9 @@ async function client(...args: string[]): Promise<{ code: number; stdout: string
 
 /** Starts a node and waits for it, because a new member must be reachable before it is added. */
 async function startJoining(id: string): Promise<void> {
-  fleet.startJoining(id);
-  await fleet.eventually(`node ${id} is not up`, 60_000, (all) => all.find((one) => one.id === id));
-  await makeSteady([fleet.address(id)], 'grpc');
+  cluster.start(id);
+  await cluster.eventually(`node ${id} is not up`, 60_000, (all) => all.find((one) => one.id === id));
+  await makeSteady([cluster.address(id)], 'grpc');
 }
 
 interface Listed {
@@ -59,13 +65,13 @@ describe('cluster administration with raft-client', () => {
   it('previews a change, adds a learner, promotes it, and removes a member', async () => {
     await startJoining('4');
     const { index } = await members();
-    const plan = await client('members', 'plan', 'add', `4=${fleet.address('4')}`);
+    const plan = await client('members', 'plan', 'add', `4=${cluster.address('4')}`);
     expect([plan.code, plan.stderr]).toEqual([0, '']);
     expect(plan.stdout).toMatch(/^before +2 +3: 1, 2, 3 +-\nafter +3 +4: 1, 2, 3, 4 +-$/m);
     expect(plan.stdout).toMatch(/nothing was changed\n$/);
     expect((await members()).index).toBe(index);
 
-    const learner = await client('members', 'add-learner', `4=${fleet.address('4')}`, '--expected', String(index));
+    const learner = await client('members', 'add-learner', `4=${cluster.address('4')}`, '--expected', String(index));
     expect([learner.code, learner.stderr]).toEqual([0, '']);
     expect(await members()).toMatchObject({ voters: ['1', '2', '3'], learners: ['4'] });
     const late = await client('members', 'promote', '4', '--expected', String(index), '--output', 'json');
@@ -76,16 +82,16 @@ describe('cluster administration with raft-client', () => {
     expect((await client('members', 'remove', '1')).code).toBe(0);
     expect((await members()).voters).toEqual(['2', '3', '4']);
     // Node 4 is discovered even though it is not in --peers.
-    expect((await client('status')).stdout).toMatch(new RegExp(`^${fleet.address('4')} +4 +`, 'm'));
+    expect((await client('status')).stdout).toMatch(new RegExp(`^${cluster.address('4')} +4 +`, 'm'));
     expect((await client('set', 'k', 'v')).code).toBe(0);
   });
 
   it('moves a member to a new address only if it is reachable there', async () => {
-    const before = fleet.address('5');
-    const after = fleet.address('6');
+    const before = cluster.address('5');
+    const after = cluster.address('6');
     await startJoining('5');
     expect((await client('members', 'add-learner', `5=${before}`)).code).toBe(0);
-    await fleet.kill('5');
+    await cluster.kill('5');
     const early = await client('members', 'move', `5=${after}`, '--timeout', '2000');
     expect([early.code, early.stderr]).toEqual([1, expect.stringMatching(/^raft-client: node 5 cannot be reached: /)]);
     const flags = ['--transport', 'grpc', '--storage', 'inmemory', '--stop-on-stdin-end'];
@@ -107,13 +113,13 @@ describe('cluster administration with raft-client', () => {
 
   it('transfers leadership and takes snapshots', async () => {
     const { voters } = await members();
-    const leader = await fleet.leader();
+    const leader = await cluster.latestLeader();
     const target = voters.find((id) => id !== leader) ?? '';
     const outcome = await client('transfer-leader', target);
     expect(outcome).toEqual({ code: 0, stdout: 'ok\n', stderr: '' });
-    expect(await fleet.leader()).toBe(target);
+    expect(await cluster.latestLeader()).toBe(target);
     const [server] = voters;
-    const { code, stdout } = await client('snapshot', fleet.address(server ?? ''));
+    const { code, stdout } = await client('snapshot', cluster.address(server ?? ''));
     expect([code, stdout]).toEqual([0, expect.stringMatching(/^ADDRESS +INDEX +OUTCOME\n\S+ +\d+ +ok\n$/)]);
   });
 
@@ -143,7 +149,7 @@ describe('cluster administration with raft-client', () => {
     const [id = ''] = (await members()).voters;
     expect((await client('configure', id, 'election-timeout=4000-5000')).code).toBe(0);
     const reasons = {
-      'heartbeat-interval=2100': `election-timeout.min must be at least twice heartbeat-interval (4200), not 4000 (${fleet.address(id)})`,
+      'heartbeat-interval=2100': `election-timeout.min must be at least twice heartbeat-interval (4200), not 4000 (${cluster.address(id)})`,
       'heartbeat-interval=0': 'heartbeat-interval must be between 1 and 600000 at runtime, not 0',
     };
     const { stdout: before } = await client('configure');
@@ -159,7 +165,7 @@ describe('cluster administration with raft-client', () => {
   it('takes a snapshot by node ID, and rejects an unknown ID', async () => {
     const [id = ''] = (await members()).voters;
     const { code, stdout } = await client('snapshot', id);
-    expect([code, stdout]).toEqual([0, expect.stringMatching(`\n${fleet.address(id)} +\\d+ +ok\n$`)]);
+    expect([code, stdout]).toEqual([0, expect.stringMatching(`\n${cluster.address(id)} +\\d+ +ok\n$`)]);
     const unknown = await client('snapshot', '99');
     expect([unknown.code, unknown.stderr]).toEqual([
       2,
@@ -185,7 +191,7 @@ describe('cluster administration with raft-client', () => {
     const { revision } = JSON.parse(stdout) as { revision: number };
     for (const level of ['linearizable', 'lease', `at-least=${revision}`, 'bounded-staleness=5000']) {
       for (const id of (await members()).voters) {
-        const found = await client('get', 'level', '--consistency', level, '--peers', fleet.address(id));
+        const found = await client('get', 'level', '--consistency', level, '--peers', cluster.address(id));
         expect([level, id, found.code, found.stdout]).toEqual([level, id, 0, 'v\n']);
       }
     }
@@ -215,7 +221,7 @@ describe('cluster administration with raft-client', () => {
   it('reports a timeout with its error code if a watch cannot reach any server', async () => {
     // No server listens at this address, and the client knows no other.
     const { code, stderr } = await run('client', ['watch', 'k', '--from-revision', '1', '--output', 'json'], {
-      env: { ...env, RAFT_PEERS: fleet.address('9'), RAFT_TIMEOUT: '300' },
+      env: { ...env, RAFT_PEERS: cluster.address('9'), RAFT_TIMEOUT: '300' },
     });
     expect([code, (JSON.parse(stderr) as { error: { code: string } }).error.code]).toEqual([1, 'RAFT_TIMEOUT']);
   });
@@ -224,8 +230,8 @@ describe('cluster administration with raft-client', () => {
     const [first = '', ...others] = (await members()).voters;
     // The node must notice the loss of its leader or its quorum well before the client times out.
     expect((await client('configure', first, 'election-timeout=500-1000')).code).toBe(0);
-    await Promise.all(others.map(async (id) => fleet.kill(id)));
-    const args = ['members', 'remove', first, '--peers', fleet.address(first)];
+    await Promise.all(others.map(async (id) => cluster.kill(id)));
+    const args = ['members', 'remove', first, '--peers', cluster.address(first)];
     const outcome = { stderr: '' };
     // Do not set a timeout, because an explicit one would also apply to the membership change.
     const code = await runClient(args, {
