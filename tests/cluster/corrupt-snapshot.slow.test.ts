@@ -30,11 +30,13 @@ type Corrupt = (id: NodeId) => Promise<void>;
 let folder: string;
 let cluster: Cluster | undefined;
 let corruptions: Map<NodeId, Corruption>;
+let openReaders: Set<SnapshotReader>;
 let log: { readonly level: LogLevel; readonly message: string }[];
 
 beforeEach(() => {
   folder = temporaryDirectory();
   corruptions = new Map(['1', '2', '3'].map((id) => [id, { present: false, next: false }]));
+  openReaders = new Set();
   log = [];
 });
 
@@ -82,9 +84,19 @@ function corruptible(inner: Storage, id: NodeId, corrupt: Corrupt): Storage {
     },
     async openSnapshot() {
       const reader = await inner.openSnapshot();
-      return reader !== undefined && corruption.present ? corruptReader(reader) : reader;
+      return reader && tracked(corruption.present ? corruptReader(reader) : reader);
     },
     close: () => inner.close(),
+  };
+}
+
+function tracked(reader: SnapshotReader): SnapshotReader {
+  openReaders.add(reader);
+  return {
+    meta: reader.meta,
+    size: reader.size,
+    chunks: (offset) => reader.chunks(offset),
+    close: () => reader.close().finally(() => openReaders.delete(reader)),
   };
 }
 
@@ -178,6 +190,9 @@ describe.each<[string, (id: NodeId) => Storage, Corrupt]>([
       await made.runningNode(id).node.snapshot();
       await corrupt(id);
     }
+    // A transfer that began before the leader noticed the partition still has an intact snapshot.
+    const intact = [...openReaders];
+    await until(() => !intact.some((reader) => openReaders.has(reader)), 'earlier transfers have ended');
     const { snapshotIndex } = made.runningNode(laggard).node.status();
     made.heal();
     await until(() => made.runningNode(laggard).node.status().snapshotIndex > snapshotIndex, 'a snapshot is installed');
