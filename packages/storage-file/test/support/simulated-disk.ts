@@ -332,11 +332,22 @@ function put(bytes: Buffer, data: Buffer, position: number): Buffer {
     data.copy(bytes, position);
     return bytes;
   }
-  const longer = Buffer.allocUnsafeSlow(position + data.length);
-  bytes.copy(longer);
+  const longer = grow(bytes, position + data.length);
   if (position > bytes.length) longer.fill(0, bytes.length, position);
   data.copy(longer, position);
   return longer;
+}
+
+/** The memory that `grow` allocated. Other buffers may share theirs. */
+const growable = new WeakSet<ArrayBufferLike>();
+
+/** Doubles the capacity when it runs out, so that appending does not copy the whole file each time. */
+function grow(bytes: Buffer, length: number): Buffer {
+  if (growable.has(bytes.buffer) && length <= bytes.buffer.byteLength) return Buffer.from(bytes.buffer, 0, length);
+  const longer = Buffer.allocUnsafeSlow(Math.max(length, 2 * bytes.length));
+  growable.add(longer.buffer);
+  bytes.copy(longer);
+  return longer.subarray(0, length);
 }
 
 function systemError(code: string, what: string): Error {
