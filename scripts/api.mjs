@@ -318,7 +318,8 @@ export function missing(recorded, present) {
   mkdirSync(join(root, 'reports'), { recursive: true });
   const directory = mkdtempSync(join(root, 'reports/api-'));
   try {
-    const options = { rootDir: '../..' };
+    // Use the built declarations, because the compiler would check all the sources again.
+    const options = { rootDir: '../..', customConditions: [] };
     const config = { extends: '../../tsconfig.check.json', compilerOptions: options, include: ['.'] };
     writeFileSync(join(directory, 'tsconfig.json'), JSON.stringify(config));
     for (const { name, specifier } of entryPoints()) {
@@ -338,7 +339,7 @@ export function missing(recorded, present) {
       writeFileSync(join(directory, `uses-${name}.ts`), [...imports, ...uses].join('\n'));
     }
     const compiler = join(createRequire(import.meta.url).resolve('typescript/package.json'), '../bin/tsc');
-    const flags = ['-p', directory, '--pretty', 'false'];
+    const flags = ['-p', directory, '--pretty', 'false', '--checkers', '1'];
     const { status, stdout, stderr } = spawnSync(process.execPath, [compiler, ...flags], { encoding: 'utf8' });
     if (status !== 0 && stdout === '') throw new Error(`the compiler failed: ${stderr}`);
     return [

@@ -53,7 +53,10 @@ function checkTypes() {
   const older = createRequire(attw);
   /** @type {(compiler: string, flags: string, files?: string[]) => void} */
   const compile = (compiler, flags, files = declarations) => {
-    run(`node "${compiler}" --noEmit --strict --target es2022 ${flags} ${files.join(' ')}`, folder);
+    run(
+      `node "${compiler}" --noEmit --strict --skipDefaultLibCheck --target es2022 ${flags} ${files.join(' ')}`,
+      folder,
+    );
   };
   /** @type {(require: NodeJS.Require, name: string) => string} */
   const compilerOf = ({ resolve }, name) => join(dirname(resolve(`${name}/package.json`)), 'bin/tsc');

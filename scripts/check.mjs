@@ -4,14 +4,16 @@
 import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 
+// Each additional checker repeats most of the work, and the steps already run in parallel.
+const tsc = 'tsc --checkers 1 -p';
 const tests = ['layering and repository conventions', 'vitest run --reporter=dot tests/repo'];
 const build = ['build', 'node scripts/build.mjs'];
 // Steps run in parallel, so start the slowest first.
 const steps = [
   ['packages as published', 'node scripts/check-packages.mjs'],
   ['lint', 'oxlint --type-aware --deny-warnings --report-unused-disable-directives'],
-  ['types', 'tsc -p tsconfig.check.json && tsc -p apps/dashboard'],
-  ['types of scripts and benchmarks', 'tsc -p scripts && tsc -p bench'],
+  ['types', `${tsc} tsconfig.check.json && ${tsc} apps/dashboard`],
+  ['types of scripts and benchmarks', `${tsc} scripts && ${tsc} bench`],
   ...(process.argv.includes('--no-tests') ? [] : [tests]),
   ['generated code', 'pnpm --silent --filter @raft/proto run generate:check'],
   ['unused files, exports and dependencies', 'knip --no-progress'],
