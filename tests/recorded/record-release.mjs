@@ -91,6 +91,10 @@ async function write({ node, kv, app }, phase) {
   });
   await kv.deletePrefix(name('tree/'));
   await kv.set(name('ttl'), 'x', { ttlMs });
+  if (commandVersion >= 3) {
+    await kv.set(name('renewed'), 'x');
+    await kv.expire(name('renewed'), ttlMs);
+  }
   await kv.set(name('expired'), 'x', { ttlMs: 1 });
   while (await kv.get(name('expired'))) await sleep(10);
   const [lease, revoked] = [await kv.lease({ ttlMs }), await kv.lease({ ttlMs })];

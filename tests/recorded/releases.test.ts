@@ -116,6 +116,8 @@ describe.each(releases.filter(({ commandVersion }) => commandVersion > 0))('data
       for (const phase of ['snapshot', 'log']) {
         expect((await kv.listPage(`${phase}/ttl`)).items).toMatchObject([{ ttlMs: 3_600_000 }]);
         expect(await kv.once(`${phase}/once`, () => 'again')).toEqual({ ran: false });
+        if (release.commandVersion >= 3)
+          expect((await kv.listPage(`${phase}/renewed`)).items).toMatchObject([{ ttlMs: 3_600_000 }]);
         if (!hasVersion2) continue;
         expect(locks.filter((lock) => lock.name.startsWith(phase))).toMatchObject([
           { name: `${phase}/lock`, holders: [{ owner: 'a' }], waiters: 1 },
