@@ -1,19 +1,33 @@
 import { availableParallelism } from 'node:os';
 import { configDefaults, defineConfig } from 'vitest/config';
+import { isLong } from './tests/support/tier.js';
 
 const conditions = ['module', 'node', 'development|production'];
 // Resolves workspace packages to their sources, so that tests do not need a build.
 const source = { resolve: { conditions: ['@raft/source'] } };
 const fromSource = { extends: true, ...source, ssr: source } as const;
 
-// The name of a file decides its tier (see scripts/test.mjs). The projects differ only in how they load a file.
+// The name of a file decides its tier (see scripts/test.mjs). The projects differ in how they load and schedule a file.
 const folders = '{packages/*/test,apps/*/test,proto/test,tests,examples}';
 const long = `${folders}/**/*.long.test.ts`;
-const ofCommands =
-  '{apps/client,apps/server,examples,tests/docs,tests/platforms,tests/process}/**/*.{slow,long}.test.ts';
+const commands = '{apps/client,apps/server,examples,tests/docs,tests/platforms,tests/process}/**';
+const mocksModules = 'apps/server/test/storage-ownership.slow.test.ts';
 const contract = 'packages/embedded/test/contract/*.test.ts';
-const pm2 = 'packages/embedded/test/shared/pm2.long.test.ts';
-const exclude = [...configDefaults.exclude, ofCommands, contract, pm2];
+// These need a lot of CPU time, and their results do not depend on when they get it.
+const background = [
+  'packages/storage-{file,level}/test/{faults,change-faults,random-corruption}.long.test.ts',
+  'packages/testkit/test/{checker,simulator}/*.{slow,long}.test.ts',
+  'tests/{explore,fuzz}/*.{slow,long}.test.ts',
+  'tests/process/simulators.slow.test.ts',
+];
+// Each of these keeps two cores busy with processes that must meet the default timeouts.
+const alone = ['packages/embedded/test/shared/pm2.long.test.ts', 'tests/process/full-disk.long.test.ts'];
+const scheduledApart = [...configDefaults.exclude, ...background, ...alone];
+const exclude = [...scheduledApart, `${commands}/*.{slow,long}.test.ts`, contract];
+// Most tests end before inlining pays off. Without it, they need about a tenth less CPU time.
+const execArgv = ['--no-turbo-inlining'];
+// Starting a process and loading the packages for each file would take longer than running most of the files.
+const sharesProcess = { isolate: false, execArgv };
 const fromBuild = { server: { deps: { external: [/\/dist\//] } } };
 
 export default defineConfig({
@@ -39,18 +53,47 @@ export default defineConfig({
     },
     projects: [
       // Tests of the built commands import the built packages too. Loading the sources would take over a second per file.
-      { extends: true, test: { name: 'built', include: [ofCommands], ...fromBuild } },
+      {
+        extends: true,
+        test: {
+          name: 'built',
+          include: [`${commands}/*.slow.test.ts`],
+          exclude: [...scheduledApart, mocksModules],
+          ...fromBuild,
+          ...sharesProcess,
+        },
+      },
+      {
+        extends: true,
+        test: {
+          name: 'built, isolated',
+          include: [`${commands}/*.long.test.ts`, mocksModules],
+          exclude: scheduledApart,
+          ...fromBuild,
+        },
+      },
       // A worker thread can load only the build. The cases mostly wait for timers, so they can run concurrently.
-      { extends: true, test: { name: 'contract', include: [contract], ...fromBuild, maxConcurrency: 50 } },
+      { extends: true, test: { name: 'contract', include: [contract], ...fromBuild, maxConcurrency: 50, execArgv } },
       // Long tests measure their heap or spawn many processes, which takes longer from a worker with a large heap.
       { ...fromSource, test: { name: 'isolated', include: [long], exclude } },
-      // Runs last, and alone. Its takeovers must finish within the default deadline of a call, which they can miss if its
-      // six workers share the CPU with other tests.
-      { ...fromSource, test: { name: 'alone', include: [pm2], sequence: { groupOrder: 1 } } },
-      // Reloading the sources for each file would take longer than running most of the files.
       {
         ...fromSource,
-        test: { name: 'shared', include: [`${folders}/**/*.test.ts`], exclude: [...exclude, long], isolate: false },
+        test: {
+          name: 'background',
+          include: background,
+          setupFiles: ['./tests/support/background.ts'],
+          testTimeout: isLong ? 10_800_000 : 600_000,
+        },
+      },
+      { ...fromSource, test: { name: 'alone', include: alone, maxWorkers: 1, sequence: { groupOrder: 1 } } },
+      {
+        ...fromSource,
+        test: {
+          name: 'shared',
+          include: [`${folders}/**/*.test.ts`],
+          exclude: [...exclude, long],
+          ...sharesProcess,
+        },
       },
     ],
   },

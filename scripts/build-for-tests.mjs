@@ -9,8 +9,8 @@ const usesBuild = /node:child_process|node:worker_threads|node:cluster|'rolldown
 /** @param {import('vitest/node').TestProject} root */
 export function setup({ vitest }) {
   const files = vitest.state.getPaths();
-  const built = vitest.getProjectByName('built');
-  const isNeeded = files.some((file) => built.matchesTestGlob(file)) || canReachBuild(files);
+  const built = vitest.projects.filter(({ name }) => name.startsWith('built'));
+  const isNeeded = files.some((file) => built.some((project) => project.matchesTestGlob(file))) || canReachBuild(files);
   if (isNeeded && !build({ quiet: true })) throw new Error('cannot run the tests: the build failed');
 }
 

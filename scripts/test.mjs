@@ -2,17 +2,22 @@
 // pnpm test --all                       also runs *.slow.test.ts, as .ci/run does; same as pnpm test:all
 // pnpm test FILE|FOLDER … [-t NAME]     runs the given tests of any tier
 // pnpm test:long [FILE|FOLDER …]        runs every test, or the given ones, at full size and with a new seed
+// pnpm test:long --exhaustive           also tries every position of the sweeps, which takes hours
 // As the `test` script of a package, it selects only from that package's tests.
 import { randomInt } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { BaseSequencer, createVitest, parseCLI } from 'vitest/node';
 import { root } from './packages.mjs';
 
 const folder = relative(root, process.cwd()).replaceAll('\\', '/');
 const args = process.argv.slice(2).filter((arg) => arg !== '--');
-const isLong = args.includes('--long');
-const { filter, options } = parseCLI(['vitest', 'run', ...args.filter((arg) => arg !== '--long' && arg !== '--all')]);
+const isExhaustive = args.includes('--exhaustive');
+const isLong = isExhaustive || args.includes('--long');
+const { filter, options } = parseCLI([
+  'vitest',
+  'run',
+  ...args.filter((arg) => !/^--(all|long|exhaustive)$/.test(arg)),
+]);
 // The parser has printed the help or the version.
 if ('help' in options || 'version' in options) process.exit(0);
 if (options.watch === true) {
@@ -21,7 +26,7 @@ if (options.watch === true) {
 }
 
 if (isLong) {
-  process.env['RAFT_LONG'] = '1';
+  process.env['RAFT_LONG'] = isExhaustive ? 'exhaustive' : '1';
   process.env['RAFT_SEED'] ??= String(randomInt(1_000_000_000));
 }
 // Vitest does not apply this flag to projects, but it does apply the variable.
@@ -30,19 +35,21 @@ const seed = process.env['RAFT_SEED'];
 if (seed !== undefined) console.log(`RAFT_SEED=${seed}`);
 
 /**
- * Starts the simulated deployments first, and at full size also the sweeps of disk faults. One that started last would
- * run alone for a long time.
+ * Spreads the background tests among the tests on the real clock, whose idle time they use. The files of `shared`
+ * stay together at the end, because Vitest reuses a process only for consecutive files.
  */
-class LongestFirst extends BaseSequencer {
+class Interleaved extends BaseSequencer {
   /** @override @param {import('vitest/node').TestSpecification[]} files */
   async sort(files) {
-    /** @type {(file: { moduleId: string }) => number} */
-    const rank = ({ moduleId }) =>
-      Number(
-        moduleId.endsWith('/deployment.slow.test.ts') ||
-          (isLong && /\/storage-\w+\/test\//.test(moduleId) && readFileSync(moduleId, 'utf8').includes('isLong')),
-      );
-    return (await super.sort(files)).toSorted((a, b) => rank(b) - rank(a));
+    const sorted = await super.sort(files);
+    const others = sorted.filter(({ project }) => project.name !== 'background');
+    // The model checker takes the longest.
+    const background = sorted
+      .filter((file) => !others.includes(file))
+      .toSorted((a, b) => Number(b.moduleId.includes('/explore.')) - Number(a.moduleId.includes('/explore.')));
+    const gap = others.filter(({ project }) => project.name !== 'shared').length / (background.length + 1);
+    for (const [index, file] of background.entries()) others.splice(index + Math.floor(index * gap), 0, file);
+    return others;
   }
 }
 
@@ -59,7 +66,7 @@ const paths = filter.map((path) => (path.startsWith('.') ? resolve(path) : path)
 process.chdir(root);
 Object.assign(process.env, { NODE_ENV: 'test', VITEST: 'true' });
 const vitest = await createVitest('test', {
-  sequence: { sequencer: LongestFirst },
+  sequence: { sequencer: Interleaved },
   includeTaskLocation: filter.some((path) => /:\d+$/.test(path)),
   // The tests of several packages can run at the same time.
   outputFile: { json: resolve('reports', folder, 'tests.json') },
@@ -80,7 +87,9 @@ await vitest.start(paths).catch((/** @type {unknown} */ error) => {
 });
 
 const failed = vitest.state.getTestModules().filter((module) => module.state() === 'failed');
-const selections = failed.map(({ moduleId }) => relative(process.cwd(), moduleId));
+const selections = failed.map(
+  ({ moduleId }) => relative(process.cwd(), moduleId) + (isExhaustive ? ' --exhaustive' : ''),
+);
 // An unhandled error belongs to no file, so only the whole run repeats it.
 if (vitest.state.getUnhandledErrors().length > 0) selections.push(args.filter((arg) => arg !== '--long').join(' '));
 if (selections.length > 0) console.log('To repeat the failures:');

@@ -1,4 +1,5 @@
-# Runs every test at full size with a new seed. The log ends with the command that repeats each failure.
+# Runs every test at full size with a new seed, and every position of the sweeps.
+# The log ends with the command that repeats each failure.
 name: long
 on:
   schedule:

@@ -10,7 +10,7 @@ import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
 import { afterEach, beforeEach, describe, test } from 'vitest';
 import { memoryDirectory } from '../support/memory-directory.js';
 import { seed } from '../support/seed.js';
-import { isLong } from '../support/tier.js';
+import { isLong, sweepStep } from '../support/tier.js';
 import { until } from '../support/until.js';
 import { leaderOrNone } from './support/campaigns.js';
 import { Cluster } from './support/cluster.js';
@@ -27,7 +27,7 @@ skipStalls();
 // rejected is repaired or recreated, and then has to pass the same checks.
 
 /** The number of cases for each kind of corruption. */
-const each = isLong ? 150 : 3;
+const each = isLong ? 150 / sweepStep : 3;
 
 const endings = ['clean stop', 'killed'] as const;
 

@@ -30,15 +30,11 @@ function explore(args: string, cwd = root): Promise<{ code: unknown; output: str
 const longOnly = new Set(['late-votes', 'joint-leader-disk', 'joint-staying-disk', 'founding']);
 const selected = Object.keys(scenarios).filter((name) => isLong || !longOnly.has(name));
 
-test(
-  'every scenario holds within its bounds, and finds its planted bug',
-  { timeout: isLong ? 1_800_000 : 300_000 },
-  async () => {
-    const { code, output } = await explore(isLong ? '--deep' : selected.join(' '));
-    expect(output).toContain(`${selected.length} passed, 0 failed`);
-    expect(code).toBe(0);
-  },
-);
+test('every scenario holds within its bounds, and finds its planted bug', async () => {
+  const { code, output } = await explore(isLong ? '--deep' : selected.join(' '));
+  expect(output).toContain(`${selected.length} passed, 0 failed`);
+  expect(code).toBe(0);
+});
 
 test('every property is violated by the planted bug of some scenario', () => {
   const violated = selected.map((name) => bugs[scenarios[name]!.bug].violates);

@@ -30,7 +30,9 @@ async function platform() {
 }
 
 // A client has no directory.
-describe.each(modes.filter(({ isClient }) => !isClient))('$name', ({ shared, thread, isMixed = false }) => {
+const applicable = modes({ alone: 'shared, thread', mixed: 'plain' }).filter(({ isClient }) => !isClient);
+
+describe.each(applicable)('$name', ({ shared, thread, isMixed = false }) => {
   it('a restart of all instances in place keeps the data and the history', async () => {
     const { root, start, stopAll, newHistories } = await platform();
     const stateMachine = new URL('../../packages/embedded/test/thread-machine.mjs', import.meta.url);

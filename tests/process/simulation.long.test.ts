@@ -23,27 +23,9 @@ const hashes = (lines: readonly string[]): string[] => lines.filter((line) => /^
 
 // A test timeout cannot interrupt spawnSync, so `simulate` has its own timeout for hangs.
 describe('simulated clusters', { timeout: 0 }, () => {
-  it('of five nodes keep their invariants over 300 seeds that cover every fault and feature', () => {
-    const { code, lines } = simulate([
-      '--level',
-      'node',
-      '--from',
-      '1001',
-      '--seeds',
-      '300',
-      '--nodes',
-      '5',
-      '--demand-coverage',
-    ]);
-    if (code !== 0) throw new Error(lines.join('\n'));
-    console.log(lines.at(-1));
-    expect(lines.at(-1)).toMatch(/^300 seeds passed in .* leader changes, .* operations checked$/);
-  });
-
-  it('serve a steady load again soon after each kind of fault', () => {
-    const { code, lines } = simulate(['--level', 'recovery', '--seeds', '40', '--demand-coverage']);
-    if (code !== 0) throw new Error(lines.join('\n'));
-    console.log(lines.at(-1));
+  it('fail with --demand-coverage if the seeds miss a fault or feature', () => {
+    const args = ['--level', 'node', '--seeds', '1'];
+    expect([simulate(args).code, simulate([...args, '--demand-coverage']).code]).toEqual([0, 1]);
   });
 
   it('run at the node level and then at the recovery level by default', () => {

@@ -21,6 +21,11 @@ test('the merge gate leaves out the long tests', () => {
   expect(status).toBe(1);
 });
 
+test('the merge gate runs each of the five contract modes alone and next to the previous release', () => {
+  const files = repositoryFiles().filter((path) => /\/contract\/.*\.slow\.test\.ts$/.test(path));
+  expect(new Set(files.flatMap((path) => read(path).match(/(alone|mixed): '[^']+'/g) ?? [])).size).toBe(10);
+});
+
 test('only seed.ts and tier.ts read the variables that control seeds and sizes', () => {
   const readers = repositoryFiles().filter(
     (path) => path.endsWith('.ts') && /process\.env\['RAFT_(\w*SEEDS?|LONG)'\]/.test(read(path)),

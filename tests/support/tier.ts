@@ -1,2 +1,25 @@
-/** Set by `pnpm test:long`. A test that samples its cases then runs all of them, and a random test runs longer. */
-export const isLong: boolean = process.env['RAFT_LONG'] === '1';
+import { seed } from './seed.js';
+
+const size = process.env['RAFT_LONG'];
+
+/** Set by `pnpm test:long --exhaustive`. A sweep then tries every position. */
+export const isExhaustive: boolean = size === 'exhaustive';
+
+/** Set by `pnpm test:long`. Tests then run in every mode, and random tests run longer. */
+export const isLong: boolean = size === '1' || isExhaustive;
+
+/** The distance between the positions that an expensive sweep tries, such as the disk operations that it fails. */
+export const sweepStep: number = isExhaustive ? 1 : 5;
+
+/** How many positions a sweep skips at its start. Five consecutive seeds therefore cover every position. */
+export const sweepOffset: number = seed % sweepStep;
+
+/** Returns the items that this run's sweep tries, and at least one. */
+export function swept<Item>(items: readonly Item[]): Item[] {
+  return items.filter((_, index) => index % sweepStep === sweepOffset % items.length);
+}
+
+/** Returns all variants of an expensive test in the long tier, and otherwise only the first. */
+export function variants<const Variant>(all: readonly Variant[]): readonly Variant[] {
+  return isLong ? all : all.slice(0, 1);
+}

@@ -2,6 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { variants } from '../../../tests/support/tier.js';
 import { runClient } from '../src/cli.js';
 import type { LoadReport } from '../src/commands/load.js';
 import { connectors, ServerCluster } from '../../../tests/process/support/cluster.js';
@@ -59,7 +60,7 @@ async function asJson(call: Call, args: readonly string[]): Promise<[code: Outco
   return [code, JSON.parse(stdout)];
 }
 
-describe.each(['tcp', 'grpc'] as const)('raft-client over %s', (transport) => {
+describe.each(variants(['grpc', 'tcp']))('raft-client over %s', (transport) => {
   beforeAll(async () => startServers(transport, 1));
   afterAll(async () => servers.killAll());
 

@@ -121,7 +121,7 @@ function outcome(found: Started | RaftError): string {
   return found instanceof RaftError ? `${found.code} ${found.message}` : JSON.stringify(found);
 }
 
-describe('storage-file: repair and recovery are atomic', { timeout: isLong ? 3_600_000 : 600_000 }, () => {
+describe('storage-file: repair and recovery are atomic', () => {
   for (const [name, one] of Object.entries(cases)) {
     test(`${name} is atomic no matter which I/O operation fails`, async () => {
       const { disk: made, storeId } = await makeDisk(one);

@@ -5,7 +5,7 @@ import { RaftError, seededRandom } from '@raft/core';
 import type { Storage } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
 import { seed as firstSeed } from '../../../tests/support/seed.js';
-import { isLong } from '../../../tests/support/tier.js';
+import { isLong, sweepOffset, sweepStep } from '../../../tests/support/tier.js';
 import { after, contentOf, doStep, empty, entry, identity, snapshotOf } from './support/model.js';
 import type { Content, Step } from './support/model.js';
 import { faults, SimulatedDisk } from './support/simulated-disk.js';
@@ -177,7 +177,7 @@ function end(disk: SimulatedDisk, kind: Fault): void {
 /** The number of an I/O operation in the scenario that appends entries to a non-empty log. */
 const anAppend = 140;
 
-describe('storage-file: fault injection at every I/O operation', { timeout: isLong ? 3_600_000 : 600_000 }, () => {
+describe('storage-file: fault injection at every I/O operation', () => {
   const steps = scenario();
   for (const kind of faults) {
     test(kind, async () => {
@@ -240,7 +240,7 @@ describe('storage-file: fault injection at every I/O operation', { timeout: isLo
 
   test('loses no acknowledged write when a second fault occurs during recovery', async () => {
     let cases = 0;
-    for (let first = 5; ; first += isLong ? 1 : 35) {
+    for (let first = isLong ? 5 + sweepOffset : 5; ; first += isLong ? sweepStep : 35) {
       const fault = first % 2 === 0 ? 'kill' : 'torn write';
       let reached = true;
       const kinds = new Set(isLong ? faults : faults.filter((each) => !each.endsWith('for ever')));

@@ -5,13 +5,13 @@ import { seededRandom } from '@raft/core';
 import type { HardState, Random, Storage } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
 import { seed } from '../../../tests/support/seed.js';
-import { isLong } from '../../../tests/support/tier.js';
+import { isLong, sweepStep } from '../../../tests/support/tier.js';
 import { contentOf, entry, identity } from './support/model.js';
 import { makeLoopDisk } from './support/loop-disk.js';
 
 const disks = [
-  { kind: 'xfs', cuts: isLong ? 200 : 25 },
-  { kind: 'ext4', cuts: isLong ? 200 : 8 },
+  { kind: 'xfs', cuts: isLong ? 200 / sweepStep : 25 },
+  { kind: 'ext4', cuts: isLong ? 200 / sweepStep : 8 },
 ] as const;
 const configuration = { voters: ['n1'], outgoing: [], learners: [], addresses: {}, stores: {}, returning: [] };
 const inFlight = 4;

@@ -152,51 +152,47 @@ function refusal(error: unknown, what: string): string {
   return error.message;
 }
 
-describe(
-  'storage-file: random corruption in the directory of a stopped node',
-  { timeout: 180_000 + each * 24_000 },
-  () => {
-    test('is either repaired without loss or reported with its location, and never yields wrong data', async () => {
-      const root = temporaryDirectory();
-      const [directory, copy] = [join(root, 'data'), join(root, 'copies')];
-      await makeNode(directory, copy);
-      const table = new Map<string, Record<string, number>>();
-      const expected = await contentAt(directory);
-      const random = seededRandom(seed);
-      let count = 0;
-      for (const [kind, damage] of Object.entries(damages)) {
-        const row = { 'all there': 0, repaired: 0, refused: 0, 'snapshot refused': 0 };
-        table.set(kind, row);
-        for (let i = 0; i < each; i++) {
-          const ending = endings[i % 2]!;
-          rmSync(directory, { recursive: true });
-          cpSync(join(copy, ending), directory, { recursive: true });
-          const names = readdirSync(directory)
-            .filter((name) => name !== 'LOCK')
-            .toSorted();
-          const what = `seed ${seed}, ${kind} ${i} after ${ending}: ${damage(directory, names, random)}`;
-          const inspected = await inspect(directory);
-          const { start: first, told } = await start(directory, expected, what);
-          if (first === 'all there' && told !== '') row.repaired++;
-          else row[first]++;
-          // A second startup must have the same outcome, which rules out partial repairs and incremental truncation.
-          const second = await start(directory, expected, what);
-          assert.equal(second.start, first, what);
-          assert(first === 'all there' || second.told === told, what);
-          assert.equal(
-            inspected === 'corrupt',
-            first === 'refused',
-            `${what}: inspected ${inspected}, ${first}: ${told}`,
-          );
-          count++;
-        }
+describe('storage-file: random corruption in the directory of a stopped node', () => {
+  test('is either repaired without loss or reported with its location, and never yields wrong data', async () => {
+    const root = temporaryDirectory();
+    const [directory, copy] = [join(root, 'data'), join(root, 'copies')];
+    await makeNode(directory, copy);
+    const table = new Map<string, Record<string, number>>();
+    const expected = await contentAt(directory);
+    const random = seededRandom(seed);
+    let count = 0;
+    for (const [kind, damage] of Object.entries(damages)) {
+      const row = { 'all there': 0, repaired: 0, refused: 0, 'snapshot refused': 0 };
+      table.set(kind, row);
+      for (let i = 0; i < each; i++) {
+        const ending = endings[i % 2]!;
+        rmSync(directory, { recursive: true });
+        cpSync(join(copy, ending), directory, { recursive: true });
+        const names = readdirSync(directory)
+          .filter((name) => name !== 'LOCK')
+          .toSorted();
+        const what = `seed ${seed}, ${kind} ${i} after ${ending}: ${damage(directory, names, random)}`;
+        const inspected = await inspect(directory);
+        const { start: first, told } = await start(directory, expected, what);
+        if (first === 'all there' && told !== '') row.repaired++;
+        else row[first]++;
+        // A second startup must have the same outcome, which rules out partial repairs and incremental truncation.
+        const second = await start(directory, expected, what);
+        assert.equal(second.start, first, what);
+        assert(first === 'all there' || second.told === told, what);
+        assert.equal(
+          inspected === 'corrupt',
+          first === 'refused',
+          `${what}: inspected ${inspected}, ${first}: ${told}`,
+        );
+        count++;
       }
-      console.log(`simplefile: ${count} corruptions (seed ${seed})`);
-      console.table(Object.fromEntries(table));
-      assert.equal(count, each * Object.keys(damages).length);
-    });
-  },
-);
+    }
+    console.log(`simplefile: ${count} corruptions (seed ${seed})`);
+    console.table(Object.fromEntries(table));
+    assert.equal(count, each * Object.keys(damages).length);
+  });
+});
 
 /** Returns the inspector's verdict on the directory. */
 async function inspect(directory: string): Promise<'corrupt' | 'fit'> {

@@ -6,7 +6,7 @@ import { beforeEach, describe, test, vi } from 'vitest';
 import { RaftError } from '@raft/core';
 import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
 import { memoryDirectory } from '../../../tests/support/memory-directory.js';
-import { isLong } from '../../../tests/support/tier.js';
+import { isLong, sweepOffset, sweepStep } from '../../../tests/support/tier.js';
 import { written } from './support/corruption.js';
 import { contentOf, identity } from './support/model.js';
 import { filesOf, skipReason, strace, tracer } from './support/strace.js';
@@ -15,11 +15,8 @@ import { faultEnv } from './support/writer-process.js';
 // Kills a repair or recovery, or fails its I/O, at one operation at a time. The change must be applied either
 // completely or not at all.
 
-/**
- * The long tier fails every operation. Otherwise, operations are sampled, with different samples for errors and for
- * kills.
- */
-const stride = isLong ? 1 : 83;
+/** The long tier sweeps the operations. Otherwise, a few are sampled. */
+const [stride, offset] = isLong ? [sweepStep, sweepOffset] : [83, 0];
 /**
  * System calls that change a directory or make data durable. Writes to a file that is not in place yet do not count.
  */
@@ -122,7 +119,7 @@ function readOperations(report: string): [call: string, at: number][] {
   });
 }
 
-describe('storage-level: repair and recovery are atomic', { timeout: isLong ? 10_800_000 : 3_600_000 }, () => {
+describe('storage-level: repair and recovery are atomic', () => {
   test.for(Object.entries(cases))('%s is atomic no matter which operation fails', async ([name, one], context) => {
     const reason = skipReason();
     if (reason !== undefined) return context.skip(reason);
@@ -158,7 +155,7 @@ describe('storage-level: repair and recovery are atomic', { timeout: isLong ? 10
       counts.set(key, (counts.get(key) ?? 0) + 1);
     };
     // Kill the process at writes to the files that startup reads.
-    for (let at = 1; ; at += Math.min(stride, 9)) {
+    for (let at = 1 + offset; ; at += Math.min(stride, 9)) {
       const isReached = (): boolean => /killed by SIGKILL/.test(readFileSync(report, 'utf8'));
       await tryWith(
         (directory) => strace(report, filesOf(directory), `write,pwrite64:signal=SIGKILL:when=${at}`),
@@ -167,19 +164,19 @@ describe('storage-level: repair and recovery are atomic', { timeout: isLong ? 10
       if (!isReached()) break;
     }
     // A file must not be treated as missing when stat fails with an I/O error.
-    for (let at = 1; ; at += Math.min(stride, 23)) {
+    for (let at = 1 + offset; ; at += Math.min(stride, 23)) {
       const fault = `statx:error=EIO:when=${at}`;
       await tryWith((directory) => strace(report, filesOf(directory), fault), fault);
       if (!readFileSync(report, 'latin1').includes('(INJECTED)')) break;
     }
     // LevelDB silently continues when it cannot remove a WAL.
-    for (let at = 1; at <= 6; at += Math.min(stride, 4)) {
+    for (let at = 1; at <= 6; at += isLong ? 1 : 4) {
       const inject = `inject=unlink:error=EIO:when=${at}`;
       await tryWith(() => [...tracer(report), '-e', 'trace=unlink', '-e', inject], inject);
     }
     for (const [way, fault] of ['signal=SIGKILL', 'error=EIO'].entries()) {
       // Iterate backward, so that the sample includes operations after the commit point.
-      for (let i = operations.length - 1 - way * Math.min(11, stride - 1); i >= 0; i -= stride) {
+      for (let i = operations.length - 1 - ((offset + 11 * way) % stride); i >= 0; i -= stride) {
         const [call, at] = operations[i]!;
         const inject = `inject=${call}:${fault}:when=${at}`;
         const command = [...tracer(report, fault), '-e', `trace=${call}`, '-e', inject];

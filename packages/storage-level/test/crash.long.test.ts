@@ -8,7 +8,7 @@ import { beforeEach, describe, test } from 'vitest';
 import { levelStorage } from '@raft/storage-level';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { seed as firstSeed } from '../../../tests/support/seed.js';
-import { isLong } from '../../../tests/support/tier.js';
+import { isLong, sweepStep } from '../../../tests/support/tier.js';
 import { makeLoopDisk } from '../../storage-file/test/support/loop-disk.js';
 import { contentOf, identity } from './support/model.js';
 import { WriterProcess } from './support/writer-process.js';
@@ -16,10 +16,10 @@ import { WriterProcess } from './support/writer-process.js';
 // These tests use real failures: killed processes, file system shutdowns and a full file system. See
 // faults.long.test.ts for faults in individual operations.
 
-const kills = isLong ? 200 : 8;
+const kills = isLong ? 200 / sweepStep : 8;
 const disks = [
-  { kind: 'xfs', cuts: isLong ? 200 : 10 },
-  { kind: 'ext4', cuts: isLong ? 200 : 5 },
+  { kind: 'xfs', cuts: isLong ? 200 / sweepStep : 10 },
+  { kind: 'ext4', cuts: isLong ? 200 / sweepStep : 5 },
 ] as const;
 let root: string;
 

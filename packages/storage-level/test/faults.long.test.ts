@@ -6,7 +6,7 @@ import { seededRandom } from '@raft/core';
 import { levelStorage } from '@raft/storage-level';
 import { memoryDirectory } from '../../../tests/support/memory-directory.js';
 import { seed } from '../../../tests/support/seed.js';
-import { isLong } from '../../../tests/support/tier.js';
+import { isExhaustive, isLong, sweepOffset, sweepStep, swept } from '../../../tests/support/tier.js';
 import { entry, identity } from './support/model.js';
 import { calls, filesOf, skipReason, readReport, strace, writePart } from './support/strace.js';
 import type { Call } from './support/strace.js';
@@ -16,9 +16,10 @@ import { WriterProcess } from './support/writer-process.js';
 // snapshot, and in its recovery. After reopening, every acknowledged step must be present, and every other step must be
 // either complete or absent.
 
-/** The long tier fails every operation. Otherwise, the seed selects a few. */
+/** The long tier sweeps the operations. Otherwise, the seed selects a few. */
 const random = seededRandom(seed);
 const below = (limit: number): number => Math.floor(random() * limit);
+const minCases = isExhaustive ? 100 : isLong ? 15 : 0;
 const steps = 30;
 /** With this seed, the writer truncates, compacts and takes a snapshot within `steps` steps. */
 const writerSeed = 5;
@@ -110,7 +111,7 @@ async function failEach(
   const chosen = isLong ? fault.calls : shuffled(fault.calls).slice(0, few);
   for (const call of chosen) {
     const count = counts.get(call) ?? 10;
-    for (let at = isLong ? 1 : 1 + below(count); ; at++) {
+    for (let at = 1 + (isLong ? sweepOffset % count : below(count)); ; at += sweepStep) {
       const made = newWriter(from);
       if (!(await fail(made, fault, call, at, todo))) break;
       await made.writer.verify(`seed ${seed}: ${kind} at ${call} ${at}`);
@@ -126,7 +127,7 @@ async function failEach(
 /** Causes a short write at one write at a time by limiting the file size. */
 async function limitEach(todo: number, { cuts }: Baseline, few: number, from?: WriterProcess): Promise<number> {
   let cases = 0;
-  for (const limit of isLong ? cuts : shuffled(cuts).slice(0, few)) {
+  for (const limit of isLong ? swept(cuts) : shuffled(cuts).slice(0, few)) {
     const { writer, directory } = newWriter(from);
     // Node.js ignores SIGXFSZ, so exceeding the limit fails the write instead of killing the process.
     const { failed } = await writer.run(writerSeed, todo, ['prlimit', `--fsize=${limit}`]);
@@ -158,7 +159,7 @@ function shuffled<T>(values: readonly T[]): T[] {
     .map(({ value }) => value);
 }
 
-describe('storage-level: fault injection in I/O operations', { timeout: isLong ? 7_200_000 : 600_000 }, () => {
+describe('storage-level: fault injection in I/O operations', () => {
   let normally: Promise<Baseline> | undefined;
 
   test.for(Object.keys(faults))('%s: no acknowledged write is lost', async (kind, context) => {
@@ -166,7 +167,7 @@ describe('storage-level: fault injection in I/O operations', { timeout: isLong ?
     if (reason !== undefined) return context.skip(reason);
     const cases = await failEach(kind, steps, await (normally ??= runBaseline(steps)), 2);
     console.log(`level, ${kind}: ${cases} cases (seed ${seed})`);
-    assert.ok(cases > (isLong ? 100 : 0));
+    assert.ok(cases > minCases);
   });
 
   test('file size limit: no acknowledged write is lost', async (context) => {
@@ -174,7 +175,7 @@ describe('storage-level: fault injection in I/O operations', { timeout: isLong ?
     if (reason !== undefined) return context.skip(reason);
     const cases = await limitEach(steps, await (normally ??= runBaseline(steps)), 2);
     console.log(`level, short write at a limit of the file size: ${cases} cases (seed ${seed})`);
-    assert.ok(cases > (isLong ? 100 : 0));
+    assert.ok(cases > minCases);
   });
 
   // LevelDB treats a read error as the end of its WAL, and then deletes the WAL.
@@ -211,6 +212,6 @@ describe('storage-level: fault injection in I/O operations', { timeout: isLong ?
       if (isLong) console.log(`level, ${cases} failures of recoveries, up to the one killed at write ${killedAt}`);
     }
     console.log(`level, faults during recovery: ${cases} cases (seed ${seed})`);
-    assert.ok(cases > (isLong ? 200 : 2));
+    assert.ok(cases > Math.max(2, 2 * minCases));
   });
 });

@@ -10,7 +10,7 @@ import { knowsCommit } from '../../../scripts/earlier.mjs';
 import { freeBasePort } from '../../support/ports.js';
 import { builtRelease } from '../../support/releases.js';
 import type { Release } from '../../support/releases.js';
-import { isLong } from '../../support/tier.js';
+import { isLong, variants } from '../../support/tier.js';
 import { ServerCluster } from './cluster.js';
 import { Ledger, verifyLedger, writeLoad } from './load.js';
 
@@ -57,6 +57,11 @@ const versionedCalls: readonly ((client: KvClient) => Promise<unknown>)[] = [
   async (client) => client.withLock('semaphore', () => {}, { permits: 2 }),
 ];
 
+const setups = variants([
+  { transport: 'tcp', storage: 'simplefile', connector: tcpConnector },
+  { transport: 'grpc', storage: 'level', connector: grpcConnector },
+]);
+
 /** Defines the tests that upgrade a cluster from a release to the current code, and then roll it back. */
 export function describeRollingUpgrade({ commit, commandVersion }: Release, builds: Builds): void {
   const pinned = ['--command-version', String(commandVersion)];
@@ -64,10 +69,7 @@ export function describeRollingUpgrade({ commit, commandVersion }: Release, buil
   const oldFlags = commandVersion === 0 ? [] : pinned;
 
   describe(`three servers of ${commit} with data`, () => {
-    it.for([
-      { transport: 'tcp', storage: 'simplefile', connector: tcpConnector },
-      { transport: 'grpc', storage: 'level', connector: grpcConnector },
-    ] as const)(
+    it.for(setups)(
       `can be upgraded with --command-version ${commandVersion} and rolled back one by one under load, over $transport with $storage`,
       { timeout: 360_000 },
       async ({ transport, storage, connector }, context) => {

@@ -5,7 +5,7 @@ import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { type Instance, modes } from './modes.js';
 import { forever, increasing, invalid, read, take, text, untilLogged } from './support.js';
 
-describe.each(modes)('$name', ({ start }) => {
+describe.each(modes({ alone: 'plain', mixed: 'connectCluster' }))('$name', ({ start }) => {
   let a: Instance, b: Instance, c: Instance;
   beforeAll(async () => ({ a, b, c } = await start()).close);
 

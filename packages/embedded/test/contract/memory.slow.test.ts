@@ -5,7 +5,9 @@ import { everySecond, forever } from './support.js';
 const full = { code: 'RAFT_MEMORY_FULL' };
 
 // The leader enforces the limit, so a mixed cluster would test only the previous release.
-describe.each(modes.filter(({ isMixed }) => !isMixed))('$name', ({ start }) => {
+const applicable = modes({ alone: 'plain' }).filter(({ isMixed }) => !isMixed);
+
+describe.each(applicable)('$name', ({ start }) => {
   it('keeps overwrites, leases, locks, once and cron working when application data fills the store', async () => {
     await using cluster = await start({ maxMemoryBytes: 8 * 2 ** 20 });
     const { a, b } = cluster;

@@ -1,4 +1,4 @@
-// The contract suite. Each case states one promise of the manual, uses only the public API of the built package, and runs
+// The contract suite. Each case states one promise of the manual, uses only the public API of the built package, and passes
 // unchanged in every mode. Cases that share a cluster run concurrently, so each uses its own key and lock names.
 import { mkdtemp, readdir, rm, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -10,6 +10,7 @@ import { knowsCommit } from '../../../../scripts/earlier.mjs';
 import { memoryRoot } from '../../../../tests/support/memory-directory.js';
 import { freeBasePort } from '../../../../tests/support/ports.js';
 import { builtRelease, releases } from '../../../../tests/support/releases.js';
+import { isLong } from '../../../../tests/support/tier.js';
 
 /** One process of an application. Its `owner` is its id. */
 export interface Instance extends ClusterConnection {
@@ -51,31 +52,38 @@ export interface Mode extends Setup {
   readonly start: (options?: JoinOptions) => Promise<TestCluster>;
 }
 
-const setups: Record<string, Setup> = {
+const setups = {
   plain: {},
   thread: { thread: true },
   shared: { shared: true },
   'shared, thread': { shared: true, thread: true },
   connectCluster: { isClient: true },
-};
+} satisfies Record<string, Setup>;
 
 const { commit } = releases.at(-1)!;
 export const previous: typeof current | undefined = knowsCommit(commit) ? await importRelease() : undefined;
 if (previous === undefined) console.log(`skipping the clusters with ${commit}: this clone does not have that commit`);
 
+const mixedName = (name: string): string => `${name}, next to ${commit}`;
+
 const allModes: readonly Mode[] = (previous ? [false, true] : [false]).flatMap((isMixed) =>
   Object.entries(setups).map(([name, setup]) => ({
     ...setup,
     isMixed,
-    name: isMixed ? `${name}, next to ${commit}` : name,
+    name: isMixed ? mixedName(name) : name,
     start: (options = {}) => startCluster({ ...setup, isMixed }, options),
   })),
 );
 
-/** `CONTRACT_MODES` selects modes by name, separated by semicolons. */
-export const modes: readonly Mode[] = process.env['CONTRACT_MODES']
-  ? process.env['CONTRACT_MODES'].split(';').map(modeOf)
-  : allModes;
+/**
+ * Returns every mode in the long tier. Otherwise, a file runs in the mode `alone`, and next to the previous release in
+ * the mode `mixed`. `CONTRACT_MODES` overrides both with names that are separated by semicolons.
+ */
+export function modes(gate: { alone: keyof typeof setups; mixed?: keyof typeof setups }): readonly Mode[] {
+  const selected = process.env['CONTRACT_MODES'];
+  if (selected) return selected.split(';').map(modeOf);
+  return allModes.filter(({ name }) => isLong || name === gate.alone || (gate.mixed && name === mixedName(gate.mixed)));
+}
 
 function modeOf(name: string): Mode {
   const mode = allModes.find((one) => one.name === name);

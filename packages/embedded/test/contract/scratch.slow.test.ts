@@ -9,7 +9,9 @@ import { modes, previous } from './modes.js';
 const quiet = { logger() {} };
 
 // A client has no directory, and these cases start no instance of the previous release.
-describe.each(modes.filter(({ isClient, isMixed }) => !isClient && !isMixed))('$name', ({ shared, thread }) => {
+const applicable = modes({ alone: 'thread' }).filter(({ isClient, isMixed }) => !isClient && !isMixed);
+
+describe.each(applicable)('$name', ({ shared, thread }) => {
   it('a scratch directory keeps the data of a cluster of one, even after ephemeral is removed', async () => {
     const options = { ...quiet, shared, thread, directory: temporaryDirectory() };
     await using first = await joinCluster({ ...options, ephemeral: true });
@@ -62,14 +64,4 @@ it('scratch data survives a rollback to the previous release, and the next upgra
     await using cluster = await release.joinCluster(options);
     expect((await cluster.kv.increment('runs')).value).toBe(run + 1);
   }
-});
-
-it('the previous release needs ephemeral again after a switch to a permanent directory', async ({ skip }) => {
-  skip(previous === undefined, 'this clone does not have the previous release');
-  const options = { ...quiet, directory: temporaryDirectory() };
-  for (const [run, release] of [previous!, { joinCluster }, previous!].entries()) {
-    await using cluster = await release.joinCluster({ ...options, ephemeral: release === previous });
-    expect((await cluster.kv.increment('runs')).value).toBe(run + 1);
-  }
-  await expect(previous!.joinCluster(options)).rejects.toThrow('add ephemeral: true');
 });

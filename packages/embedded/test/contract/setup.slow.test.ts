@@ -39,7 +39,9 @@ async function expectCause({ kv }: ClusterConnection, cause: string): Promise<vo
   for (const call of calls) await vi.waitFor(() => expect(call()).rejects.toMatchObject(error), 10_000);
 }
 
-describe.each(modes.filter(({ isMixed }) => !isMixed))('$name', ({ shared, thread, isClient }) => {
+const applicable = modes({ alone: 'connectCluster' }).filter(({ isMixed }) => !isMixed);
+
+describe.each(applicable)('$name', ({ shared, thread, isClient }) => {
   /** With `shared`, returns a worker that does not host the node. */
   async function start(options: JoinOptions): Promise<ClusterConnection> {
     const all = { directory: temporaryDirectory(), ...options, shared, thread };

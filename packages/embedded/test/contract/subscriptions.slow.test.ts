@@ -4,7 +4,7 @@ import { type Instance, modes } from './modes.js';
 
 const appOf = (instance: Instance) => (instance as Instance & { app: Client<['add'], number, ['count'], number> }).app;
 
-describe.each(modes)('$name', ({ start, isMixed }) => {
+describe.each(modes({ alone: 'shared', mixed: 'shared, thread' }))('$name', ({ start, isMixed }) => {
   it.concurrent('a subscription reports each result once, across a takeover and a deploy, until close', async () => {
     await using cluster = await start({ stateMachine: new URL('counter-machine.mjs', import.meta.url) });
     const { a, b, c } = cluster;

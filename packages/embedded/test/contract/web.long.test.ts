@@ -2,7 +2,9 @@ import { rateLimitStore } from '@raft/adapters/express-rate-limit';
 import { expect, it } from 'vitest';
 import { modes } from './modes.js';
 
-it.concurrent.each(modes)('$name: a web store waits for a leader, and detects an outage', async ({ start }) => {
+const selected = modes({ alone: 'plain' });
+
+it.concurrent.each(selected)('$name: a web store waits for a leader, and detects an outage', async ({ start }) => {
   await using cluster = await start({ electionTimeoutMs: { min: 1000, max: 1500 } });
   const { a, b, c } = cluster;
   const store = rateLimitStore(a.kv);

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { swept } from '../../../../tests/support/tier.js';
 import { simulateDeployment } from '../../src/simulator/deployment/simulation.js';
 import { failureOf, scenarioNames } from './deployment-cases.js';
 
@@ -6,7 +7,7 @@ import { failureOf, scenarioNames } from './deployment-cases.js';
 const seeds: Record<string, number> = { isolations: 20, majoritiesCutOff: 16, majoritiesReplaced: 12, staleRecords: 8 };
 
 test.each(scenarioNames)('a deployment keeps its guarantees in the variants of %s', async (name) => {
-  for (let seed = 1; seed <= (seeds[name] ?? 4); seed++)
+  for (const seed of swept(Array.from({ length: seeds[name] ?? 4 }, (_, index) => index + 1)))
     expect(await failureOf(name, seed), `seed ${seed}`).toBeUndefined();
 });
 

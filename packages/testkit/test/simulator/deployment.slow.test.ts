@@ -6,26 +6,19 @@ import { failureOf, scenarioNames } from './deployment-cases.js';
 
 const withDirectories = new Set(['switchesToDiscovery', 'leavesAfterSwitch', 'rollingRestarts', 'fullRestarts']);
 
-/** Expensive scenarios that resemble a cheaper one, or that also run with the fixed choices below. */
-const longOnly = new Set([
-  'addressesRotate',
-  'crashes',
-  'crashesInARow',
-  'crashLoops',
-  'competingFormations',
-  'deadMachines',
-  'fixesRollOut',
-  'followersKilled',
-  'followersPartitioned',
-  'majoritiesRefuse',
-  'majoritiesReplaced',
-  'refusingAddresses',
-  'resetsOfOne',
-  'rollingRestarts',
-  'simultaneousStops',
-  'stalls',
-  'firewalls',
-]);
+/** The merge gate plays a few cheap scenarios of each family. */
+const sample = [
+  'crashesWhileForming',
+  'separateClusters',
+  'restarts',
+  'rollingDeploys',
+  'scalesToOne',
+  'fullRestarts',
+  'survivorsStop',
+  'leadersKilled',
+  'majoritiesRestart',
+  'crashesWhileHealing',
+];
 
 describe('a deployment keeps its guarantees', () => {
   test.each([
@@ -39,7 +32,7 @@ describe('a deployment keeps its guarantees', () => {
     expect(await failureOf(name, 3, fixed)).toBeUndefined();
   });
 
-  test.each(scenarioNames.filter((name) => isLong || !longOnly.has(name)))('in %s', async (name) => {
+  test.each(isLong ? scenarioNames : sample)('in %s', async (name) => {
     const storage = withDirectories.has(name) ? 'directory' : 'memory';
     const fixed = name in outages ? { gapMs: 50 } : ({ storage } as const);
     expect(await failureOf(name, 1, { instances: 3, voters: 3, ...fixed })).toBeUndefined();

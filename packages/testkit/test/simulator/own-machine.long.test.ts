@@ -35,13 +35,13 @@ describe('a state machine under test', () => {
     ];
     expect(wanted.filter((name) => sum(name) === 0)).toEqual([]);
     expect(results.every(({ history }) => history.length > 0)).toBe(true);
-  }, 300_000);
+  });
 
   it('has the same hash for the same seed', async () => {
     const hashes: string[] = [];
     for (let time = 0; time < 2; time++) hashes.push((await simulate({ seed: 3, stateMachine: bank })).hash);
     expect(hashes[0]).toBe(hashes[1]);
-  }, 300_000);
+  });
 
   it('runs without sessions if it has no resultCodec', async () => {
     const create = (): Bank => Object.defineProperty(new Bank(), 'resultCodec', { value: undefined });
@@ -50,7 +50,7 @@ describe('a state machine under test', () => {
       expect(failure, `seed ${seed}`).toBeUndefined();
       expect(counts.sessionsOpened, `seed ${seed}`).toBe(0);
     }
-  }, 300_000);
+  });
 
   it('may reject commands, with the same error on every node', async () => {
     const create = defineStateMachine({
@@ -67,7 +67,7 @@ describe('a state machine under test', () => {
     const stateMachine = { create, commands, queries: [['balance'] as const] };
     const { failure } = await simulate({ seed: 1, nodes: 3, stateMachine });
     if (failure !== undefined) throw failure;
-  }, 300_000);
+  });
 
   it('fails if its results depend on more than the commands', async () => {
     let calls = 0;
@@ -77,7 +77,7 @@ describe('a state machine under test', () => {
       }
     }
     expect(await failureOf(() => new Moody())).toMatch(/has a different result on \d than on other nodes|replayed/);
-  }, 300_000);
+  });
 
   it('fails reproducibly if it expires leases using its local clock', async () => {
     class Leasing extends Bank {
@@ -92,7 +92,7 @@ describe('a state machine under test', () => {
     const failure = await failureOf(create);
     expect(failure).toMatch(/has a different result on \d than on other nodes|replayed/);
     expect(await failureOf(create)).toBe(failure);
-  }, 300_000);
+  });
 
   it('fails if it expires data after a year using its local clock', async () => {
     class Forgetting extends Bank {
@@ -107,7 +107,7 @@ describe('a state machine under test', () => {
     expect(await failureOf(() => new Forgetting())).toMatch(
       /has a different result on \d than on other nodes|replayed/,
     );
-  }, 300_000);
+  });
 
   it('fails if its snapshot omits some state', async () => {
     class Forgetful extends Bank {
@@ -117,7 +117,7 @@ describe('a state machine under test', () => {
       }
     }
     expect(await failureOf(() => new Forgetful())).toBeDefined();
-  }, 300_000);
+  });
 
   it('fails if its snapshot includes commands applied after the call', async () => {
     class Late extends Bank {
@@ -128,7 +128,7 @@ describe('a state machine under test', () => {
       }
     }
     expect(await failureOf(() => new Late())).toBeDefined();
-  }, 300_000);
+  });
 
   it('fails if its queries return stale results', async () => {
     class Stale extends Bank {
@@ -140,7 +140,7 @@ describe('a state machine under test', () => {
       }
     }
     expect(await failureOf(() => new Stale())).toMatch(/not linearizable|not sequentially|has state/);
-  }, 300_000);
+  });
 
   it('fails if a query changes the state', async () => {
     class Greedy extends Bank {
@@ -151,7 +151,7 @@ describe('a state machine under test', () => {
       }
     }
     expect(await failureOf(() => new Greedy())).toBeDefined();
-  }, 300_000);
+  });
 
   it('reports why its node stopped when apply throws', async () => {
     class Strict extends Bank {
@@ -161,5 +161,5 @@ describe('a state machine under test', () => {
       }
     }
     expect(await failureOf(() => new Strict())).toMatch(/shut down without a disk failure.*no more than twenty/);
-  }, 300_000);
+  });
 });

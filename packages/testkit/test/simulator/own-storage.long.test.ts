@@ -78,13 +78,9 @@ describe('a storage under test', () => {
     ['in memory', () => inMemory()],
     ['in files, on a disk that loses unsynced writes,', () => onDisk()],
     ['whose compactions become durable later', () => onDisk(undefined, compactsLate)],
-  ])(
-    '%s passes under faults',
-    async (_, make) => {
-      expect(await failureOf(make, 8, firstSeed)).toBeUndefined();
-    },
-    300_000,
-  );
+  ])('%s passes under faults', async (_, make) => {
+    expect(await failureOf(make, 8, firstSeed)).toBeUndefined();
+  });
 
   it('does not affect the simulated run, and is disposed of afterward', async () => {
     const before = { ...worlds };
@@ -94,24 +90,20 @@ describe('a storage under test', () => {
     const second = await simulate({ seed: 4, nodes: 5, storage: onDisk() });
     expect([first.failure, second.failure]).toEqual([undefined, undefined]);
     expect(second.hash).toBe(first.hash);
-  }, 300_000);
+  });
 
   it.each([
     ['keeps the first hard state', /the restored state should be .*"term"/],
     ['never compacts', /COMPACTED|the restored state/],
     ['returns a new store id on every open', /the store id should be/],
     ['ignores maxBytes', /entries \d+ to \d+ within \d+ bytes should be/],
-  ])(
-    'fails if it %s',
-    async (name, message) => {
-      const flaw = flaws.find((one) => one.name === name);
-      expect(await failureOf(() => inMemory(flaw?.wrap))).toMatch(message);
-    },
-    300_000,
-  );
+  ])('fails if it %s', async (name, message) => {
+    const flaw = flaws.find((one) => one.name === name);
+    expect(await failureOf(() => inMemory(flaw?.wrap))).toMatch(message);
+  });
 
   it('fails if it acknowledges writes before syncing them', async () => {
     const flaw = diskFlaws.find(({ name }) => name === 'acknowledges before anything is synced');
     expect(await failureOf(() => onDisk(flaw?.fileSystem))).toMatch(/cannot open|the restored state should be/);
-  }, 300_000);
+  });
 });

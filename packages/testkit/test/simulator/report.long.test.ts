@@ -48,18 +48,18 @@ describe('a run that fails', () => {
     const onlyFaults = replay?.[2] === '' ? [] : (replay?.[2] ?? '').split(', ').map(Number);
     const again = await simulate({ seed, nodes: 3, onlyFaults, stateMachine: forgetful });
     expect(text).toContain(`with ${kept} of ${planned} faults: ${again.failure?.message}`);
-  }, 300_000);
+  });
 
   it('shows the command line, if there is one', async () => {
     const lines = await report({ stateMachine: forgetful }, 'pnpm simulate');
     expect(lines.at(-1)).toMatch(/^to reproduce: pnpm simulate --from \d+ --seeds 1 --faults (?:[\d,]+|none)$/);
-  }, 300_000);
+  });
 
   it('prints its seed before shrinking the failure', async () => {
     const lines = await report({ nodes: 3, stateMachine: forgetful }, 'pnpm simulate');
     expect(lines[0]).toMatch(/^seed \d+ failed: /);
     expect(lines[1]).toMatch(/^to reproduce: pnpm simulate --from \d+ --seeds 1 --nodes 3$/);
-  }, 300_000);
+  });
 
   it.each([
     ['unhandledRejection', 'unhandled rejection', (): void => void Promise.reject(new Error('stray error'))],
@@ -101,7 +101,7 @@ describe('a batch', () => {
     const options = { from: 1, seeds: 50, nodes: 3, stateMachine: forgetful, brief: true };
     expect(await simulateMany(options, (line) => lines.push(line))).toBe(1);
     expect(lines.join()).toMatch(/^seed \d+ failed: /);
-  }, 300_000);
+  });
 
   it('rejects invalid options instead of running nothing', async () => {
     const run = (options: object): Promise<number> => simulateMany({ from: 1, seeds: 1, ...options }, () => {});
@@ -126,5 +126,5 @@ describe('a batch', () => {
     // Only the key-value store has compare-and-set.
     expect(new Coverage([]).missing).toContain('swaps');
     expect(new Coverage([], { isKvStore: false }).missing).not.toContain('swaps');
-  }, 300_000);
+  });
 });

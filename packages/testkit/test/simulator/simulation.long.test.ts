@@ -22,14 +22,13 @@ describe('a simulated cluster of real nodes', () => {
     async (nodes) => {
       await run(firstSeed, 2, nodes);
     },
-    300_000,
   );
 
   it('produces the same run for the same seed, and a different run for another seed', async () => {
     const hashes = await run(firstSeed, 3, 5);
     expect(await run(firstSeed, 3, 5)).toEqual(hashes);
     expect(new Set(hashes).size).toBe(3);
-  }, 300_000);
+  });
 
   it('produces histories in which the calls of each client do not overlap, as some checkers require', async () => {
     const ends = new Map<string, number>();
@@ -43,12 +42,12 @@ describe('a simulated cluster of real nodes', () => {
       }
     }
     expect(calls).toBeGreaterThan(100);
-  }, 300_000);
+  });
 
   it('produces the same run with and without logging', async () => {
     const { hash } = await simulate({ seed: 5, nodes: 3 });
     const logged = await simulate({ seed: 5, nodes: 3, log: true });
     expect(logged.hash).toBe(hash);
     expect(logged.log.length).toBeGreaterThan(1000);
-  }, 300_000);
+  });
 });

@@ -5,7 +5,7 @@ import { bank } from './bank.js';
 it.each([
   ['the key-value store', undefined],
   ['a state machine under test', bank],
-])('%s passes under faults with its state persisted on disk', { timeout: 300_000 }, async (_, stateMachine) => {
+])('%s passes under faults with its state persisted on disk', async (_, stateMachine) => {
   const counts = { snapshotsInstalled: 0, startsFromSnapshot: 0, commandsRepeated: 0 };
   // Any change to the node code changes what each seed does, so keep going until every situation has occurred. Every
   // run must pass.
@@ -17,7 +17,7 @@ it.each([
   expect(Object.entries(counts).filter(([, count]) => count === 0)).toEqual([]);
 });
 
-it('checkpoints survive power cuts and lost databases', { timeout: 300_000 }, async () => {
+it('checkpoints survive power cuts and lost databases', async () => {
   let losses = 0;
   const log = (line: string): void => void (losses += Number(line.includes('its data was lost')));
   for (let seed = 1; seed <= 40; seed++) {
