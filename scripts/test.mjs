@@ -1,7 +1,7 @@
 // pnpm test                             runs the quick tests: *.test.ts
 // pnpm test --all                       also runs *.slow.test.ts, as .ci/run does; same as pnpm test:all
 // pnpm test FILE|FOLDER … [-t NAME]     runs the given tests of any tier
-// pnpm test:long [FILE|FOLDER …]        runs every test, or the given ones, at full size and with a new seed
+// pnpm test:long [FILE|FOLDER …]        runs every test, or the given ones, in every mode and with a new seed
 // pnpm test:long --exhaustive           also tries every position of the sweeps, which takes hours
 // As the `test` script of a package, it selects only from that package's tests.
 import { randomInt } from 'node:crypto';

@@ -12,7 +12,6 @@ import { tcpConnector } from '@raft/transport-tcp';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { rawClient, rawUnary } from '../../packages/transport-grpc/test/support/raw.js';
 import { freeBasePort } from '../support/ports.js';
-import { variants } from '../support/tier.js';
 import { ServerCluster } from './support/cluster.js';
 import { pinLeader, setElectionTimeout } from './support/pin-leader.js';
 
@@ -35,7 +34,7 @@ async function blackHole(): Promise<Address> {
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
-describe.each(variants(['tcp', 'grpc']))('a client that can reach only one follower, over %s', (transport) => {
+describe.each(['tcp', 'grpc'] as const)('a client that can reach only one follower, over %s', (transport) => {
   let directory: string;
   let servers: ServerCluster;
 

@@ -4,7 +4,7 @@ import type { JoinOptions } from '@raft/embedded';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { temporaryDirectory } from '../support/cleanup.js';
 import { freeBasePort } from '../support/ports.js';
-import { modes, previous } from '../../packages/embedded/test/contract/modes.js';
+import { modes } from '../../packages/embedded/test/contract/modes.js';
 
 const patiently = { timeoutMs: 30_000 };
 const indexes = [0, 1, 2];
@@ -32,7 +32,7 @@ async function platform() {
 // A client has no directory.
 const applicable = modes({ alone: 'shared, thread', mixed: 'plain' }).filter(({ isClient }) => !isClient);
 
-describe.each(applicable)('$name', ({ shared, thread, isMixed = false }) => {
+describe.each(applicable)('$name', ({ shared, thread, other }) => {
   it('a restart of all instances in place keeps the data and the history', async () => {
     const { root, start, stopAll, newHistories } = await platform();
     const stateMachine = new URL('../../packages/embedded/test/thread-machine.mjs', import.meta.url);
@@ -42,7 +42,7 @@ describe.each(applicable)('$name', ({ shared, thread, isMixed = false }) => {
           start(
             index,
             { shared, thread, stateMachine, directory: join(root, `${index}`) },
-            isMixed && index === 0 ? previous : current,
+            index === 0 ? other : current,
           ),
         ),
       );
@@ -56,11 +56,7 @@ describe.each(applicable)('$name', ({ shared, thread, isMixed = false }) => {
   it('rolling deploys switch from scratch to permanent directories and back, and lose no write', async () => {
     const { root, start, newHistories } = await platform();
     const deploy = (index: number, ephemeral: boolean) =>
-      start(
-        index,
-        { shared, thread, ephemeral, directory: join(root, `${index}`) },
-        isMixed && ephemeral ? previous : current,
-      );
+      start(index, { shared, thread, ephemeral, directory: join(root, `${index}`) }, ephemeral ? other : current);
     const instances = await Promise.all(indexes.map((index) => deploy(index, true)));
     expect(newHistories()).toContain('cluster_formed');
     let writes = 0;
@@ -82,7 +78,7 @@ describe.each(applicable)('$name', ({ shared, thread, isMixed = false }) => {
 
   it('rolling deploys switch from memory to scratch directories and back', async () => {
     const { root, start, newHistories } = await platform();
-    const inMemory = (index: number) => start(index, {}, isMixed ? previous : current);
+    const inMemory = (index: number) => start(index, {}, other);
     const onDisk = (index: number) => start(index, { shared, thread, directory: join(root, `${index}`) });
     const instances = await Promise.all(indexes.map(inMemory));
     const { revision } = await instances[0]!.kv.set('key', 'kept', patiently);

@@ -17,7 +17,7 @@ test.for([
     seeds,
   })),
 ])('the $level simulator finds no violation in $seeds seeds', { timeout: 0 }, ({ level, seeds }) => {
-  const args = [program, '--level', level, '--from', String(seed), '--seeds', String(seeds), '--workers', '1'];
+  const args = [program, '--level', level, '--from', String(seed), '--seeds', String(seeds)];
   const { status, stdout, stderr, error } = spawnSync(process.execPath, args, { encoding: 'utf8', timeout: 3_600_000 });
   if (error !== undefined) throw error;
   expect(status, `${stdout}${stderr}`).toBe(0);

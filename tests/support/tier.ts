@@ -14,7 +14,7 @@ export const sweepStep: number = isExhaustive ? 1 : 5;
 /** How many positions a sweep skips at its start. Five consecutive seeds therefore cover every position. */
 export const sweepOffset: number = seed % sweepStep;
 
-/** Returns the items that this run's sweep tries, and at least one. */
+/** Returns the items that this run's sweep tries. From a list that is shorter than the step, it tries one item. */
 export function swept<Item>(items: readonly Item[]): Item[] {
   return items.filter((_, index) => index % sweepStep === sweepOffset % items.length);
 }

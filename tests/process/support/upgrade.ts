@@ -91,6 +91,8 @@ export function describeRollingUpgrade({ commit, commandVersion }: Release, buil
           await cluster.leader(timeoutMs);
           await ledger.moreAcknowledged(moreWrites);
           for (const call of versionedCalls.slice(0, commandVersion)) await call(client);
+          // With an earlier version, `expire` does not fail, but rewrites the key.
+          if (commandVersion >= 3) expect(await client.expire('counter', 3_600_000)).toMatchObject({ existed: true });
           rounds += 1;
         };
         const replaceAll = async (root: string | undefined, flags: readonly string[]): Promise<void> => {

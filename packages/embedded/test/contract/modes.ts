@@ -10,7 +10,7 @@ import { knowsCommit } from '../../../../scripts/earlier.mjs';
 import { memoryRoot } from '../../../../tests/support/memory-directory.js';
 import { freeBasePort } from '../../../../tests/support/ports.js';
 import { builtRelease, releases } from '../../../../tests/support/releases.js';
-import { isLong } from '../../../../tests/support/tier.js';
+import { isExhaustive, isLong } from '../../../../tests/support/tier.js';
 
 /** One process of an application. Its `owner` is its id. */
 export interface Instance extends ClusterConnection {
@@ -42,12 +42,14 @@ interface Setup {
   readonly shared?: boolean;
   readonly thread?: boolean;
   readonly isClient?: boolean;
-  /** The previous release runs `c`, and with `shared`, the worker that hosts the node of `a`. */
-  readonly isMixed?: boolean;
 }
 
 export interface Mode extends Setup {
   readonly name: string;
+  /** The release that runs `c`, and with `shared`, the worker that hosts the node of `a`. */
+  readonly other: typeof current;
+  /** Whether `other` is an earlier release. */
+  readonly isMixed: boolean;
   /** Starts three instances. The options apply to all of them. */
   readonly start: (options?: JoinOptions) => Promise<TestCluster>;
 }
@@ -60,18 +62,23 @@ const setups = {
   connectCluster: { isClient: true },
 } satisfies Record<string, Setup>;
 
-const { commit } = releases.at(-1)!;
-export const previous: typeof current | undefined = knowsCommit(commit) ? await importRelease() : undefined;
-if (previous === undefined) console.log(`skipping the clusters with ${commit}: this clone does not have that commit`);
+const commits = releases.map(({ commit }) => commit);
+const latest = commits.at(-1)!;
+const earlier = new Map<string, typeof current>();
+// The cases use features that the releases before 6d99cd88 lack.
+for (const commit of isExhaustive ? commits.slice(commits.indexOf('6d99cd88')) : [latest]) {
+  if (knowsCommit(commit)) earlier.set(commit, await importRelease(commit));
+  else console.log(`skipping the clusters with ${commit}: this clone does not have that commit`);
+}
+export const previous: typeof current | undefined = earlier.get(latest);
 
-const mixedName = (name: string): string => `${name}, next to ${commit}`;
-
-const allModes: readonly Mode[] = (previous ? [false, true] : [false]).flatMap((isMixed) =>
+const allModes: readonly Mode[] = [['', current] as const, ...earlier].flatMap(([commit, other]) =>
   Object.entries(setups).map(([name, setup]) => ({
     ...setup,
-    isMixed,
-    name: isMixed ? mixedName(name) : name,
-    start: (options = {}) => startCluster({ ...setup, isMixed }, options),
+    other,
+    isMixed: other !== current,
+    name: other === current ? name : `${name}, next to ${commit}`,
+    start: (options = {}) => startCluster(setup, other, options),
   })),
 );
 
@@ -82,7 +89,7 @@ const allModes: readonly Mode[] = (previous ? [false, true] : [false]).flatMap((
 export function modes(gate: { alone: keyof typeof setups; mixed?: keyof typeof setups }): readonly Mode[] {
   const selected = process.env['CONTRACT_MODES'];
   if (selected) return selected.split(';').map(modeOf);
-  return allModes.filter(({ name }) => isLong || name === gate.alone || (gate.mixed && name === mixedName(gate.mixed)));
+  return allModes.filter(({ name }) => isLong || name === gate.alone || name === `${gate.mixed}, next to ${latest}`);
 }
 
 function modeOf(name: string): Mode {
@@ -102,19 +109,18 @@ async function remove(root: string): Promise<void> {
   await rm(root, { recursive: true, force: true });
 }
 
-async function importRelease(): Promise<typeof current> {
+async function importRelease(commit: string): Promise<typeof current> {
   return import(pathToFileURL(join(await builtRelease(commit), 'packages/embedded/dist/index.js')).href);
 }
 
-async function startCluster(setup: Setup, options: JoinOptions): Promise<TestCluster> {
-  const { shared = false, thread = false, isClient, isMixed } = setup;
+async function startCluster(setup: Setup, other: typeof current, options: JoinOptions): Promise<TestCluster> {
+  const { shared = false, thread = false, isClient } = setup;
   // On a disk that other tests keep busy, an fsync can outlast a lock's TTL.
   const root = await mkdtemp(join(memoryRoot(), 'raft-contract-'));
   const port = await freeBasePort();
   const addressOf = (id: string): string => `127.0.0.1:${port + 'abcd'.indexOf(id)}`;
   const peers = { a: addressOf('a'), b: addressOf('b'), c: addressOf('c') };
   const token = 'a-client-token-for-tests';
-  const other = isMixed ? previous! : current;
   const started: Instance[] = [];
   const machine = options.stateMachine;
   const stateMachine: ConnectOptions['stateMachine'] =
@@ -165,6 +171,6 @@ async function startCluster(setup: Setup, options: JoinOptions): Promise<TestClu
   }
 
   const [a, b, c] = await Promise.all([start('a'), start('b'), start('c')]);
-  await lead(isMixed ? c : b);
+  await lead(other === current ? b : c);
   return { a, b, c, start, lead, close, [Symbol.asyncDispose]: close };
 }

@@ -6,13 +6,14 @@ import { failureOf, scenarioNames } from './deployment-cases.js';
 
 const withDirectories = new Set(['switchesToDiscovery', 'leavesAfterSwitch', 'rollingRestarts', 'fullRestarts']);
 
-/** The merge gate plays a few cheap scenarios of each family. */
+/** The scenarios that the merge gate plays, at least one of each family. */
 const sample = [
   'crashesWhileForming',
   'separateClusters',
   'restarts',
   'rollingDeploys',
   'scalesToOne',
+  'partitions',
   'fullRestarts',
   'survivorsStop',
   'leadersKilled',
