@@ -1,10 +1,10 @@
 // `pnpm check` runs all static checks. CI runs it alongside the tests.
 // Every step runs even if another fails, and output is shown only for failed steps.
-// --no-tests leaves out the step that is also part of `pnpm test`.
+// --no-tests leaves out the step that is also part of `pnpm test`. --serial runs one step at a time.
 import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 
-// Each additional checker repeats most of the work, and the steps already run in parallel.
+// Each additional checker repeats most of the work, and other steps or tests need the cores.
 const tsc = 'tsc --checkers 1 -p';
 const tests = ['layering and repository conventions', 'vitest run --reporter=dot tests/repo'];
 const build = ['build', 'node scripts/build.mjs'];
@@ -42,7 +42,8 @@ async function runNext() {
 }
 
 await run(build);
-await Promise.all(Array.from({ length: availableParallelism() }, runNext));
+const concurrency = process.argv.includes('--serial') ? 1 : availableParallelism();
+await Promise.all(Array.from({ length: concurrency }, runNext));
 if (failed.length > 0) {
   console.log(`check failed: ${failed.join(', ')}`);
   process.exitCode = 1;
