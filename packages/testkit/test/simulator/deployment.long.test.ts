@@ -3,11 +3,12 @@ import { swept } from '../../../../tests/support/tier.js';
 import { simulateDeployment } from '../../src/simulator/deployment/simulation.js';
 import { failureOf, scenarioNames } from './deployment-cases.js';
 
-/** Scenarios that draw one of many variants need more seeds. */
+/** Scenarios that draw one of many variants need more seeds. They are not sampled, because few variants reach each rule. */
 const seeds: Record<string, number> = { isolations: 20, majoritiesCutOff: 16, majoritiesReplaced: 12, staleRecords: 8 };
 
 test.each(scenarioNames)('a deployment keeps its guarantees in the variants of %s', async (name) => {
-  for (const seed of swept(Array.from({ length: seeds[name] ?? 4 }, (_, index) => index + 1)))
+  const all = Array.from({ length: seeds[name] ?? 4 }, (_, index) => index + 1);
+  for (const seed of name in seeds ? all : swept(all))
     expect(await failureOf(name, seed), `seed ${seed}`).toBeUndefined();
 });
 
