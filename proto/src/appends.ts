@@ -40,6 +40,7 @@ const Response = {
   clockDriftPpm: 0x40,
   wantedVersion: 0x48,
   commandNames: 0x52,
+  unverified: 0x58,
 } as const;
 const Member = { id: 0x0a, commandVersion: 0x10 } as const;
 const Rejected = { prevLogIndex: 0x08, hintIndex: 0x10, hintTerm: 0x18 } as const;
@@ -106,7 +107,8 @@ export function appendResponseBytes(message: AppendEntriesResponse): number {
     (message.promiseMs === undefined ? 0 : 1 + varintBytes(message.promiseMs)) +
     varintFieldBytes(message.clockDriftPpm ?? 0) +
     varintFieldBytes(message.wantedVersion ?? 0) +
-    optionalStringBytes(message.commandNames)
+    optionalStringBytes(message.commandNames) +
+    varintFieldBytes(message.unverified === true ? 1 : 0)
   );
 }
 
@@ -135,7 +137,8 @@ export function writeAppendResponse(out: Uint8Array, start: number, message: App
   }
   at = writeVarintField(out, at, Response.clockDriftPpm, message.clockDriftPpm ?? 0);
   at = writeVarintField(out, at, Response.wantedVersion, message.wantedVersion ?? 0);
-  return writeOptionalString(out, at, Response.commandNames, message.commandNames);
+  at = writeOptionalString(out, at, Response.commandNames, message.commandNames);
+  return writeVarintField(out, at, Response.unverified, message.unverified === true ? 1 : 0);
 }
 
 /** Reads the fields in the order in which they are written. Any others are left in `body`. */
@@ -190,5 +193,6 @@ export function readAppendResponse(
   const wantedVersion = body.varintField(Response.wantedVersion);
   if (wantedVersion !== 0) response.wantedVersion = wantedVersion;
   if (body.take(Response.commandNames)) response.commandNames = body.string();
+  if (body.varintField(Response.unverified) !== 0) response.unverified = true;
   return response;
 }

@@ -10,6 +10,7 @@ import type {
   Propose,
   ProposeResponse,
   Rejection,
+  RequestVoteResponse,
 } from '@raft/core';
 import type { Writable } from './appends.js';
 import { snapshotFromProto } from './configuration.js';
@@ -56,7 +57,9 @@ function bodyOf(message: SmallMessage): raftV1.Message.$Properties {
     case 'requestVoteResponse': {
       const { preVote, granted, storeId, removedBy = 0 } = message;
       checkIntegers(removedBy);
-      return { requestVoteResponse: { preVote, granted, storeId, removedBy, ...versionsOf(message) } };
+      return {
+        requestVoteResponse: { preVote, granted, storeId, removedBy, ...storesOf(message), ...versionsOf(message) },
+      };
     }
     case 'installSnapshotResponse':
       return { installSnapshotResponse: installResponse(message) };
@@ -77,6 +80,14 @@ function bodyOf(message: SmallMessage): raftV1.Message.$Properties {
 
 function adminOf({ admin }: { readonly admin?: string | null | undefined }): { admin?: string } {
   return typeof admin === 'string' ? { admin } : {};
+}
+
+/** Copies what a vote says about stores, to or from the generated type. Default values are left out. */
+function storesOf({
+  candidateStoreId = '',
+  unverified,
+}: Pick<RequestVoteResponse, 'candidateStoreId' | 'unverified'>): { candidateStoreId?: string; unverified?: true } {
+  return { ...(candidateStoreId !== '' && { candidateStoreId }), ...(unverified === true && { unverified }) };
 }
 
 /** Copies the member versions, to or from the generated type. An empty list is left out. */
@@ -145,7 +156,15 @@ export function fromProto(message: raftV1.Message): Message {
   if (message.requestVoteResponse) {
     const body = message.requestVoteResponse as raftV1.RequestVoteResponse;
     const { preVote, granted, storeId, removedBy } = body;
-    const answer = { type: 'requestVoteResponse', ...header, preVote, granted, storeId, ...versionsOf(body) } as const;
+    const answer = {
+      type: 'requestVoteResponse',
+      ...header,
+      preVote,
+      granted,
+      storeId,
+      ...storesOf(body),
+      ...versionsOf(body),
+    } as const;
     return removedBy === 0 ? answer : { ...answer, removedBy };
   }
   return fromRareProto(message, header);
@@ -188,6 +207,7 @@ function appendResponseFrom(
     clockDriftPpm,
     wantedVersion,
     commandNames,
+    unverified,
   }: raftV1.AppendEntriesResponse,
 ): AppendEntriesResponse {
   const response: Writable<AppendEntriesResponse> = {
@@ -207,6 +227,7 @@ function appendResponseFrom(
   if (clockDriftPpm !== 0) response.clockDriftPpm = clockDriftPpm;
   if (wantedVersion !== 0) response.wantedVersion = wantedVersion;
   if (typeof commandNames === 'string') response.commandNames = commandNames;
+  if (unverified) response.unverified = true;
   return response;
 }
 

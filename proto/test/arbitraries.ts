@@ -86,6 +86,7 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
     clockDriftPpm: fc.option(version, { nil: undefined }),
     wantedVersion: fc.option(version, { nil: undefined }),
     commandNames: fc.option(text, { nil: undefined }),
+    unverified: fc.constantFrom(true, undefined),
   }),
   fc.record({
     ...header,
@@ -104,6 +105,8 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
     type: fc.constant('requestVoteResponse' as const),
     preVote: fc.boolean(),
     granted: fc.boolean(),
+    candidateStoreId: text.map((id) => id || undefined),
+    unverified: fc.constantFrom(true, undefined),
     memberVersions,
     storeId: text,
   }),

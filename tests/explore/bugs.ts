@@ -84,8 +84,8 @@ export const bugs = {
   'a vote from a new disk counts during a change': {
     violates: 'leader completeness',
     file: 'election.ts',
-    replace: 'if (hasOtherStorage(',
-    with: 'if (state.configuration.outgoing.length === 0 && hasOtherStorage(',
+    replace: 'const store = ',
+    with: "const store = state.configuration.outgoing.length > 0 ? 'verified' : ",
   },
   'a new leader confirms reads before it has committed': {
     violates: 'linearizable reads',
@@ -96,7 +96,7 @@ export const bugs = {
   'a read from a new disk confirms the leader': {
     violates: 'linearizable reads',
     file: 'read-index.ts',
-    replace: ' || hasOtherStorage(configuration, from, storeId)',
+    replace: " || storeStatus(state, from, storeId) !== 'verified'",
     with: '',
   },
   'a late response from a lost disk makes the new disk count': {
@@ -122,6 +122,42 @@ export const bugs = {
     file: 'extensions/two-voters.ts',
     replace: ' || more.length > 0',
     with: '',
+  },
+  'an unknown store ID matches every ID': {
+    violates: 'leader completeness',
+    file: 'extensions/unverified-stores.ts',
+    replace: 'state.verifiedStores.get(id) !== storeId',
+    with: 'false',
+  },
+  'a deposed leader records a new disk': {
+    violates: 'state machine safety',
+    file: 'extensions/readmission.ts',
+    replace: 'if (!verifyStores(state, missing)) return;',
+    with: '',
+  },
+  'a vote from a new disk counts': {
+    violates: 'leader completeness',
+    file: 'election.ts',
+    replace: 'storeStatus(state, from, message.storeId)',
+    with: "'verified'",
+  },
+  'a joining node helps a majority to found a cluster': {
+    violates: 'election safety',
+    file: 'extensions/founding.ts',
+    replace: 'else if (!mayHaveOtherData) founding.newcomers.add(from);',
+    with: 'else founding.newcomers.add(from), founding.founders.set(from, message.storeId);',
+  },
+  'a sole founder trusts the first entry of its own cluster': {
+    violates: 'leader completeness',
+    file: 'extensions/store-identity.ts',
+    replace: 'return isOthersTerm &&',
+    with: 'return false &&',
+  },
+  'a sole founder ignores the candidates of its own cluster': {
+    violates: 'leader completeness',
+    file: 'extensions/founding.ts',
+    replace: 'message.lastLogTerm > 1',
+    with: 'false',
   },
   'a majority founds a cluster without asking the others': {
     violates: 'state machine safety',

@@ -21,8 +21,10 @@ const leads = ({ raft }: Server): boolean => raft.role === 'leader';
 export const timeout: Event = {
   label: 'reaches its election timeout',
   bound: 'timeouts',
-  isPossible: ({ isTimed, now, raft, state }) =>
-    state.founding !== undefined || (!state.isLeader() && (isTimed ? raft.wakesAt <= now : raft.wakesAt < Infinity)),
+  isPossible: ({ isTimed, isUnaware, now, raft, state }) =>
+    state.founding !== undefined
+      ? !isUnaware
+      : !state.isLeader() && (isTimed ? raft.wakesAt <= now : raft.wakesAt < Infinity),
   run({ now, raft, state }) {
     state.electionDeadline = now;
     raft.tick(now);

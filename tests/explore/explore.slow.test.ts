@@ -27,7 +27,18 @@ function explore(args: string, cwd = root): Promise<{ code: unknown; output: str
 }
 
 /** Scenarios whose area and property another scenario also covers. */
-const longOnly = new Set(['late-votes', 'joint-leader-disk', 'joint-staying-disk', 'founding']);
+const longOnly = new Set([
+  'late-votes',
+  'joint-leader-disk',
+  'joint-staying-disk',
+  'founding',
+  'founding-disk',
+  'founding-majority',
+  'founding-on-disk',
+  'founding-clock',
+  'founding-restore',
+  'founding-alone',
+]);
 const selected = Object.keys(scenarios).filter((name) => isLong || !longOnly.has(name));
 
 test('every scenario holds within its bounds, and finds its planted bug', async () => {

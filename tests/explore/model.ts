@@ -170,13 +170,21 @@ export class Model {
   }
 }
 
-/** Unless the scenario starts with empty disks, node 1 leads and every member has committed the same three entries. */
+/** Unless the scenario starts with empty disks, node 1 leads and every member has committed the same entries. */
 function initialServers(setup: Setup): Server[] {
-  const { learners = [], startsEmpty, voters } = setup.scenario;
-  const servers = [...voters, ...learners].map((id) => new Server(id, setup));
+  const { joiners = [], learners = [], startsEmpty, voters } = setup.scenario;
+  const servers = [...voters, ...learners, ...joiners].map((id) => new Server(id, setup));
+  for (const server of setup.scenario.founding === 'written' ? servers : []) {
+    if (server.state.founding !== undefined) timeout.run(server);
+    settle(servers);
+  }
   if (startsEmpty === true) return servers;
   for (const event of [timeout, timeout, heartbeat, heartbeat]) {
     event.run(servers[0]!);
+    settle(servers);
+  }
+  if (joiners.length > 0) {
+    servers[0]!.raft.changeMembership({ add: joiners }, 0);
     settle(servers);
   }
   return servers;

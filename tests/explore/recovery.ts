@@ -1,5 +1,6 @@
 import type { NodeId } from '@raft/core';
 import { membersOf } from '../../packages/core/src/consensus/configuration.js';
+import { ownVerification } from '../../packages/core/src/consensus/extensions/unverified-stores.js';
 import { Rng } from '../../packages/testkit/src/simulator/shared/rng.js';
 import { describeServer } from './describe.js';
 import { write } from './events.js';
@@ -38,7 +39,9 @@ export function checkRecovery(all: readonly Server[]): void {
   const isFounded = all.every(({ lostDisks, state }) => lostDisks > 0 || state.founding === undefined);
   for (const down of [undefined, ...(isFounded ? all : [])]) {
     const running = all.filter((server) => server !== down);
-    if (!hasQuorum(running)) continue;
+    // Unverified stores count only if every voter is running.
+    const isUsable = ({ lostDisks, state }: Server): boolean => lostDisks === 0 && !(down && ownVerification(state));
+    if (!hasQuorum(running, isUsable)) continue;
     const servers = copy(running);
     try {
       recover(servers, down?.id);
@@ -52,12 +55,15 @@ export function checkRecovery(all: readonly Server[]): void {
   }
 }
 
-/** Whether the servers that have kept their disks are a quorum of each server's configuration. */
-function hasQuorum(servers: readonly Server[]): boolean {
-  const intact = new Set(servers.filter(({ lostDisks }) => lostDisks === 0).map(({ id }) => id));
-  return servers
-    .flatMap(({ raft }) => [raft.configuration.voters, raft.configuration.outgoing])
-    .every((voters) => voters.length === 0 || 2 * voters.filter((id) => intact.has(id)).length > voters.length);
+/** Whether the usable servers are a quorum of each server's configuration. */
+function hasQuorum(servers: readonly Server[], isUsable: (server: Server) => boolean): boolean {
+  const intact = new Set(servers.filter(isUsable).map(({ id }) => id));
+  return (
+    servers.some(({ raft }) => raft.configuration.voters.length > 0) &&
+    servers
+      .flatMap(({ raft }) => [raft.configuration.voters, raft.configuration.outgoing])
+      .every((voters) => voters.length === 0 || 2 * voters.filter((id) => intact.has(id)).length > voters.length)
+  );
 }
 
 function recover(servers: readonly Server[], down: NodeId | undefined): void {

@@ -1,5 +1,5 @@
 import type { NodeId } from '@raft/core';
-import type { Change, RaftOptions } from '@raft/core/consensus';
+import type { Change, InitialState, RaftOptions } from '@raft/core/consensus';
 import type { BoundName, Bounds } from './bounds.js';
 import type { bugs } from './bugs.js';
 
@@ -9,6 +9,18 @@ export interface Scenario {
   readonly learners?: readonly NodeId[];
   /** Starts before the cluster is founded, instead of with node 1 as its leader. */
   readonly startsEmpty?: boolean;
+  /** Nodes that start empty, and wait to be added. Unless the scenario starts empty, they have become voters. */
+  readonly joiners?: readonly NodeId[];
+  /**
+   * How the voters found the cluster. With `written`, each already has the first entry. With `recovered`, node 1 starts
+   * with a snapshot that lists them.
+   */
+  readonly founding?:
+    | Pick<InitialState, 'isNew' | 'foundsFromClock' | 'backupId' | 'storesInitialState'>
+    | 'written'
+    | 'recovered';
+  /** A founder that has lost its disk restarts without `bootstrap`. */
+  readonly rejoins?: boolean;
   readonly options?: Partial<RaftOptions>;
   /** See `Raft.allowContinuingAlone`. */
   readonly continuesAlone?: boolean;
@@ -34,6 +46,16 @@ const lossDuringReplacement = (node: number): Scenario => ({
   deep: { timeouts: 2 },
   bug: 'a vote from a new disk counts during a change',
 });
+
+const lossDuringFounding = {
+  voters,
+  startsEmpty: true,
+  options: paper,
+  bounds: { timeouts: 4, lostDisks: 1 },
+  deep: {},
+  bug: 'an unknown store ID matches every ID',
+} as const;
+const soleFounder = { voters: ['1'], joiners: ['2', '3'], options: { maxMessageBytes: 1 } };
 
 export const scenarios: Readonly<Record<string, Scenario>> = {
   election: {
@@ -163,6 +185,67 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     only: { timeouts: [1, 2] },
     deep: { crashes: 1 },
     bug: 'a voter votes twice in a term',
+  },
+  'founding-disk': lossDuringFounding,
+  'first-election-disk': {
+    ...lossDuringFounding,
+    founding: 'written',
+    bounds: { timeouts: 3, lostDisks: 1 },
+    only: { timeouts: [1, 2] },
+    deep: { crashes: 1 },
+  },
+  'first-leader-deposed': {
+    ...lossDuringFounding,
+    founding: 'written',
+    bounds: { timeouts: 2, lostDisks: 1, heartbeats: 2 },
+    only: { timeouts: [1, 2], lostDisks: [3], heartbeats: [1], reads: [1, 3] },
+    deep: { reads: 1 },
+    bug: 'a deposed leader records a new disk',
+  },
+  'founding-majority': {
+    ...lossDuringFounding,
+    founding: { isNew: true },
+    rejoins: true,
+    bug: 'a joining node helps a majority to found a cluster',
+  },
+  'founding-on-disk': {
+    ...lossDuringFounding,
+    founding: { storesInitialState: true },
+    options: { ...paper, mayHaveImportedState: true },
+  },
+  'founding-clock': {
+    ...lossDuringFounding,
+    founding: { foundsFromClock: true },
+    bounds: { timeouts: 3, lostDisks: 1, losses: 1 },
+    bug: 'a vote from a new disk counts',
+  },
+  'founding-restore': {
+    ...lossDuringFounding,
+    founding: { backupId: 1 },
+    bounds: { timeouts: 3, lostDisks: 1, losses: 1 },
+    bug: 'a vote from a new disk counts',
+  },
+  'founding-recovered': {
+    ...lossDuringFounding,
+    founding: 'recovered',
+    bounds: { timeouts: 2, lostDisks: 1, losses: 1 },
+    deep: { timeouts: 3 },
+  },
+  'founding-alone': {
+    ...soleFounder,
+    startsEmpty: true,
+    rejoins: true,
+    changes: [{ add: ['2', '3'] }],
+    bounds: { timeouts: 4, changes: 1, lostDisks: 1, crashes: 1, losses: 1 },
+    only: { timeouts: [1, 2], crashes: [1], losses: [1] },
+    deep: {},
+    bug: 'a sole founder trusts the first entry of its own cluster',
+  },
+  'founding-alone-again': {
+    ...soleFounder,
+    bounds: { timeouts: 3, lostDisks: 1 },
+    deep: { crashes: 1, losses: 1 },
+    bug: 'a sole founder ignores the candidates of its own cluster',
   },
   'founding-again': {
     voters,

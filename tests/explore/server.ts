@@ -1,5 +1,5 @@
 import type { Entry, InstallSnapshot, LogIndex, Message, NodeId } from '@raft/core';
-import type { Effects, Raft, RaftOptions } from '@raft/core/consensus';
+import type { Effects, InitialState, Raft, RaftOptions } from '@raft/core/consensus';
 import { emptyConfiguration } from '../../packages/core/src/consensus/configuration.js';
 import type { RaftState } from '../../packages/core/src/consensus/state.js';
 import { EntryType } from '../../packages/core/src/types.js';
@@ -45,8 +45,10 @@ export class Server {
   readonly setup: Setup;
   raft!: Raft;
   disk: Disk;
-  /** Snapshots that have arrived and are not installed yet. */
-  installs: InstallSnapshot[] = [];
+  /** Snapshots that are not stored yet. A founder writes the first one itself. */
+  installs: (InstallSnapshot | 'first')[] = [];
+  /** Set while a sole founder that has lost its disk has received nothing, and so cannot know that it had a cluster. */
+  isUnaware = false;
   readmits: boolean;
   now = 0;
   lostDisks = 0;
@@ -56,6 +58,11 @@ export class Server {
     this.id = id;
     this.setup = Object.freeze(setup);
     this.disk = new Disk(id);
+    if (setup.scenario.founding === 'recovered' && id === '1') {
+      const configuration = { ...emptyConfiguration, voters: setup.scenario.voters, clusterUuid: 'recovered' };
+      this.disk.append({ hardState: { term: 2, votedFor: undefined, commitIndex: 0 }, entries: [] });
+      this.disk.snapshot = { meta: { index: 2, term: 2, configuration, configurationIndex: 2 }, chunks: [] };
+    }
     this.readmits = setup.scenario.readmitWiped ?? true;
     this.restart();
   }
@@ -71,7 +78,6 @@ export class Server {
 
   restart(): void {
     const { Core, scenario } = this.setup;
-    const { voters, learners = [] } = scenario;
     const { disk, id } = this;
     disk.crash(0);
     this.installs = [];
@@ -79,12 +85,21 @@ export class Server {
     if (scenario.bounds.reads !== undefined) this.restarts++;
     const seed = (100 * this.restarts + 10 * this.lostDisks + Number(id)) / 1e6;
     const options = { ...defaults, ...scenario.options, id, storeId: disk.storeId, random: () => seed };
-    // A founder keeps its `bootstrap` option, so it also tries to found a cluster after it has lost its disk.
-    const isFounder = voters.includes(id) && disk.hardState.term === 0;
-    const founding = isFounder ? { ...emptyConfiguration, voters, learners } : undefined;
-    this.raft = new Core(options, { ...disk.restore(), founding }, this.now);
+    const stored = disk.restore();
+    this.raft = new Core(options, { ...stored, ...this.foundingOptions(stored) }, this.now);
+    this.isUnaware = this.lostDisks > 0 && this.state.founding?.configuration.voters.length === 1;
     this.raft.allowContinuingAlone(scenario.continuesAlone === true);
     Object.freeze(this.state.options);
+  }
+
+  /** Decides as `RaftNode` does whether to found a cluster. */
+  foundingOptions({ hardState, lastIndex }: InitialState): Partial<InitialState> {
+    const { founding = {}, learners = [], rejoins, voters } = this.setup.scenario;
+    if (founding === 'recovered' || !voters.includes(this.id) || (rejoins === true && this.lostDisks > 0)) return {};
+    const options = founding === 'written' ? {} : founding;
+    const mayHaveTerm = options.foundsFromClock || options.backupId || hardState.votedFor === this.id;
+    if (lastIndex > 0 || hardState.term > (mayHaveTerm ? 1 : 0)) return {};
+    return { ...options, founding: { ...emptyConfiguration, voters, learners } };
   }
 
   loseDisk(): void {
@@ -95,11 +110,28 @@ export class Server {
   complete(operation: Operation): void {
     const { disk, now, raft } = this;
     if (operation === 'write') return raft.persisted(disk.sync(), now);
+    this.isUnaware = false;
     if (operation !== 'install') return raft.receive(operation, now);
-    const { from: to, snapshot: meta, streamId, term } = this.installs.shift()!;
+    const install = this.installs.shift()!;
+    if (install === 'first') return this.storeFirstSnapshot();
+    const { from: to, snapshot: meta, streamId, term } = install;
     if (meta.index > (disk.snapshot?.meta.index ?? 0)) disk.snapshot = { meta, chunks: [] };
     raft.snapshotInstalled(meta, now);
     raft.chunkReceived({ to, term, streamId, index: meta.index, offset: 0, outcome: 'installed' }, now);
+  }
+
+  storeFirstSnapshot(): void {
+    const { disk, now, raft } = this;
+    if (raft.lastIndex > 0) return;
+    const meta = raft.initialSnapshot ?? {
+      index: 2,
+      term: 1,
+      configuration: raft.firstSnapshot!,
+      configurationIndex: 2,
+    };
+    disk.snapshot = { meta, chunks: [] };
+    if (meta.index === 1) raft.initialStateStored(true, now);
+    else raft.snapshotInstalled(meta, now);
   }
 
   /** Ends a step. Disk reads complete immediately, and a snapshot is a single chunk. */
@@ -116,6 +148,10 @@ export class Server {
     output.started.push(...effects.messages, ...effects.chunks.map(() => 'install' as const));
     output.reads.push(...effects.reads);
     this.installs.push(...effects.chunks);
+    if ((raft.firstSnapshot ?? raft.initialSnapshot) && raft.hasDurableTerm && !this.installs.includes('first')) {
+      this.installs.push('first');
+      output.started.push('install');
+    }
     for (const { peer, term } of effects.snapshotsToSend) {
       const snapshot = disk.snapshot!.meta;
       const chunk = { snapshot, streamId: snapshot.index, offset: 0, data: new Uint8Array(), checksum: 0, done: true };
@@ -151,6 +187,10 @@ export class Server {
     Object.assign(state.disk.writeTimes, { _sequence: undefined, _startedAt: 0, _latest: [], averageMs: 0 });
     Object.assign(state, { startTerm: 0 });
     state.voteResponses.clear();
+    if (state.founding !== undefined) Object.assign(state.founding, { rounds: 0, notice: undefined });
+    const { stores } = state.configurations.at(state.log.commitIndex).configuration;
+    for (const [id, progress] of state.leader?.progress ?? []) if (stores[id]) progress.storeSeenAt = 0;
+    for (const id of Object.keys(stores)) state.verifiedStores.delete(id);
     if (state.leaderCommit <= state.log.commitIndex) state.leaderCommit = 0;
     if (this.disk.unsynced.length === 0)
       state.writeSequence = state.persistedSequence = state.hardStateSequence = state.disk.rejectedSequence = 0;

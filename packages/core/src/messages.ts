@@ -64,6 +64,10 @@ export interface RequestVoteResponse extends Header {
   readonly preVote: boolean;
   readonly granted: boolean;
   readonly storeId: string;
+  /** The `storeId` of the request. Absent if that is empty, or if the sender's version does not support it. */
+  readonly candidateStoreId?: string | undefined;
+  /** The sender cannot rule out that its storage has replaced a lost one. Ignored once its store id is recorded. */
+  readonly unverified?: boolean | undefined;
   /** Index of the committed entry that removed the candidate from the cluster, if any. */
   readonly removedBy?: LogIndex | undefined;
   /** As in {@link RequestVote}. */
@@ -120,6 +124,8 @@ export interface AppendEntriesResponse extends Header {
   readonly promiseMs?: number | undefined;
   /** The follower's `maxClockDrift`, in parts per million. Default 0. */
   readonly clockDriftPpm?: number | undefined;
+  /** As in {@link RequestVoteResponse}. */
+  readonly unverified?: boolean | undefined;
 }
 
 export interface Rejection {

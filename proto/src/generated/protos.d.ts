@@ -454,6 +454,12 @@ export namespace raft {
             /** RequestVoteResponse memberVersions. */
             memberVersions: raft.v1.MemberVersion.$Properties[];
 
+            /** RequestVoteResponse candidateStoreId. */
+            candidateStoreId: string;
+
+            /** RequestVoteResponse unverified. */
+            unverified: boolean;
+
             /**
              * Encodes the specified RequestVoteResponse message. Does not implicitly {@link raft.v1.RequestVoteResponse.verify|verify} messages.
              * @param message RequestVoteResponse message or plain object to encode
@@ -492,6 +498,12 @@ export namespace raft {
 
                 /** RequestVoteResponse memberVersions */
                 memberVersions?: (raft.v1.MemberVersion.$Properties[]|null);
+
+                /** RequestVoteResponse candidateStoreId */
+                candidateStoreId?: (string|null);
+
+                /** RequestVoteResponse unverified */
+                unverified?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -649,6 +661,9 @@ export namespace raft {
             /** AppendEntriesResponse commandNames. */
             commandNames?: (string|null);
 
+            /** AppendEntriesResponse unverified. */
+            unverified: boolean;
+
             /**
              * Encodes the specified AppendEntriesResponse message. Does not implicitly {@link raft.v1.AppendEntriesResponse.verify|verify} messages.
              * @param message AppendEntriesResponse message or plain object to encode
@@ -702,6 +717,9 @@ export namespace raft {
 
                 /** AppendEntriesResponse commandNames */
                 commandNames?: (string|null);
+
+                /** AppendEntriesResponse unverified */
+                unverified?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -651,6 +651,8 @@ export const raft = $root.raft = (() => {
             RequestVoteResponse.prototype.storeId = "";
             RequestVoteResponse.prototype.removedBy = 0;
             RequestVoteResponse.prototype.memberVersions = $util.emptyArray;
+            RequestVoteResponse.prototype.candidateStoreId = "";
+            RequestVoteResponse.prototype.unverified = false;
 
             RequestVoteResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -667,6 +669,10 @@ export const raft = $root.raft = (() => {
                 if (message.memberVersions != null && message.memberVersions.length)
                     for (let i = 0; i < message.memberVersions.length; ++i)
                         $root.raft.v1.MemberVersion.encode(message.memberVersions[i], writer.uint32(42).fork(), _depth + 1).ldelim();
+                if (message.candidateStoreId != null && $hasOwn.call(message, "candidateStoreId") && message.candidateStoreId !== "")
+                    writer.uint32(50).string(message.candidateStoreId);
+                if (message.unverified != null && $hasOwn.call(message, "unverified") && message.unverified !== false)
+                    writer.uint32(56).bool(message.unverified);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -736,6 +742,24 @@ export const raft = $root.raft = (() => {
                             if (!(message.memberVersions && message.memberVersions.length))
                                 message.memberVersions = [];
                             message.memberVersions.push($root.raft.v1.MemberVersion.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.candidateStoreId = value;
+                            else
+                                delete message.candidateStoreId;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.unverified = value;
+                            else
+                                delete message.unverified;
                             continue;
                         }
                     }
@@ -921,6 +945,7 @@ export const raft = $root.raft = (() => {
             AppendEntriesResponse.prototype.clockDriftPpm = 0;
             AppendEntriesResponse.prototype.wantedVersion = 0;
             AppendEntriesResponse.prototype.commandNames = null;
+            AppendEntriesResponse.prototype.unverified = false;
 
             let $oneOfFields;
 
@@ -960,6 +985,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(72).uint64(message.wantedVersion);
                 if (message.commandNames != null && $hasOwn.call(message, "commandNames"))
                     writer.uint32(82).string(message.commandNames);
+                if (message.unverified != null && $hasOwn.call(message, "unverified") && message.unverified !== false)
+                    writer.uint32(88).bool(message.unverified);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -1068,6 +1095,15 @@ export const raft = $root.raft = (() => {
                                 break;
                             message.commandNames = reader.stringVerify();
                             message._commandNames = "commandNames";
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.unverified = value;
+                            else
+                                delete message.unverified;
                             continue;
                         }
                     }

@@ -70,6 +70,8 @@ export interface MissingVotes {
   readonly refused: readonly NodeId[];
   /** Voters that lost their storage. Their votes do not count: they may have voted for another candidate before. */
   readonly wiped: readonly NodeId[];
+  /** Voters that may have lost their storage unnoticed. Their votes count only if all voters agree. */
+  readonly unverified?: readonly NodeId[] | undefined;
 }
 
 export interface Stranger {

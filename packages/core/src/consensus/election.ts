@@ -9,7 +9,9 @@ import { isDiskHealthy } from './extensions/disk-health.js';
 import { countCampaign, recordVoteResponse, recordRemoval, removalOf } from './extensions/missing-votes.js';
 import { victoryReason } from './extensions/priority.js';
 import { followQuiescence, isQuiescent } from './extensions/quiescence.js';
-import { hasLostStorage, hasOtherStorage, isVoteUnreliable, mayHaveLostStorage } from './extensions/store-identity.js';
+import { hasLostStorage, isVoteUnreliable, mayHaveLostStorage, storeStatus } from './extensions/store-identity.js';
+import { hasVerifiedVotes, ownVerification } from './extensions/unverified-stores.js';
+import type { StoreStatus } from './extensions/state.js';
 import { quorumOf } from './followers.js';
 import { becomeLeader } from './leader.js';
 import { storePromise } from './lease.js';
@@ -165,7 +167,7 @@ function startCampaign(state: RaftState, preVote: boolean, reason: string): void
   // A pre-vote promises nothing, but RequestVote waits until the vote for itself is durable: `ownVoteDurable` sends it.
   if (!preVote || !state.isCandidate()) return;
   requestVotes(state, true);
-  recordVote(state, state.id, true);
+  recordOwnVote(state);
 }
 
 /**
@@ -176,7 +178,7 @@ export function ownVoteDurable(state: RaftState): void {
   // Double the timeout after each failed election, so that voters with slow disks can respond.
   state.electionDeadline = state.now + state.electionTimeoutMs * 2 ** Math.min(state.attempts.candidacies - 1, 3);
   requestVotes(state, false);
-  recordVote(state, state.id, true);
+  recordOwnVote(state);
 }
 
 export function requestVotes(state: RaftState, preVote: boolean): void {
@@ -227,6 +229,8 @@ export function receiveRequestVote(state: RaftState, request: RequestVote): void
     preVote,
     granted,
     storeId: state.options.storeId,
+    ...(request.storeId !== '' && { candidateStoreId: request.storeId }),
+    ...ownVerification(state),
     ...(removedBy === undefined ? {} : { removedBy }),
     ...initialVersions(state),
   });
@@ -287,22 +291,31 @@ function ignoresCandidate(state: RaftState, request: RequestVote): boolean {
 export function receiveRequestVoteResponse(state: RaftState, message: RequestVoteResponse): void {
   const { from, granted, preVote } = message;
   recordVoteResponse(state, message);
-  // A voter that has lost its storage may have voted for another candidate before.
-  if (hasOtherStorage(state.configuration, from, message.storeId)) return;
-  if (recordRemoval(state, message)) return stepDown(state, `${from} reports that this node was removed`);
+  const store = storeStatus(state, from, message.storeId);
+  if (store !== 'wiped' && recordRemoval(state, message))
+    return stepDown(state, `${from} reports that this node was removed`);
   const expectedRole = preVote ? 'preCandidate' : 'candidate';
   const expectedTerm = preVote && granted ? state.currentTerm + 1 : state.currentTerm;
   if (state.isCandidate() && state.role === expectedRole && message.term === expectedTerm)
-    recordVote(state, from, granted);
+    recordVote(state, from, granted, store);
+}
+
+function recordOwnVote(state: Candidate): void {
+  recordVote(state, state.id, true, storeStatus(state, state.id, state.options.storeId));
 }
 
 /** If votes received from a majority of servers: become leader (figure 2). */
-function recordVote(state: Candidate, from: NodeId, granted: boolean): void {
-  if (!state.candidate.votes.has(from)) state.candidate.votes.set(from, granted);
-  const result = voteResult(state.configuration, state.candidate.votes);
-  if (result === 'lost') stepDown(state, 'failed to win a majority of the votes');
-  else if (result === 'won' && state.role === 'preCandidate') startCampaign(state, false, 'won the pre-vote');
-  else if (result === 'won') becomeLeader(state, victoryReason(state));
+function recordVote(state: Candidate, from: NodeId, granted: boolean, store: StoreStatus): void {
+  const { stores, votes } = state.candidate;
+  if (votes.has(from)) return;
+  stores.set(from, store);
+  // A voter that has lost its storage may have voted for another candidate before.
+  if (store !== 'wiped') votes.set(from, granted);
+  const result = voteResult(state.configuration, votes);
+  if (result === 'lost') return stepDown(state, 'failed to win a majority of the votes');
+  if (result !== 'won' || !hasVerifiedVotes(state)) return;
+  if (state.role === 'preCandidate') startCampaign(state, false, 'won the pre-vote');
+  else becomeLeader(state, victoryReason(state));
 }
 
 // Check Quorum (thesis, section 6.2)

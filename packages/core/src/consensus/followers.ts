@@ -1,9 +1,9 @@
 import type { NodeId } from '../types.js';
 import { membersOf } from './configuration.js';
 import { isReachable } from './extensions/quiescence.js';
-import { compareStore } from './extensions/store-identity.js';
+import { compareStore, storeOf, storeStatus } from './extensions/store-identity.js';
+import { verifiedValue } from './extensions/unverified-stores.js';
 import { Progress } from './progress.js';
-import { quorumValue } from './quorum.js';
 import type { Leader } from './state.js';
 
 // The leader's followers: which nodes receive the log (section 6), and which have caught up (thesis, section 4.2.1).
@@ -32,13 +32,15 @@ export function applyConfiguration(state: Leader): void {
   }
 }
 
-/** The largest value that a quorum has reached (`quorumValue`), given the leader's own value. */
+/** The largest value that a quorum has reached (`quorum.ts`), given the leader's own value. */
 export function quorumOf(state: Leader, own: number, valueOf: (progress: Progress) => number): number {
-  return quorumValue(state.configuration, (id) => {
+  const { configuration, leader } = state;
+  const valueAt = (id: NodeId): number => {
     if (id === state.id) return own;
-    const progress = state.leader.progress.get(id);
-    return progress === undefined || progress.hasOtherStorage ? Number.NEGATIVE_INFINITY : valueOf(progress);
-  });
+    const progress = leader.progress.get(id);
+    return progress === undefined ? Number.NEGATIVE_INFINITY : valueOf(progress);
+  };
+  return verifiedValue(configuration, valueAt, (id) => storeStatus(state, id, storeOf(state, id)));
 }
 
 /** Stops replicating to removed followers one election timeout after their removal is committed. */

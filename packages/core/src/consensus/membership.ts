@@ -185,12 +185,13 @@ function apply(state: Leader, { add = [], remove = [], learners = [], addresses 
     ids.filter((id) => !other.includes(id));
   const merged = (ids: readonly NodeId[], more: readonly NodeId[]): NodeId[] => [...new Set([...ids, ...more])].sort();
   // Record the current store ID of each new member or voter. A demoted voter keeps the ID that it voted with.
+  // The leader's own ID may be missing too, and a sole founder must not add members without it (`mayHaveLostStorage`).
   const joining = [...add, ...learners].filter((id) => !configuration.voters.includes(id));
   return successorOf(configuration, {
     voters: merged(without(configuration.voters, [...remove, ...learners]), add),
     learners: merged(without(configuration.learners, [...remove, ...add]), learners),
     addresses: { ...configuration.addresses, ...addresses },
-    stores: withStores(state, configuration.stores, joining),
+    stores: withStores(state, configuration.stores, [state.id, ...joining]),
   });
 }
 

@@ -83,6 +83,10 @@ export interface InitialState {
   readonly backupId?: number | undefined;
   /** A hash of the data that this founder starts with, if it can be compared. */
   readonly stateHash?: number | undefined;
+  /** Set if the host stores its initial state as a snapshot in place of the first entry (`Raft.initialStateStored`). */
+  readonly storesInitialState?: boolean | undefined;
+  /** Set if the node ID was generated together with the storage, so that a node with a new disk has a new ID. */
+  readonly hasUniqueId?: boolean | undefined;
   /** Set if no other node can ever reach this one (`Transport.standalone`). */
   readonly standalone?: boolean | undefined;
 }

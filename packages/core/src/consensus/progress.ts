@@ -78,6 +78,8 @@ export class Progress {
   commandVersion = 0;
   /** Identity of the follower's storage; empty if unknown. */
   storeId = '';
+  /** The leader's last index when that storage first responded. */
+  storeSeenAt: LogIndex = 0;
   /** The follower's storage was replaced after it joined, so its votes and acknowledgments do not count. */
   hasOtherStorage = false;
   readonly reportedStores: Set<string> = new Set();

@@ -34,7 +34,7 @@ export function quorumValue(configuration: Configuration, valueOf: (id: NodeId) 
   return Math.min(majorityValue(configuration.voters, valueOf), majorityValue(configuration.outgoing, valueOf));
 }
 
-function majorityValue(voters: readonly NodeId[], valueOf: (id: NodeId) => number): number {
+export function majorityValue(voters: readonly NodeId[], valueOf: (id: NodeId) => number): number {
   if (voters.length === 0) return Number.POSITIVE_INFINITY;
   // This runs for every acknowledgment. For so few values, insertion sort is much faster than Array.sort.
   const descending: number[] = [];

@@ -18,13 +18,20 @@ import { awaitsCommandNames, isReportDue } from './extensions/command-names.js';
 import { recordInitialVersions, requestCommandVersion } from './extensions/command-version.js';
 import { diskIsFull, writeCompleted } from './extensions/disk-health.js';
 import { forward, receivePropose } from './extensions/forwarding.js';
-import { campaignInOrder, pollMember, receiveWhileFounding, startFounding } from './extensions/founding.js';
+import {
+  campaignInOrder,
+  finishFounding,
+  pollMember,
+  receiveWhileFounding,
+  startFounding,
+} from './extensions/founding.js';
 import { announcesRestart, forgetStatedTimeout } from './extensions/idle-heartbeats.js';
 import { isHandingOver, jobLeaseMs, recordJobs } from './extensions/leader-jobs.js';
 import { isResponsePassive, isWritePassive } from './extensions/passive-events.js';
 import { memberConnected, memberDisconnected, memberReturned, probeSoon, wakeGroup } from './extensions/quiescence.js';
 import { campaignIfSoleVoter } from './extensions/sole-voter.js';
 import type { JobActivity } from './extensions/state.js';
+import { recordVerification, verifyOwnStore } from './extensions/unverified-stores.js';
 import { finalHeartbeats, wakeForMessage } from './extensions/wake-up.js';
 import { flush } from './flush.js';
 import { appendEntry, validateProposal } from './leader.js';
@@ -74,6 +81,7 @@ import { receiveTimeoutNow, transferAway, transferIfReady, transferLeadership } 
 export class Raft extends RaftStatus {
   constructor(options: RaftOptions, initial: InitialState, now: number) {
     super(new RaftState(options, initial, now));
+    verifyOwnStore(this.state, initial.hasUniqueId === true);
     if (initial.founding !== undefined) startFounding(this.state, initial.founding, initial);
     campaignIfSoleVoter(this.state, initial.standalone === true);
     if (announcesRestart(this.state)) requestVotes(this.state, true);
@@ -107,6 +115,12 @@ export class Raft extends RaftStatus {
     const state = this.#at(now);
     if (message.to !== state.id || message.from === state.id || isFromOtherCluster(state, message)) return;
     memberReturned(state, message.from);
+    if (message.type === 'requestVoteResponse') {
+      // The request may be from before this node lost its disk.
+      if ((message.candidateStoreId ?? state.options.storeId) !== state.options.storeId) return;
+      recordVerification(state, message);
+      state.absentFounders.delete(message.from);
+    }
     if (message.type === 'requestVote' || message.type === 'requestVoteResponse') recordInitialVersions(state, message);
     if (state.founding !== undefined && receiveWhileFounding(state, state.founding, message)) return;
     if (message.term > state.currentTerm && followLaterTerm(state, message)) return;
@@ -288,6 +302,15 @@ export class Raft extends RaftStatus {
   /** Shortens the election timeout once, because the cluster has just been founded and has no leader to wait for. */
   campaignSoon(now: number): void {
     if (this.state.leaderId === undefined) campaignInOrder(this.#at(now));
+  }
+
+  /** Reports that `initialSnapshot` is stored. If storing it has failed, the node writes the first entry instead. */
+  initialStateStored(isStored: boolean, now: number): void {
+    const state = this.#at(now);
+    const meta = this.initialSnapshot;
+    if (meta === undefined) return;
+    if (isStored) snapshotInstalled(state, meta);
+    finishFounding(state);
   }
 
   // Leader-only jobs

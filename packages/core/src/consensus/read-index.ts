@@ -1,6 +1,6 @@
 import type { ReadIndex, ReadIndexResponse } from '../messages.js';
 import type { LogIndex } from '../types.js';
-import { hasOtherStorage } from './extensions/store-identity.js';
+import { storeStatus } from './extensions/store-identity.js';
 import { quorumOf } from './followers.js';
 import { startHeartbeatRound } from './leader.js';
 import { holdsLease } from './lease.js';
@@ -95,7 +95,7 @@ export function receiveReadIndex(state: RaftState, request: ReadIndex): void {
 function confirmsLeadership(state: Leader, { from, storeId, term }: ReadIndex): boolean {
   const { configuration, leader, log } = state;
   if (term !== state.currentTerm || log.commitIndex < leader.emptyEntryIndex) return false;
-  if (storeId === undefined || hasOtherStorage(configuration, from, storeId)) return false;
+  if (storeId === undefined || storeStatus(state, from, storeId) !== 'verified') return false;
   return quorumValue(configuration, (id) => (id === state.id || id === from ? 1 : 0)) === 1;
 }
 

@@ -8,6 +8,7 @@ import { adoptLeaderVersions, versionsFor } from './extensions/command-version.j
 import { reportedPriority } from './extensions/priority.js';
 import { announcesQuiescence, followQuiescence } from './extensions/quiescence.js';
 import { recordReport } from './extensions/follower-report.js';
+import { ownVerification } from './extensions/unverified-stores.js';
 import { quorumOf } from './followers.js';
 import { clockDriftPpm, statedPromiseMs } from './lease.js';
 import { endOfFitting, sizeOf } from './log.js';
@@ -137,6 +138,7 @@ function reply(
     promiseMs: statedPromiseMs(state),
     clockDriftPpm: clockDriftPpm(state),
     ...namesToReport(state),
+    ...ownVerification(state),
   });
 }
 

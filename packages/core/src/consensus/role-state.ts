@@ -1,5 +1,6 @@
 import type { AppendEntries, InstallSnapshotResponse } from '../messages.js';
 import type { LogIndex, NodeId } from '../types.js';
+import type { StoreStatus } from './extensions/state.js';
 import { HeartbeatTimes } from './heartbeat-times.js';
 import type { Progress } from './progress.js';
 
@@ -144,10 +145,12 @@ export function newFollowerState(commitIndex: LogIndex): FollowerState {
 /** One election, or one pre-vote. */
 export interface CandidateState {
   readonly votes: Map<NodeId, boolean>;
+  /** The store that each response came from. */
+  readonly stores: Map<NodeId, StoreStatus>;
   /** The leader requested this campaign with TimeoutNow. */
   isTransfer: boolean;
 }
 
 export function newCandidateState(): CandidateState {
-  return { votes: new Map(), isTransfer: false };
+  return { votes: new Map(), stores: new Map(), isTransfer: false };
 }

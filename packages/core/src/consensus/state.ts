@@ -82,7 +82,7 @@ export class RaftState {
   readonly startTerm: Term;
   readonly forwarding: Forwarding = { taken: new Map(), nextRequestId: undefined };
   /** The other voters' responses in the last campaign. */
-  readonly voteResponses: Map<NodeId, 'granted' | 'refused' | 'wiped'> = new Map();
+  readonly voteResponses: Map<NodeId, 'granted' | 'refused' | 'wiped' | 'unverified'> = new Map();
   /** This node is not a voter, but a candidate may need its vote (`extensions/blocking-learner.ts`). */
   blocksCandidate = false;
   jobs: JobActivity = 'none';
@@ -92,6 +92,10 @@ export class RaftState {
   appliedIndex = 0;
   /** The highest commit index that a leader has sent to this process (`extensions/store-identity.ts`). */
   leaderCommit: LogIndex = 0;
+  /** Stores that count although the configuration does not record them (`extensions/unverified-stores.ts`). */
+  readonly verifiedStores: Map<NodeId, string> = new Map();
+  /** The founders without which this node has founded the cluster, until they make contact. */
+  readonly absentFounders: Set<NodeId> = new Set();
   /** Set until the log has its first entry. */
   founding: Founding | undefined;
   /** Until this node has that cluster's log, the only cluster whose messages are accepted. Empty for any. */

@@ -1,4 +1,4 @@
-import type { Configuration, Entry, LogIndex, NodeId, Term } from '../types.js';
+import type { Configuration, Entry, LogIndex, NodeId, SnapshotMeta, Term } from '../types.js';
 import type { ActiveRole } from './effects.js';
 import { isCommandVersionKnown, versionsOfMembers } from './extensions/command-version.js';
 import { isDiskHealthy, isDiskSlow } from './extensions/disk-health.js';
@@ -71,6 +71,14 @@ export class RaftStatus {
   /** The configuration of the cluster that the host must start from the clock (`extensions/founding.ts`). */
   get firstSnapshot(): Configuration | undefined {
     return this.state.founding?.firstSnapshot;
+  }
+
+  /** The snapshot that the host must take of its initial state (`InitialState.storesInitialState`). */
+  get initialSnapshot(): SnapshotMeta | undefined {
+    const { configuration, founding } = this.state;
+    return founding?.initialState === 'storing'
+      ? { index: 1, term: 1, configuration, configurationIndex: 1 }
+      : undefined;
   }
 
   get commitIndex(): LogIndex {

@@ -220,6 +220,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       id: this.id,
       bootstrap,
       bootstrapFromClock: bootstrapFromClock || this.#backup !== undefined,
+      hasUniqueId: this.#isManaged,
       logger,
       commandNames: this.#commandNames,
       codec: this.codecs.codec,

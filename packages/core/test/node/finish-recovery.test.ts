@@ -75,7 +75,7 @@ test('the log does not jump once a release that ignores the jump has held an ele
   await recovered(disk, 1);
   const { node, end } = await restart(disk);
   expect(end).toBe('done');
-  expect(node.status().firstIndex).toBe(1);
+  expect(node.status().firstIndex).toBe(2);
 });
 
 test('a state that cannot be snapshotted is recovered without the jump, and an error is logged', async () => {

@@ -36,14 +36,16 @@ function cluster({ log = logOf(initial, recorded), wiped = [] }: { log?: Content
 }
 
 describe('the loss of a simulated disk', () => {
-  it('is withheld from a voter while another node has never learned its store id', () => {
-    const losses = cluster({ log: logOf(initial) });
-    expect(losses.isDetectable('3')).toBe(false);
-    expect(losses.isDetectable('not a member')).toBe(true);
+  it('is withheld only from a majority, and only while a node has never learned their store ids', () => {
+    expect(cluster({ log: logOf(initial) }).isSurvivable('3')).toBe(true);
+    const losses = cluster({ log: logOf(initial), wiped: ['2'] });
+    expect(losses.isSurvivable('3')).toBe(false);
+    expect(losses.isSurvivable('not a member')).toBe(true);
   });
 
   it('is allowed if a later configuration has dropped the store id', () => {
-    expect(cluster({ log: logOf(initial, recorded, { ...removing3, stores: {} }) }).isDetectable('3')).toBe(true);
+    const log = logOf(initial, recorded, { ...removing3, stores: {} });
+    expect(cluster({ log, wiped: ['2'] }).isSurvivable('3')).toBe(true);
   });
 
   it('excuses a stalled cluster only if a committed or pending configuration has no quorum', () => {
@@ -54,9 +56,9 @@ describe('the loss of a simulated disk', () => {
     expect(cluster({ log, wiped: ['2'] }).hasQuorum()).toBe(false);
   });
 
-  it('is repeated only if a majority of wiped founders could restart without store ids', () => {
-    expect(cluster({ wiped: ['2', '3'] }).wouldFoundAgain('2', logOf(initial))).toBe(true);
-    expect(cluster({ wiped: ['2', '3'] }).wouldFoundAgain('2', logOf(initial, recorded))).toBe(false);
-    expect(cluster({ wiped: ['2'] }).wouldFoundAgain('2', logOf(initial))).toBe(false);
+  it('is repeated only if all founders could restart without store ids', () => {
+    expect(cluster({ wiped: ['1', '2', '3'] }).wouldFoundAgain('2', logOf(initial))).toBe(true);
+    expect(cluster({ wiped: ['1', '2', '3'] }).wouldFoundAgain('2', logOf(initial, recorded))).toBe(false);
+    expect(cluster({ wiped: ['2', '3'] }).wouldFoundAgain('2', logOf(initial))).toBe(false);
   });
 });

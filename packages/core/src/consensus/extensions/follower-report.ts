@@ -4,10 +4,12 @@ import type { Progress } from '../progress.js';
 import type { Leader } from '../state.js';
 import { recordWantedVersion } from './command-version.js';
 import { recordClusterUuid, recordContact } from './store-identity.js';
+import { recordVerification } from './unverified-stores.js';
 
 /** Records the status that a follower includes in each response, in addition to the fields in the Raft paper. */
 export function recordReport(state: Leader, progress: Progress, message: AppendEntriesResponse): void {
   const { clusterUuid, commandVersion = 0, from, priority, storeId } = message;
+  recordVerification(state, message);
   recordContact(state, from, progress, storeId);
   recordClusterUuid(state, progress, clusterUuid);
   recordPromise(state, progress, message);

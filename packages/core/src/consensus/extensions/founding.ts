@@ -22,20 +22,32 @@ import { newUuid } from './uuid.js';
 // The snapshot has its own cluster UUID, so it never mixes with a log that a majority has started after giving up on it.
 //
 // A restore starts from the clock too, but never falls back to the first entry, which would start the cluster empty.
+//
+// A state machine with on-disk state may start with data that no entry describes. Each founder therefore stores that
+// data as a snapshot in place of the first entry, so that its log is enough to rebuild a lost database.
 
 /** The number of election timeouts after which a majority bootstraps the cluster without the unresponsive members. */
 const BOOTSTRAP_TIMEOUTS = 300;
+/**
+ * A sole founder has no one to poll, but it may have lost its disk and belong to a cluster that has since grown. It
+ * listens for this many election timeouts: one for the other members to reconnect, and one for them to campaign.
+ */
+const SOLE_FOUNDER_TIMEOUTS = 2;
 /** The number of unsuccessful request rounds after which the node reports what it is waiting for. */
 const ROUNDS_UNTIL_NOTICE = 5;
 
 export function startFounding(state: RaftState, configuration: Configuration, initial: InitialState): void {
   const { backupId, isNew = false } = initial;
   const fromClock = initial.foundsFromClock === true || backupId !== undefined;
-  const majorityFoundsAt = state.now + (isNew ? 0 : BOOTSTRAP_TIMEOUTS * state.options.electionTimeoutMs.max);
+  const isSole = configuration.voters.length === 1;
+  const majorityFoundsAt = state.now + (isNew || isSole ? 0 : BOOTSTRAP_TIMEOUTS * state.options.electionTimeoutMs.max);
   const newcomers = new Set([state.id]);
   state.founding = {
     configuration,
     newcomers,
+    founders: new Map([[state.id, state.options.storeId]]),
+    withoutUuid: new Set([state.id]),
+    initialState: initial.storesInitialState === true ? 'waiting' : undefined,
     established: undefined,
     majorityFoundsAt,
     isNew,
@@ -48,18 +60,19 @@ export function startFounding(state: RaftState, configuration: Configuration, in
     notice: undefined,
   };
   state.electionDeadline = state.now;
-  if (configuration.voters.length > 1) return;
-  // A node with the snapshot ignores other clusters, so the wait that `sole-voter.ts` explains must come before it.
-  if (fromClock) state.drawElectionTimeout();
-  else found(state);
+  if (!isSole) return;
+  if (initial.standalone === true) continueFounding(state, state.founding);
+  else if (isNew) state.drawElectionTimeout();
+  else state.electionDeadline += SOLE_FOUNDER_TIMEOUTS * state.options.electionTimeoutMs.max;
 }
 
 /** Polls the other members once per election timeout. */
 export function continueFounding(state: RaftState, founding: Founding): void {
   if (state.now < state.electionDeadline) return;
   const { established, majorityFoundsAt, mismatches } = founding;
-  if (foundsFromClock(state, founding)) return state.drawElectionTimeout();
-  if (isMajorityNew(founding) && !forbidsFirstEntry(founding) && state.now >= majorityFoundsAt) return found(state);
+  if (isStoring(founding) || foundsFromClock(state, founding)) return state.drawElectionTimeout();
+  if (isMajorityNew(state, founding) && !forbidsFirstEntry(founding) && state.now >= majorityFoundsAt)
+    return found(state, founding);
   state.drawElectionTimeout();
   requestVotes(state, true);
   if (++founding.rounds < ROUNDS_UNTIL_NOTICE) return;
@@ -68,9 +81,14 @@ export function continueFounding(state: RaftState, founding: Founding): void {
   founding.notice = notice;
 }
 
-function isMajorityNew({ configuration, established, newcomers }: Founding): boolean {
-  return newcomers.size > configuration.voters.length / 2 && established === undefined;
+/** An empty node that only waits to join does not count, because that is how an operator replaces a lost disk. */
+function isMajorityNew(state: RaftState, { configuration, established, founders, newcomers }: Founding): boolean {
+  const willing = [...newcomers].filter((id) => founders.has(id) || state.verifiedStores.has(id));
+  return willing.length > configuration.voters.length / 2 && established === undefined;
 }
+
+const isStoring = ({ firstSnapshot, initialState }: Founding): boolean =>
+  firstSnapshot !== undefined || initialState === 'storing';
 
 const forbidsFirstEntry = ({ backupId, mismatches }: Founding): boolean =>
   backupId !== undefined || mismatches.size > 0;
@@ -83,7 +101,10 @@ export function pollMember(state: RaftState, id: NodeId): void {
 
 /** Returns true if the message needs no further handling. */
 export function receiveWhileFounding(state: RaftState, founding: Founding, message: Message): boolean {
-  if (founding.firstSnapshot !== undefined) return true;
+  if (isStoring(founding)) return true;
+  const hasKnownLeader =
+    message.type === 'requestVote' ? message.lastLogTerm > 1 : message.type !== 'requestVoteResponse';
+  if (hasKnownLeader) founding.established = message.from;
   if (message.type === 'requestVote' && message.lastLogIndex === 0) {
     recordPoll(state, founding, message);
     // A response would tell the sender that it may bootstrap.
@@ -96,26 +117,29 @@ export function receiveWhileFounding(state: RaftState, founding: Founding, messa
   return message.type === 'requestVoteResponse';
 }
 
-function recordPoll(state: RaftState, founding: Founding, { from, fromClock, backupId, stateHash }: RequestVote): void {
+function recordPoll(state: RaftState, founding: Founding, poll: RequestVote): void {
+  const { from, fromClock, backupId, stateHash } = poll;
   if (!founding.configuration.voters.includes(from)) return;
+  founding.founders.set(from, poll.storeId);
   const { mismatches, stateHash: ownHash = stateHash } = founding;
   if (backupId !== founding.backupId) mismatches.set(from, 'backup');
   else if (stateHash !== undefined && stateHash !== ownHash) mismatches.set(from, 'state');
   else mismatches.delete(from);
-  if (founding.fromClock === undefined) return;
-  founding.fromClock.set(from, fromClock === true && !mismatches.has(from));
+  founding.fromClock?.set(from, fromClock === true && !mismatches.has(from));
   if (!foundsFromClock(state, founding)) foundIfAllAreNew(state, founding);
 }
 
 /** Asks the host for the first snapshot, if it is this node's turn to write one. Returns whether it has. */
 function foundsFromClock(state: RaftState, founding: Founding): boolean {
-  const { configuration, fromClock } = founding;
-  if (founding.firstSnapshot !== undefined) return true;
+  const { configuration, established, founders, fromClock, withoutUuid } = founding;
   const { voters } = configuration;
   if (voters[0] !== state.id || !voters.every((id) => fromClock?.get(id) === true)) return false;
+  // Unlike a poll, a response cannot be from before this node lost its disk.
+  if (!voters.every((id) => withoutUuid.has(id)) || (voters.length === 1 && established !== undefined)) return false;
+  const stores = Object.fromEntries([...founders].filter(([, storeId]) => storeId !== ''));
   const clusterUuid = newUuid(state.options.random);
   const commandVersion = initialCommandVersion(state);
-  founding.firstSnapshot = { ...configuration, clusterUuid, ...(commandVersion > 0 && { commandVersion }) };
+  founding.firstSnapshot = { ...configuration, stores, clusterUuid, ...(commandVersion > 0 && { commandVersion }) };
   expectCluster(state, clusterUuid);
   state.rareEffects.founded = founding.backupId === undefined;
   return true;
@@ -128,19 +152,23 @@ function foundsFromClock(state: RaftState, founding: Founding): boolean {
 function recordBootstrapResponse(state: RaftState, founding: Founding, message: RequestVoteResponse): void {
   // A late response to a campaign from before this node lost its disk says nothing about the sender's log.
   const isForPoll = message.preVote && (message.term === 1 || message.term === state.currentTerm + 1);
-  if (message.granted && !isForPoll) return;
-  if (message.granted || message.term <= 1) founding.newcomers.add(message.from);
-  else founding.established = message.from;
-  foundIfAllAreNew(state, founding);
+  if ((message.granted && !isForPoll) || !founding.configuration.voters.includes(message.from)) return;
+  const { clusterUuid, from, granted, term } = message;
+  // A founder that has finished no longer polls, so this node cannot compare their data. It waits for a snapshot.
+  const mayHaveOtherData = founding.initialState !== undefined && !granted && !founding.founders.has(from);
+  if (clusterUuid || (!granted && term > 1)) founding.established = from;
+  else if (!mayHaveOtherData) founding.newcomers.add(from);
+  if (clusterUuid) founding.withoutUuid.delete(from);
+  else founding.withoutUuid.add(from);
+  if (!foundsFromClock(state, founding)) foundIfAllAreNew(state, founding);
 }
 
 function foundIfAllAreNew(state: RaftState, founding: Founding): void {
   const { configuration, fromClock, isNew, newcomers } = founding;
-  const areAllNew = configuration.voters.every((id) => newcomers.has(id)) || (isNew && isMajorityNew(founding));
+  const areAllNew = configuration.voters.every((id) => newcomers.has(id)) || (isNew && isMajorityNew(state, founding));
   if (!areAllNew || forbidsFirstEntry(founding)) return;
   if (fromClock !== undefined && ![...fromClock.values()].includes(false)) return;
-  found(state);
-  campaignSoon(state);
+  found(state, founding);
 }
 
 /**
@@ -165,18 +193,43 @@ export function campaignInOrder(state: RaftState): void {
   else state.drawElectionTimeout();
 }
 
-/** A candidate whose log has only the first entry has just bootstrapped the cluster. Do the same before voting. */
-function foundWith(state: RaftState, { configuration }: Founding, request: RequestVote): void {
+/**
+ * A candidate whose log has only the first entry has just bootstrapped the cluster. Do the same before voting. This does
+ * not verify the store, because the candidate may have missed everything that the others have done since.
+ */
+function foundWith(state: RaftState, { configuration, initialState }: Founding, request: RequestVote): void {
   const hasFounded = request.lastLogIndex === 1 && request.lastLogTerm === 1 && !request.preVote;
-  if (hasFounded && configuration.voters.includes(request.from)) found(state);
+  if (!hasFounded || !configuration.voters.includes(request.from) || initialState !== undefined) return;
+  appendFirstEntry(state);
+  state.rareEffects.founded = true;
+  state.drawElectionTimeout();
 }
 
-function found(state: RaftState): void {
+function found(state: RaftState, founding: Founding): void {
+  const { configuration, founders, newcomers } = founding;
+  const absent = configuration.voters.filter((id) => !newcomers.has(id));
+  for (const id of absent) state.absentFounders.add(id);
+  // A majority gives up on the others together, even if its members started at different times.
+  if (absent.length > 0) for (const [id, storeId] of founders) state.verifiedStores.set(id, storeId);
+  else if (state.currentTerm <= 1 && newcomers.size > 1) state.verifiedStores.set(state.id, state.options.storeId);
+  if (founding.initialState === undefined) return finishFounding(state);
+  founding.initialState = 'storing';
+  // The term must be stored before the snapshot. After a crash, the vote tells this from an interrupted restore.
+  if (state.currentTerm === 0) state.setTermAndVote(1, state.id);
+  state.drawElectionTimeout();
+}
+
+export function finishFounding(state: RaftState): void {
+  if (state.log.lastIndex === 0) appendFirstEntry(state);
+  state.rareEffects.founded = true;
+  if (state.configuration.voters.length > 1) campaignSoon(state);
+  else state.electionDeadline = state.now;
+}
+
+function appendFirstEntry(state: RaftState): void {
   const { configuration } = state;
   if (state.currentTerm === 0) state.setTermAndVote(1, undefined);
   state.appendToLog({ index: 1, term: 1, type: EntryType.configuration, data: encodeConfiguration(configuration) });
-  state.rareEffects.founded = true;
-  state.drawElectionTimeout();
 }
 
 function explainWait(state: RaftState, founding: Founding): void {

@@ -2,7 +2,7 @@ import type { RequestVote, RequestVoteResponse } from '../../messages.js';
 import type { LogIndex, NodeId } from '../../types.js';
 import { membersOf } from '../configuration.js';
 import type { RaftState } from '../state.js';
-import { hasOtherStorage } from './store-identity.js';
+import { storeStatus } from './store-identity.js';
 
 // Diagnoses failed elections: tells the operator which votes are missing, and tells a removed node that it was removed.
 
@@ -16,10 +16,13 @@ export function countCampaign(state: RaftState): void {
     const others = [...new Set([...configuration.voters, ...configuration.outgoing])].filter((voter) => voter !== id);
     const votersWith = (response: string | undefined): NodeId[] =>
       others.filter((voter) => voteResponses.get(voter) === response);
+    const unverified = votersWith('unverified');
+    if (storeStatus(state, id, state.options.storeId) === 'unverified') unverified.push(id);
     const missing = {
       silent: votersWith(undefined),
       refused: votersWith('refused'),
       wiped: votersWith('wiped'),
+      ...(unverified.length > 0 && { unverified }),
     };
     if (missing.silent.length + missing.refused.length + missing.wiped.length > 0)
       state.rareEffects.missingVotes = missing;
@@ -28,8 +31,9 @@ export function countCampaign(state: RaftState): void {
 }
 
 export function recordVoteResponse(state: RaftState, { from, storeId, granted }: RequestVoteResponse): void {
-  const isOther = hasOtherStorage(state.configuration, from, storeId);
-  state.voteResponses.set(from, isOther ? 'wiped' : granted ? 'granted' : 'refused');
+  const store = storeStatus(state, from, storeId);
+  if (store !== 'wiped' && !granted) state.voteResponses.set(from, 'refused');
+  else state.voteResponses.set(from, store === 'verified' ? 'granted' : store);
 }
 
 /** Records a voter's report that this node was removed. Returns true if the node did not know yet. */

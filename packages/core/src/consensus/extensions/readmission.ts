@@ -5,6 +5,7 @@ import { hasCaughtUp } from '../followers.js';
 import { appendEntry } from '../leader.js';
 import type { Change } from '../membership.js';
 import type { Leader, RaftState } from '../state.js';
+import { isUnverified } from './unverified-stores.js';
 import { newUuid } from './uuid.js';
 import { withReportedNames } from './command-names.js';
 import { withCommonCommandVersion } from './command-version.js';
@@ -20,14 +21,30 @@ export function completeConfiguration(state: Leader): void {
   const { configuration } = state;
   const members = [...membersOf(configuration)];
   const missing = members.filter((id) => isUnrecorded(state, id) || isLearnerWithOtherStorage(state, id));
-  const isComplete = members.every((id) => storeOf(state, id) !== '' || (configuration.stores[id] ?? '') !== '');
+  const isComplete = members.every(
+    (id) => storeOf(state, id) !== '' || (configuration.stores[id] ?? '') !== '' || state.absentFounders.has(id),
+  );
   if (!isComplete && state.now < state.leader.since + state.options.electionTimeoutMs.max) return;
+  if (!verifyStores(state, missing)) return;
   state.leader.mustRecord = false;
   const clusterUuid = configuration.clusterUuid ?? chooseClusterUuid(state);
   if (missing.length === 0 && clusterUuid === configuration.clusterUuid) return;
   const stores = withStores(state, configuration.stores, missing);
   const next = { ...withReportedNames(state, withCommonCommandVersion(state)), stores, clusterUuid };
   appendEntry(state, EntryType.configuration, encodeConfiguration(next));
+}
+
+/**
+ * Returns whether the stores of these members may be recorded. An unverified voter may have lost a store that helped
+ * elect a later leader, or that held one of the copies of a committed entry. Committing an entry that is newer than the
+ * voter's current store rules out both, so this appends one if necessary.
+ */
+function verifyStores(state: Leader, members: readonly NodeId[]): boolean {
+  const { configuration, leader, log } = state;
+  const unverified = members.filter((id) => isVoter(configuration, id) && isUnverified(state, id, storeOf(state, id)));
+  const seenAt = Math.max(0, ...unverified.map((id) => leader.progress.get(id)?.storeSeenAt ?? 0));
+  if (log.lastIndex === seenAt) appendEntry(state, EntryType.empty, new Uint8Array(0));
+  return log.commitIndex > seenAt;
 }
 
 /** Records a higher command version once every member supports it (`command-version.ts`), and changed command names. */

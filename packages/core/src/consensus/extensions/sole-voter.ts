@@ -20,12 +20,12 @@ export function isSoleVoter({ configurations, id, isVoter, log }: RaftState): bo
 /**
  * Called at startup. A node that did not vote for itself in its current term waits for an election timeout:
  *
- * - If it has just bootstrapped, it may be the first member of a cluster that has since grown, and have lost its disk.
- *   That cluster's leader must get a chance to reach it before it forms a second cluster.
+ * - If it has never been elected, a cluster that has grown from its lost disk gets another chance to reach it.
  * - If it was a follower, a leader that removed itself may rely on its promise, which earlier releases did not store.
  *
  * Neither applies to a node that cannot have peers. A stored promise delays the campaign in any case (`electionAt`).
  */
 export function campaignIfSoleVoter(state: RaftState, isStandalone: boolean): void {
+  if (state.founding !== undefined) return;
   if ((isStandalone || state.votedFor === state.id) && isSoleVoter(state)) state.electionDeadline = state.now;
 }

@@ -55,11 +55,20 @@ export interface Forwarding {
   nextRequestId: number | undefined;
 }
 
+/** See `unverified-stores.ts`. `wiped` means that the configuration records another store. */
+export type StoreStatus = 'verified' | 'unverified' | 'wiped';
+
 export interface Founding {
   /** The initial configuration that the operator specified. */
   readonly configuration: Configuration;
   /** The members that have responded and do not belong to a cluster yet, including this node. */
   readonly newcomers: Set<NodeId>;
+  /** The store ID of each member that has polled this node, and so was an empty founder. Includes this node. */
+  readonly founders: Map<NodeId, string>;
+  /** The members whose latest response had no cluster UUID, including this node. */
+  readonly withoutUuid: Set<NodeId>;
+  /** Set if the state machine's own data becomes the first snapshot. */
+  initialState: 'waiting' | 'storing' | undefined;
   /** A member that has seen an election, so it belongs to an existing cluster or has just bootstrapped this one. */
   established: NodeId | undefined;
   readonly majorityFoundsAt: number;

@@ -4,16 +4,24 @@ import { isVoter } from '../configuration.js';
 import type { Progress } from '../progress.js';
 import type { Leader, RaftState } from '../state.js';
 import { isSoleVoter } from './sole-voter.js';
+import { isUnverified } from './unverified-stores.js';
+import type { StoreStatus } from './state.js';
 import { newUuid } from './uuid.js';
 
 // Each store gets a random ID when it is created, and the configuration records the store ID of every member. A member
 // that returns with a different store ID has lost its log and its vote, so neither its votes nor its acknowledgments
-// count until it is readmitted (`readmission.ts`).
+// count until it is readmitted (`readmission.ts`). `unverified-stores.ts` covers the time before a store is recorded.
 
-/** Whether member `id` was admitted with a store ID other than `storeId`. An unknown store ID matches any ID. */
+/** Whether member `id` was admitted with a store ID other than `storeId`. False if either ID is unknown. */
 export function hasOtherStorage({ stores }: Configuration, id: NodeId, storeId: string): boolean {
   const recorded = stores[id];
   return recorded !== undefined && recorded !== '' && storeId !== '' && recorded !== storeId;
+}
+
+export function storeStatus(state: RaftState, id: NodeId, storeId: string): StoreStatus {
+  if (state.configuration.stores[id] === storeId) return 'verified';
+  if (hasOtherStorage(state.configuration, id, storeId)) return 'wiped';
+  return isUnverified(state, id, storeId) ? 'unverified' : 'verified';
 }
 
 export function hasLostStorage({ configuration, id, options }: RaftState): boolean {
@@ -29,8 +37,9 @@ export function mayHaveLostStorage(state: RaftState): boolean {
   if (options.storeId === '' || configuration.stores[id] !== undefined) return false;
   if (log.lastIndex < state.leaderCommit) return true;
   // A restart forgets `leaderCommit`. A sole founder can still tell, because another node has started its current term.
-  const isOthersTerm = state.currentTerm > (log.termAt(1) ?? 1) && state.votedFor !== id;
-  return isOthersTerm && state.configurationIndex === 1 && isSoleVoter(state);
+  const isOthersTerm = state.currentTerm > (log.termAt(state.configurationIndex) ?? 1) && state.votedFor !== id;
+  const isFirstConfiguration = Object.keys(configuration.stores).length === 0;
+  return isOthersTerm && isFirstConfiguration && isSoleVoter(state) && isUnverified(state, id, options.storeId);
 }
 
 /**
@@ -57,6 +66,7 @@ export function recordContact(state: Leader, id: NodeId, progress: Progress, sto
   progress.ackedRound = 0;
   progress.lease = undefined;
   progress.storeId = storeId;
+  progress.storeSeenAt = state.log.lastIndex;
   compareStore(state, id, progress);
 }
 

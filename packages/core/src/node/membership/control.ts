@@ -70,7 +70,7 @@ export class MembershipControl {
   #peersKey = '';
   /** The number of running operations that send messages to every member. */
   #broadcasts = 0;
-  #isFoundingFromClock = false;
+  #isFounding = false;
 
   constructor(host: ControlHost) {
     this.#host = host;
@@ -218,12 +218,14 @@ export class MembershipControl {
     await new Promise<void>((resolve) => steps.enqueue((now) => resolve(raft.campaignSoon(now))));
   }
 
-  /** Called after each step. Stores the first snapshot for `bootstrapFromClock` when the Raft core asks for it. */
-  foundFromClock(): void {
-    const { raft, options } = this.#host;
-    const configuration = raft.firstSnapshot;
-    if (configuration === undefined || this.#isFoundingFromClock || !raft.hasDurableTerm) return;
-    this.#isFoundingFromClock = true;
+  /** Called after each step. Stores the snapshot that a new log begins with, when the Raft core asks for one. */
+  storeFirstSnapshot(): void {
+    const { raft, options, snapshots } = this.#host;
+    if (raft.lastIndex > 0 || this.#isFounding || !raft.hasDurableTerm) return;
+    const { firstSnapshot: configuration, initialSnapshot } = raft;
+    this.#isFounding = (configuration ?? initialSnapshot) !== undefined;
+    if (initialSnapshot !== undefined) void snapshots.takeInitial();
+    if (configuration === undefined) return;
     const index = Math.max(2, Math.floor((options.clock.wallNow?.() ?? options.clock.now()) * 1000));
     void this.found(index, configuration, { hasPredecessor: false });
   }

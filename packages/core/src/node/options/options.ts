@@ -35,6 +35,7 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
   /**
    * The initial voters and their addresses, including this node. Must be identical on every node. The cluster forms
    * once all voters confirm that they are not in a cluster yet, or once a majority has after 300 election timeouts.
+   * A sole voter with a network first listens for two election timeouts, in case it has lost its disk.
    * From then on, members and addresses come from the log, and these addresses are only a fallback for unreachable
    * members.
    * @defaultValue none: the node waits to be added to a cluster.

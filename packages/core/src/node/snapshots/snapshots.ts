@@ -92,7 +92,7 @@ export class Snapshots {
         broken,
         reserve: () => this.#writing.lock(),
         betweenBatches: (task) => host.applier.betweenBatches(task),
-        appliedIndex: () => (this.#isInconsistent ? 0 : host.applier.appliedIndex),
+        appliedIndex: () => (this.#isInconsistent ? 0 : (raft.initialSnapshot?.index ?? host.applier.appliedIndex)),
         staggerFraction: (from) => this.#staggerFraction(from),
         canSync: host.machine.sync !== undefined,
         stateIndex: host.stateIndex,
@@ -223,21 +223,32 @@ export class Snapshots {
     );
   }
 
-  #begin(isCheckpoint: boolean): BegunSnapshot {
-    const { raft, applier, machine, sessions } = this.#host;
+  #appliedMeta(): SnapshotMeta {
+    const { raft, applier } = this.#host;
     const index = applier.appliedIndex;
     const term = raft.termAt(index);
     if (term === undefined) throw new Error(`applied entry ${index} is missing from the log`);
     const { configuration, index: configurationIndex } = raft.configurationAt(index);
-    const meta = { index, term, configuration, configurationIndex };
+    return { index, term, configuration, configurationIndex };
+  }
+
+  #begin(isCheckpoint: boolean): BegunSnapshot {
+    const { raft, machine, sessions } = this.#host;
+    const meta = raft.initialSnapshot ?? this.#appliedMeta();
     if (!isCheckpoint) return { meta, bytes: frameSnapshot(encodeSessions(sessions), machine.snapshot()) };
     const checkpoint = { stateIndex: this.#host.stateIndex(), synced: Promise.resolve(machine.sync?.()) };
     return { meta, checkpoint, bytes: frameCheckpoint(encodeSessions(sessions), checkpoint.stateIndex) };
   }
 
   #taken(meta: SnapshotMeta): void {
-    const { raft, enqueue, emit } = this.#host;
+    const { applier, raft, enqueue, emit } = this.#host;
     this.#latest = meta;
+    if (raft.initialSnapshot !== undefined) {
+      return enqueue((now) => {
+        raft.initialStateStored(true, now);
+        applier.resume(meta.index);
+      });
+    }
     if (this.#taker.hasCheckpoint) this.#sender.snapshotReplaced();
     enqueue((now) => raft.snapshotTaken(meta, now));
     emit('snapshot', { index: meta.index, term: meta.term, source: 'taken' });
@@ -330,6 +341,17 @@ export class Snapshots {
       // Local reads are now the only way to save the data.
       this.#resumeQueries();
       throw error;
+    }
+  }
+
+  /** Takes `Raft.initialSnapshot`, which holds the data that a founder's state machine starts with. */
+  async takeInitial(): Promise<void> {
+    const { enqueue, raft } = this.#host;
+    try {
+      await this.take(false);
+    } catch {
+      // The taker has reported the error. A cluster can run without snapshots, so it still forms.
+      if (!this.#isStopped) enqueue((now) => raft.initialStateStored(false, now));
     }
   }
 

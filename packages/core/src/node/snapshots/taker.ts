@@ -290,7 +290,8 @@ export class SnapshotTaker {
   #beginNow(): BegunSnapshot | Outcome {
     const appliedIndex = this.#host.appliedIndex();
     if (appliedIndex === 0) return 'nothing';
-    const isCheckpoint = this.#host.canSync && this.#callers.length === 0;
+    // Before the first command, a checkpoint could not tell imported data from a lost database.
+    const isCheckpoint = this.#host.canSync && this.#callers.length === 0 && this.#host.stateIndex() > 0;
     if (isCheckpoint && !this.#isDue) return 'interrupted';
     this.#isCheckpointing = isCheckpoint;
     const latest = this.#latest;

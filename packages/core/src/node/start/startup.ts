@@ -19,6 +19,8 @@ export interface StartupOptions extends Restorable {
   readonly id: NodeId;
   readonly bootstrap: Readonly<Record<NodeId, Address>> | undefined;
   readonly bootstrapFromClock?: boolean | undefined;
+  /** See {@link InitialState}. */
+  readonly hasUniqueId?: boolean | undefined;
   /** The highest command version that this node supports. */
   readonly commandVersion?: number | undefined;
   readonly commandNames?: CommandNames | undefined;
@@ -79,6 +81,8 @@ export async function prepareStartup(storage: Storage, opened: Restored, options
       founding,
       stateHash: hasCofounders ? await hashState(options.machine, options.logger) : undefined,
       foundsFromClock: options.bootstrapFromClock,
+      storesInitialState: options.machine.appliedIndex !== undefined,
+      hasUniqueId: options.hasUniqueId,
     },
     appliedIndex: isRestored ? appliedIndex : 0,
     baseline,
@@ -88,11 +92,12 @@ export async function prepareStartup(storage: Storage, opened: Restored, options
 /** Returns the configuration to bootstrap a new cluster with, if the storage is new and `bootstrap` is set. */
 function newClusterOf(
   restored: Restored,
-  { bootstrap, bootstrapFromClock, logger }: StartupOptions,
+  { bootstrap, bootstrapFromClock, id, logger }: StartupOptions,
 ): Configuration | undefined {
   if (restored.lastIndex > 0 || restored.snapshot !== undefined || bootstrap === undefined) return undefined;
-  // A node that starts the log from the clock stores term 1 before its first snapshot, and may have crashed in between.
-  if (restored.hardState.term <= (bootstrapFromClock === true ? 1 : 0)) return bootstrapConfiguration(bootstrap);
+  // A founder stores term 1 before its first snapshot, and may have crashed in between (`founding.ts`).
+  const { term, votedFor } = restored.hardState;
+  if (term <= (bootstrapFromClock === true || votedFor === id ? 1 : 0)) return bootstrapConfiguration(bootstrap);
   // An empty log with a nonzero term is left by a repair that could not salvage any entries. The original cluster may
   // still be running, so do not bootstrap a second one.
   logger(

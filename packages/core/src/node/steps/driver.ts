@@ -322,7 +322,7 @@ export class Driver<Command, Result, Query, Answer> {
     this.control.dropDepartedPeers();
     for (const request of effects.loads) this.#log.load(request);
     this.snapshots.execute(effects);
-    this.control.foundFromClock();
+    this.control.storeFirstSnapshot();
     if (effects.transfer !== undefined) this.transfers.settle(effects.transfer);
     incidents.report(effects, raft);
     incidents.reportApply(raft.isApplyStalled, this.appliedIndex);

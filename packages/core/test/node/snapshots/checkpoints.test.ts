@@ -17,9 +17,12 @@ function syncing(disk = recorderDisk()) {
 const machineOf = (id: string): ReturnType<typeof syncing> => cluster.member(id).machine as ReturnType<typeof syncing>;
 const commandsOf = (id: string): string[] => machineOf(id).applied.map(({ command }) => command);
 
-function start(ids: string[], options: Partial<Options> = {}): Promise<Member> {
+/** Waits until the first command would replace the snapshot that the founders begin with. */
+async function start(ids: string[], options: Partial<Options> = {}): Promise<Member> {
   cluster = testCluster({ ids, options: () => ({ retainedEntries: 0, stateMachine: syncing(), ...options }) });
-  return cluster.elect();
+  const leader = await cluster.elect();
+  await cluster.clock.advance(5000);
+  return leader;
 }
 
 async function restart(
@@ -63,6 +66,7 @@ test('compacts without copying the state, and keeps the sessions', async () => {
   const { node } = await start(['1'], { snapshotThresholdEntries: 3 });
   const session = { id: await done(node.registerSession()), sequence: 1 };
   const result = await done(node.propose('once', { session }));
+  machineOf('1').snapshot.mockClear();
   await propose('a', 'b', 'c', 'd');
   expect(node.status().firstIndex).toBeGreaterThan(session.id + 2);
   expect(machineOf('1').snapshot).not.toHaveBeenCalled();
@@ -158,7 +162,7 @@ test('a failed sync keeps the log and is retried', async () => {
   const { node, log } = await start(['1']);
   machineOf('1').sync.mockRejectedValueOnce(new Error('busy'));
   await propose('a');
-  expect([await stored('1'), node.status().firstIndex]).toEqual(['nothing', 1]);
+  expect([await stored('1'), node.status().firstIndex]).toEqual(['snapshot', 2]);
   expect(log).toContainEqual({ level: 'warn', message: 'a checkpoint could not be taken: busy' });
   await cluster.clock.advance(1000);
   expect(await stored('1')).toBe('checkpoint');
@@ -170,7 +174,7 @@ test('a checkpoint waits for sync, and does not cover commands that are applied 
   await propose('a');
   const synced = { ...machineOf('1').disk };
   await propose('b');
-  expect(await stored('1')).toBe('nothing');
+  expect(await stored('1')).toBe('snapshot');
   finish();
   await cluster.clock.settle();
   expect(await stored('1')).toBe('checkpoint');
@@ -228,6 +232,6 @@ test.each([{ snapshotThresholdEntries: 10 }, { snapshotThresholdBytes: 3500 }])(
       await propose('x'.repeat(1000));
       await restart('1', durableRecorder(disk));
     }
-    expect(await stored('1')).toBe('snapshot');
+    expect(cluster.member('1').node.status().snapshotIndex).toBeGreaterThan(1);
   },
 );

@@ -172,7 +172,7 @@ class CoreSimulation implements CoreWorld, CoreScene, CoreLoadScene {
 
   mayWipe(id: NodeId, rng: Rng): boolean {
     // Without store ids, this is the Raft of the paper, which assumes that stable storage is never lost.
-    return this.profile.hasStores && this.diskLosses.isDetectable(id) && this.diskLosses.shouldLoseData(id, rng);
+    return this.profile.hasStores && this.diskLosses.isSurvivable(id) && this.diskLosses.shouldLoseData(id, rng);
   }
 
   #replicaOf({ id, disk, isUp }: Member): Replica {
@@ -277,6 +277,11 @@ class CoreSimulation implements CoreWorld, CoreScene, CoreLoadScene {
       },
     }: Member): boolean =>
       isQuorum({ voters: [...voters, ...returning], outgoing: [] }, (id) => has(id) && !wiped.includes(id));
+    // A store that is not recorded may count only together with all other voters.
+    const isRecorded = ({ configuration }: Member['host']['raft']): boolean =>
+      isQuorum(configuration, (id) => has(id) && !wiped.includes(id) && id in configuration.stores) ||
+      [...configuration.voters, ...configuration.outgoing].every((id) => id in configuration.stores);
+    if (this.profile.hasStores && !this.members.every(({ host }) => isRecorded(host.raft))) return false;
     return this.diskLosses.hasQuorum(has) && (wiped.every(has) || this.members.every(isQuorumLater));
   }
 

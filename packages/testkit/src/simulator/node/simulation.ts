@@ -378,8 +378,8 @@ class Simulation implements World, NodeScene, LoadScene {
   }
 
   mayWipe(id: NodeId, rng: Rng): boolean {
-    // An empty node has no cluster UUID, so it would join the cluster of a foreign node.
-    return this.#foreignNodes.size === 0 && this.diskLosses.isDetectable(id) && this.diskLosses.shouldLoseData(id, rng);
+    // A foreign node stands for a second lost disk. An empty node has no cluster UUID, so it would join that cluster.
+    return this.#foreignNodes.size === 0 && this.diskLosses.isSurvivable(id) && this.diskLosses.shouldLoseData(id, rng);
   }
 
   backUp({ id, disk }: NodeVictim, rng: Rng): void {

@@ -21,8 +21,9 @@ export interface Replica {
 /**
  * Decides which disks may be lost, and whether the cluster must still make progress.
  *
- * To Raft, a node with a new store id is a new node, and the old one has crashed forever. No number of lost disks may
- * therefore break safety, and the cluster must stay available as long as a quorum keeps its data.
+ * To Raft, a node with a new store id is a new node, and the old one has crashed forever. Once the store ids are
+ * recorded, no number of lost disks may therefore break safety. Before that, no minority may. The cluster must stay
+ * available as long as a quorum keeps its data.
  */
 export class DiskLosses {
   readonly #ledger: Ledger;
@@ -36,34 +37,37 @@ export class DiskLosses {
   }
 
   /**
-   * Whether every node that counts this node's vote has been told a store id for it. Otherwise, the node could vote
-   * twice or forget a committed entry unnoticed, which Raft does not survive (docs/membership.md).
+   * Whether the cluster must stay safe if this node loses its disk. It always must if no other node has lost one. A
+   * further loss is withheld if it leaves no intact majority, and some node has no store id for a wiped voter.
    *
    * Any configuration since the node joined will do, so a bug that drops a store id later does not prevent the fault.
    */
-  isDetectable(id: NodeId): boolean {
+  isSurvivable(id: NodeId): boolean {
+    const wiped = [...new Set([id, ...this.wiped])];
+    if (wiped.length === 1) return true;
     const committed = this.#ledger.configurations;
     const histories = this.#logs.flatMap((log) => {
       const held = committed.filter(({ index, term }) => log.holds(index, term));
       // A leader may overwrite the uncommitted entries, which brings back an earlier configuration.
       return [held, [...held, ...log.configurations().filter(({ index }) => index > (held.at(-1)?.index ?? 0))]];
     });
-    return !histories.some((entries) => isUnidentifiedVoter(id, [this.#initial, ...entries.map(decode)]));
+    return histories.every((entries) => {
+      const history = [this.#initial, ...entries.map(decode)];
+      if (isQuorum(history.at(-1) as Configuration, (voter) => !wiped.includes(voter))) return true;
+      return !wiped.some((voter) => isUnidentifiedVoter(voter, history));
+    });
   }
 
   /**
    * Whether a node must be wiped again before it restarts. A wiped founder may crash with only the start of the log,
-   * which has no store ids. A majority of such founders cannot tell that from a first start, and would elect a leader.
+   * which has no store ids. If that happens to all of several founders, they cannot tell it from a first start.
    */
   wouldFoundAgain(id: NodeId, log: Content): boolean {
-    const isWiped = (voter: NodeId): boolean =>
-      this.#replicas().some((one) => one.id === voter && one.lostStores.length > 0);
-    if (log.lastIndex === 0 || !isWiped(id)) return false;
-    const configuration = log.configuration();
-    // A sole founder notices that another node has started its term.
-    if (log.base.index === 0 && log.hardState.term > 1 && membersOf(configuration).size === 1) return false;
-    const hasNoStores = Object.keys(configuration.stores).length === 0;
-    return hasNoStores && isUnidentifiedVoter(id, [configuration]) && isQuorum(configuration, isWiped);
+    const { wiped } = this;
+    if (log.lastIndex === 0 || !wiped.includes(id)) return false;
+    const { stores, voters } = log.configuration();
+    const areAllWiped = voters.length > 1 && voters.every((voter) => wiped.includes(voter));
+    return areAllWiped && voters.includes(id) && Object.keys(stores).length === 0;
   }
 
   /** Whether a fault should destroy data of this node: always if a quorum remains, and otherwise rarely. */
@@ -85,9 +89,16 @@ export class DiskLosses {
     );
     return [committed === undefined ? this.#initial : decode(committed), ...pending.map(decode)].every((one) =>
       isQuorum(one, (voter) =>
-        usable.some(({ id, lostStores }) => id === voter && !lostStores.includes(one.stores[id] ?? '')),
+        usable.some(
+          ({ id, lostStores }) => id === voter && lostStores.every((lost) => lost !== (one.stores[id] ?? lost)),
+        ),
       ),
     );
+  }
+
+  /** The nodes that have ever lost a disk. */
+  get wiped(): NodeId[] {
+    return this.#replicas().flatMap(({ id, lostStores }) => (lostStores.length > 0 ? id : []));
   }
 
   get #logs(): Content[] {

@@ -299,7 +299,8 @@ export class NodeMember implements NodeVictim {
     this.#peers = undefined;
     // The manual says to restart without `bootstrap`. With it, a majority of empty founders would form a second cluster.
     const established = members.filter(({ id, disk }) => profile.voters.includes(id) && disk.durable.lastIndex > 1);
-    this.#bootstraps &&= 2 * established.length >= profile.voters.length && this.#rng.chance(0.5);
+    const isOneOfSeveral = profile.voters.length > 1 && this.#world.diskLosses.wiped.length === 1;
+    this.#bootstraps &&= (isOneOfSeveral || 2 * established.length >= profile.voters.length) && this.#rng.chance(0.5);
   }
 
   changeMembership(change: MembershipChange): void {

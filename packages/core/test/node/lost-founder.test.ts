@@ -1,0 +1,193 @@
+import { afterEach, describe, expect, it } from 'vitest';
+import { testCluster } from './support/cluster.js';
+import type { Options, TestCluster } from './support/cluster.js';
+import { durableRecorder, recorderDisk } from './support/durable-recorder.js';
+import type { RecorderDisk } from './support/durable-recorder.js';
+import { watch } from './support/outcome.js';
+import { tappedStorage } from './support/tapped-storage.js';
+
+let cluster: TestCluster;
+afterEach(() => cluster.end());
+
+const defaults = { heartbeatIntervalMs: 100, electionTimeoutMs: { min: 500, max: 1000 } };
+const newDisk = () => tappedStorage(undefined, { hasIdentity: true });
+const joining = { bootstrap: undefined };
+/** Longer than the wait after which a majority of founders gives up on the others. */
+const SIX_MINUTES = 360_000;
+
+const commandsOf = (id: string): string[] => cluster.member(id).machine.applied.map(({ command }) => command);
+const leaders = (): string[] =>
+  cluster.members.filter(({ node }) => node.status().role === 'leader').map(({ id }) => id);
+const logOf = (id: string): string =>
+  cluster
+    .member(id)
+    .log.map(({ message }) => message)
+    .join('\n');
+const stop = (...ids: string[]) => Promise.all(ids.map((id) => cluster.member(id).node.stop()));
+
+async function start(id: string, options: Partial<Options> = {}, disk?: 'empty'): Promise<void> {
+  const { node } = await cluster.recreate(id, options, disk && newDisk());
+  await done(node.start());
+}
+
+async function done(promise: Promise<unknown>): Promise<void> {
+  const outcome = watch(promise);
+  await cluster.clock.until(() => outcome.end !== 'hanging', 'the call ends');
+  expect(outcome.end).toBe('done');
+}
+
+const write = (id: string, command: string) => done(cluster.member(id).node.propose(command));
+
+describe('a cluster that two of three founders have formed', () => {
+  async function formWithout3(): Promise<void> {
+    cluster = testCluster({ storage: newDisk, options: defaults });
+    for (const id of ['1', '2']) await start(id, { isNew: true });
+    await write('1', 'first');
+  }
+
+  it('restarts without the third, right after its first write', async () => {
+    await formWithout3();
+    await stop('1', '2');
+    for (const id of ['1', '2']) await start(id);
+    await write('1', 'second');
+    expect(commandsOf('1')).toEqual(['first', 'second']);
+  });
+
+  it('does not count the third while another voter is down, and says why', async () => {
+    await formWithout3();
+    await stop('2');
+    await start('3');
+    await cluster.clock.advance(20_000);
+    expect(leaders()).toEqual([]);
+    expect(logOf('1')).toContain('2 is not responding; the cluster has not recorded the storage of 3 yet');
+    await start('2');
+    await cluster.clock.advance(5000);
+    await stop('2');
+    await cluster.clock.advance(5000);
+    await write('3', 'second');
+    expect(commandsOf('3')).toEqual(['first', 'second']);
+  });
+
+  it('is not formed again by the third and a founder that rejoins with an empty disk', async () => {
+    await formWithout3();
+    await stop('1');
+    await start('2', joining, 'empty');
+    await start('3');
+    await cluster.clock.advance(SIX_MINUTES);
+    expect(cluster.member('3').node.status().lastIndex).toBe(0);
+    await start('1');
+    await cluster.clock.advance(10_000);
+    expect(['1', '2', '3'].map(commandsOf)).toEqual([['first'], ['first'], ['first']]);
+  });
+});
+
+it('a founder with a new disk ignores late responses to the polls of its lost disk', async () => {
+  cluster = testCluster({ storage: newDisk, options: defaults });
+  await cluster.elect();
+  await stop('1', '2');
+  await start('3', {}, 'empty');
+  for (const id of ['1', '2']) {
+    const responses = cluster
+      .member(id)
+      .sends.flat()
+      .filter(({ to, type }) => to === '3' && type === 'requestVoteResponse');
+    expect(responses).not.toEqual([]);
+    cluster.transport(id).send(cluster.member(id).node.status().groupId, responses);
+  }
+  await cluster.clock.advance(100);
+  expect(cluster.member('3').node.status().lastIndex).toBe(0);
+});
+
+describe.each([
+  ['the first entry', () => ({})],
+  ['the clock', () => ({ bootstrapFromClock: true })],
+  ['on-disk state', () => ({ stateMachine: durableRecorder(recorderDisk()) })],
+])('a sole founder that began with %s and has lost its disk', (_, options: () => Partial<Options>) => {
+  it('waits for its cluster once a member has campaigned, even if no leader can be elected', async () => {
+    cluster = testCluster({ storage: newDisk, ids: ['1'], options: () => ({ ...defaults, ...options() }) });
+    const { node } = await cluster.elect();
+    await write('1', 'first');
+    const joiner = (random: number) => ({ ...joining, bootstrapFromClock: false, random: () => random });
+    for (const id of ['2', '3']) await cluster.join(id, joiner(0.9));
+    await done(node.changeMembership({ add: ['2', '3'], addresses: { 2: '127.0.0.1:7002', 3: '127.0.0.1:7003' } }));
+    await stop('1', '2', '3');
+    await start('1', options(), 'empty');
+    // The longest pause between two attempts to connect.
+    await cluster.clock.advance(1000);
+    await start('2', joiner(0.9));
+    await cluster.clock.advance(SIX_MINUTES);
+    expect(leaders()).toEqual([]);
+    expect(logOf('1')).toContain('not bootstrapping a new cluster: node 2 already belongs to one');
+    await start('3', joiner(0.5));
+    await cluster.clock.advance(5000);
+    expect(commandsOf('1')).toEqual(['first']);
+  });
+});
+
+describe('founders with imported on-disk state', () => {
+  const imported = (): RecorderDisk => ({ ...recorderDisk(), applied: [{ index: 0, term: 0, command: 'old' }] });
+  const on = (disk: RecorderDisk, methods = {}) => ({ stateMachine: { ...durableRecorder(disk), ...methods } });
+
+  it.each([
+    ['before the first write', {}, [], {}],
+    ['after a write', {}, ['first'], {}],
+    ['after a compaction without commands', { sync() {} }, [], { snapshotThresholdEntries: 1 }],
+  ])('rebuild a database that is lost %s', async (_, methods, writes, options) => {
+    cluster = testCluster({
+      storage: newDisk,
+      options: () => ({ ...defaults, ...options, ...on(imported(), methods) }),
+    });
+    await cluster.elect();
+    for (const command of writes) await write('1', command);
+    await start('3', on(recorderDisk(), methods));
+    await write('3', 'new');
+    expect(commandsOf('3')).toEqual(['old', ...writes, 'new']);
+  });
+
+  it('send a snapshot to a founder that loses everything before the first election', async () => {
+    cluster = testCluster({ storage: newDisk, options: defaults });
+    for (const id of ['1', '2', '3']) await start(id, on(imported()));
+    await cluster.clock.until(
+      () => cluster.members.every(({ node }) => node.status().lastIndex === 1),
+      'all have founded',
+    );
+    await start('3', on(recorderDisk()), 'empty');
+    await write('3', 'new');
+    expect(commandsOf('3')).toEqual(['old', 'new']);
+  });
+
+  it('found the cluster after a restart during the first snapshot', async () => {
+    cluster = testCluster({ storage: newDisk, ids: ['1'], options: defaults });
+    const snapshot = () => ({ [Symbol.asyncIterator]: () => ({ next: () => new Promise(() => {}) }) });
+    await start('1', on(imported(), { snapshot }));
+    await cluster.clock.advance(5000);
+    expect(cluster.member('1').node.status()).toMatchObject({ term: 1, lastIndex: 0 });
+    await start('1', on(imported()));
+    await write('1', 'new');
+    expect(commandsOf('1')).toEqual(['old', 'new']);
+  });
+
+  it('form the cluster and warn if the state machine cannot take snapshots', async () => {
+    const snapshot = (): never => {
+      throw new Error('not implemented');
+    };
+    cluster = testCluster({ storage: newDisk, options: () => ({ ...defaults, ...on(imported(), { snapshot }) }) });
+    await cluster.elect();
+    await write('3', 'new');
+    expect(commandsOf('3')).toEqual(['old', 'new']);
+    expect(logOf('3')).toContain('a snapshot could not be taken: not implemented');
+  });
+
+  it('do not differ after an interrupted restore that is restarted without the backup', async () => {
+    cluster = testCluster({ storage: newDisk, options: defaults });
+    const storage = cluster.member('1').storage;
+    await start('1', joining);
+    await done(storage.append({ hardState: { term: 1, votedFor: undefined, commitIndex: 0 }, entries: [] }));
+    await start('1', on(imported()));
+    for (const id of ['2', '3']) await start(id, on(recorderDisk()));
+    await cluster.clock.advance(SIX_MINUTES);
+    await write('1', 'new');
+    expect(logOf('1')).toContain('after a failed restore, retry it');
+    expect(commandsOf('1')).toEqual(['new']);
+  });
+});
