@@ -45,11 +45,23 @@ export const bugs = {
     replace: 'log.termAt(prevLogIndex) === prevLogTerm',
     with: 'prevLogIndex <= log.lastIndex',
   },
+  'an acknowledgment from an earlier term counts': {
+    violates: 'linearizable reads',
+    file: 'replication.ts',
+    replace: ' || message.term !== state.currentTerm',
+    with: '',
+  },
   'entries of earlier terms commit by counting replicas': {
     violates: 'leader completeness',
     file: 'replication.ts',
     replace: ' || log.termAt(index) !== state.currentTerm',
     with: '',
+  },
+  'one fsync marks the next write as durable too': {
+    violates: 'leader completeness',
+    file: 'log.ts',
+    replace: 'write.sequence > sequence',
+    with: 'write.sequence > sequence + 1',
   },
   'a full disk makes a leader drop its entries': {
     violates: 'leader append-only',
@@ -62,6 +74,12 @@ export const bugs = {
     file: 'snapshot.ts',
     replace: 'log.termAt(meta.index) === meta.term',
     with: 'meta.index <= log.lastIndex',
+  },
+  'an installed snapshot acknowledges the whole log': {
+    violates: 'leader completeness',
+    file: 'snapshot.ts',
+    replace: 'updateMatchIndex(state, progress, message.index)',
+    with: 'updateMatchIndex(state, progress, state.log.lastIndex)',
   },
   'a learner that blocks the election never campaigns': {
     violates: 'recovery',
@@ -92,6 +110,12 @@ export const bugs = {
     file: 'read-index.ts',
     replace: 'term !== state.currentTerm || log.commitIndex < leader.emptyEntryIndex',
     with: 'term !== state.currentTerm',
+  },
+  'any ReadIndex response completes the pending read': {
+    violates: 'linearizable reads',
+    file: 'read-index.ts',
+    replace: ' || request.id !== id',
+    with: '',
   },
   'a read from a new disk confirms the leader': {
     violates: 'linearizable reads',

@@ -87,6 +87,13 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     deep: { duplicates: 1, batches: 1 },
     bug: 'the consistency check ignores the term',
   },
+  'late-acknowledgment': {
+    voters,
+    bounds: { timeouts: 2, quorumTimeouts: 1, reads: 1, heartbeats: 1, delays: 1 },
+    only: { timeouts: [1, 2], quorumTimeouts: [1], reads: [1], heartbeats: [1], writes: [1] },
+    deep: { writes: 1 },
+    bug: 'an acknowledgment from an earlier term counts',
+  },
   'figure-8': {
     voters,
     options: { ...paper, maxMessageBytes: 1 },
@@ -94,6 +101,13 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     only: { writes: [1], timeouts: [1, 2], crashes: [3] },
     deep: { crashes: 1 },
     bug: 'entries of earlier terms commit by counting replicas',
+  },
+  'two-writes': {
+    voters,
+    bounds: { writes: 2, timeouts: 1, crashes: 1, delays: 1 },
+    only: { writes: [1], timeouts: [2], crashes: [1] },
+    deep: { fullDisks: 1 },
+    bug: 'one fsync marks the next write as durable too',
   },
   'full-disk': {
     voters,
@@ -107,6 +121,13 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     only: { timeouts: [2], snapshots: [2], crashes: [1] },
     deep: { delays: 1, batches: 1 },
     bug: 'a snapshot keeps a conflicting log',
+  },
+  'snapshot-response': {
+    voters,
+    bounds: { writes: 2, timeouts: 1, snapshots: 1, heartbeats: 1 },
+    only: { writes: [1], timeouts: [2], snapshots: [1], heartbeats: [1] },
+    deep: { duplicates: 1 },
+    bug: 'an installed snapshot acknowledges the whole log',
   },
   joint: {
     ...replacement,
@@ -155,6 +176,13 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     only: { timeouts: [2] },
     deep: { crashes: 1, losses: 1 },
     bug: 'a new leader confirms reads before it has committed',
+  },
+  'duplicate-reads': {
+    voters,
+    bounds: { writes: 1, reads: 2, duplicates: 1 },
+    only: { reads: [3], timeouts: [2] },
+    deep: { timeouts: 1 },
+    bug: 'any ReadIndex response completes the pending read',
   },
   lease: {
     voters,
