@@ -82,8 +82,9 @@ export class Guest implements Role {
     this.#control.close();
   }
 
-  close(): Promise<void> {
-    return this.release();
+  async close(): Promise<boolean> {
+    await this.release();
+    return false;
   }
 
   async #call(request: ControlRequest, options?: RequestOptions): Promise<ControlResponse> {

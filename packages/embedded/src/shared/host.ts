@@ -136,16 +136,17 @@ export class Host implements Role {
   }
 
   /** Guests that are closing too need the node to release their locks, so it keeps running until they are gone. */
-  async close(leave: boolean): Promise<void> {
+  async close(leave: boolean): Promise<boolean> {
     const deadline = realTime.now() + this.#options.closeGraceMs + guestCleanupMs;
     while (this.#guests.successor === undefined) {
       const leftMs = (this.#guests.isEmpty ? this.#guestsExpectedUntil : deadline) - realTime.now();
-      if (leftMs <= 0) return this.#stop({ leave });
+      if (leftMs <= 0) return this.#stop({ leave }).then(() => true);
       let timer: Timer | undefined;
       await new Promise<void>((resolve) => (timer = realTime.setTimeout((this.#wake = resolve), leftMs)));
       timer?.cancel();
     }
-    return this.release();
+    await this.release();
+    return false;
   }
 
   async #stop(options: HandoverOptions): Promise<void> {

@@ -21,6 +21,6 @@ export interface Role {
   inspect(request: unknown, signal: AbortSignal | undefined): Promise<unknown>;
   /** Gives up the role, so that the member can continue under another host. */
   release(): Promise<void>;
-  /** Gives up the role because this process is closing. The last process stops the member. */
-  close(leave: boolean): Promise<void>;
+  /** Gives up the role because this process is closing. The last process stops the member, and gets true. */
+  close(leave: boolean): Promise<boolean>;
 }

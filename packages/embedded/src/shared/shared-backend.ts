@@ -84,7 +84,7 @@ class SharedBackend implements Backend {
   readonly #logger: Logger;
   readonly #jobs = new Set<Job>();
   readonly #channels = new Set<Channel>();
-  readonly #running: Promise<void>;
+  readonly #running: Promise<boolean>;
   /** Undefined during a takeover. */
   #role: Role | undefined;
   #state: WorkerState;
@@ -172,11 +172,17 @@ class SharedBackend implements Backend {
         'cannot close: the takeover of the shared node has not finished; check the disk',
       );
     }
-    return this.#running;
+    const wasLast = await this.#running;
+    if (!leave || wasLast) return;
+    this.#logger(
+      'warn',
+      'the shared member has not left the cluster yet; keep its directory until its last process has closed with leave: true',
+      { event: 'leave_deferred' },
+    );
   }
 
-  /** Rejects only after {@link stop} was called. */
-  async #run(first: Role): Promise<void> {
+  /** Resolves as {@link Role.close} does. Rejects only after {@link stop} was called. */
+  async #run(first: Role): Promise<boolean> {
     for (let role: Role | undefined = first; role !== undefined;) {
       this.#assume(role);
       // If both have happened, finish the takeover first: the previous host relies on it.
@@ -189,6 +195,7 @@ class SharedBackend implements Backend {
       if (next.error !== undefined && !this.#roles.survives(next.error)) this.#fail(next.error);
       role = await this.#replace(role, next.shouldDefer);
     }
+    return false;
   }
 
   async #replace(role: Role, shouldDefer: boolean): Promise<Role | undefined> {

@@ -310,16 +310,23 @@ it('with discover, keeps its id and its vote until the last worker closes', asyn
   const addresses = Object.values(await freePeers(2));
   const common = { discover: addresses, voters: 1, clusterToken };
   const { worker } = await machine({ ...common, discover: [addresses[0]!], listen: addresses[0], bootstrapExpect: 1 });
-  const [a, b] = [await worker('a'), await worker('b')];
+  const deferred: string[] = [];
+  const logging = (name: string): Promise<SharedCluster> =>
+    worker(name, {
+      logger: (_level, _message, fields) => void (fields?.['event'] === 'leave_deferred' && deferred.push(name)),
+    });
+  const [a, b, guest] = [await logging('a'), await logging('b'), await logging('guest')];
   await b.ready({ timeoutMs: 30_000 });
   const { node, ready } = await start({ ...common, listen: addresses[1], bootstrapExpect: 0 });
   await ready({ timeoutMs: 30_000 });
   const { membership } = node.status();
   expect(membership.learners).toEqual([node.id]);
+  await guest.close({ leave: true });
   await a.close({ leave: true });
   await b.kv.set('key', 'value', { timeoutMs: 30_000 });
   expect(node.status().membership).toEqual(membership);
   await b.close({ leave: true });
+  expect(deferred).toEqual(['guest', 'a']);
   await expect.poll(() => node.status().membership, soon).toMatchObject({ voters: [node.id], learners: [] });
 });
 

@@ -85,7 +85,7 @@ export class Exchange {
   /** Applies the roster that the leader sent in response to `request`. */
   follow(roster: Omit<Roster, 'otherClusters'>, request: Report): void {
     this.#parts.standing.follow(roster);
-    if (roster.mayStop) this.#parts.handover.permit(request);
+    if (roster.mayStop) this.#parts.handover.permit(request, roster);
   }
 
   get #leader(): Leader | undefined {

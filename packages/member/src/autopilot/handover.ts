@@ -4,7 +4,7 @@ import type { Contacts } from './contacts.js';
 import type { Context } from './context.js';
 import type { Lookups } from './lookups.js';
 import type { Members } from './members.js';
-import type { Report, RunState } from './report.js';
+import type { Report, Roster, RunState } from './report.js';
 import type { Seeker } from './seeker.js';
 
 /** The last phase, in which the application no longer uses the node. */
@@ -29,6 +29,10 @@ export class Handover {
   #urgentAt = Number.POSITIVE_INFINITY;
   #ending: Ending | undefined;
   #mayStop = false;
+  /** The operator has asked for the removal, and may delete the directory next. */
+  #mustLeave = false;
+  /** The leader has confirmed the removal, which this node's log may lack. */
+  #isRemoved = false;
 
   constructor(
     context: Context,
@@ -53,6 +57,7 @@ export class Handover {
     if (this.#ending !== undefined) return;
     this.state = 'stopping';
     this.#leaves ||= leave;
+    this.#mustLeave ||= leave;
     this.#mayReturn &&= !leave;
     this.#urgentAt = this.#context.clock.now() + timeoutMs / 2;
     this.#context.wake();
@@ -83,8 +88,11 @@ export class Handover {
   }
 
   /** Records the leader's permission to stop, unless this instance was draining: earlier releases grant it too soon. */
-  permit(request: Report): void {
-    this.#mayStop ||= !request.isDraining;
+  permit(request: Report, { members }: Pick<Roster, 'members'>): void {
+    if (request.isDraining) return;
+    this.#isRemoved ||= !members.some(({ id }) => id === this.#context.id);
+    // The last voter gets permission as soon as the other members are down, but one of them may be restarting.
+    this.#mayStop ||= !this.#isDirectoryNeeded() || members.length === 1;
   }
 
   /** `ledAt` is when this instance last knew of a leader. */
@@ -97,23 +105,41 @@ export class Handover {
     const successor = this.#successor();
     const isDown = voters.length > 0 && 2 * stopped.length >= voters.length && successor !== 'running';
     const isOutside = this.#seeker.clusterUuid === '' && control.raft.lastIndex === 0 && !this.#seeker.isForming;
+    const isNeeded = this.#isDirectoryNeeded();
     let obstacle: string | undefined;
     // An earlier refusal may have come from a process that has since been restarted with discovery.
     if (leaderAddress !== undefined && this.#contacts.lacksAutopilot(leaderAddress, startedAt))
       obstacle = 'the leader is not running with discovery';
     // Time without a leader before the call does not count: this process may have been blocked, or an election due.
-    else if (now - Math.max(ledAt, startedAt) >= timing.deadMs && successor === undefined)
+    else if (now - Math.max(ledAt, startedAt) >= timing.deadMs && successor === undefined && !isNeeded)
       obstacle = 'there is no leader';
-    else if (now - startedAt >= timeoutMs) obstacle = `it did not finish within ${timeoutMs} ms`;
-    if (!this.#mayStop && !isDown && !isOutside && obstacle === undefined) return;
+    else if (now - startedAt >= timeoutMs) obstacle = `the handover did not finish within ${timeoutMs} ms`;
+    if (!this.#mayStop && (!isDown || isNeeded) && !isOutside && obstacle === undefined) return;
 
-    this.#log(voters.includes(id), leaderAddress !== undefined, this.#mayStop || isDown ? undefined : obstacle);
+    if (isNeeded) this.#logFailedLeave(obstacle);
+    else this.#log(voters.includes(id), leaderAddress !== undefined, this.#mayStop || isDown ? undefined : obstacle);
     // Tell everyone that the connections are about to close on purpose, and that there is nothing to wait for.
     this.state = 'stopped';
     // A voter that keeps its data may return, so the others must not heal the cluster as if it were gone.
     if (this.#context.scratch !== undefined && voters.includes(id)) this.#leaves = false;
     const known = [...this.#members.addresses, ...this.#contacts.responses().keys(), leaderAddress ?? []].flat();
     void Promise.all([...new Set(known)].map((address) => this.#contacts.send(address, timing.searchMs))).then(resolve);
+  }
+
+  /** The role that this node still has although it was told to leave. A change counts only once it is committed. */
+  #remainingRole(): 'voter' | 'learner' | undefined {
+    if (!this.#mustLeave || this.#isRemoved) return undefined;
+    const { control, id } = this.#context;
+    const { raft } = control;
+    const both = [raft.configuration, raft.configurationAt(raft.commitIndex).configuration];
+    if (both.some(({ voters, outgoing }) => voters.includes(id) || outgoing.includes(id))) return 'voter';
+    return both.some(({ learners }) => learners.includes(id)) ? 'learner' : undefined;
+  }
+
+  /** Whether this node was told to leave, but the cluster still depends on the vote and the data in its directory. */
+  #isDirectoryNeeded(): boolean {
+    const { ephemeral, scratch } = this.#context;
+    return (!ephemeral || scratch !== undefined) && this.#remainingRole() === 'voter';
   }
 
   /** Whether an instance is running, or may be starting, that could inherit this instance's data through healing. */
@@ -135,6 +161,12 @@ export class Handover {
     return running.length > 0 && 2 * running.filter(({ id }) => voters.includes(id)).length <= voters.length;
   }
 
+  #logFailedLeave(obstacle = 'there is no other member'): void {
+    const risk = 'this node is still a voter and may have the only copy of the latest writes';
+    const advice = 'keep its directory; to retry, restart it and leave while the remaining members are running';
+    this.#context.log('error', 'leave_failed', `cannot leave the cluster: ${obstacle}; ${risk}, so ${advice}`);
+  }
+
   #log(isVoter: boolean, hasLeader: boolean, obstacle: string | undefined): void {
     const { control, ephemeral, id, log, scratch } = this.#context;
     const { voters, learners } = control.raft.configuration;
@@ -152,6 +184,12 @@ export class Handover {
       log('error', 'handover_failed', `stopping while there is no leader; unless another member is running, ${lost}`);
     else if (obstacle !== undefined && isVoter && (leaves || (this.#mayReturn && this.#strandsOthers())))
       log('warn', 'handover_failed', `stopping without having handed over this node's vote: ${obstacle}`);
+    else if (this.#remainingRole() !== undefined)
+      log(
+        'warn',
+        'leave_failed',
+        `stopping without having left the cluster: ${obstacle ?? 'too many voters have stopped'}`,
+      );
     else if (leaves) log('info', 'handover_done', 'leaving the cluster');
     else log('info', 'handover_done', `stopping, and remaining a member as a ${isVoter ? 'voter' : 'learner'}`);
   }

@@ -1,0 +1,42 @@
+import { joinCluster } from '@raft/embedded';
+import type { JoinOptions } from '@raft/embedded';
+import { expect, it, onTestFinished } from 'vitest';
+import { temporaryDirectory } from '../../../../tests/support/cleanup.js';
+import { freeBasePort } from '../../../../tests/support/ports.js';
+
+it.each<JoinOptions>([{}, { thread: true }, { shared: true }, { shared: true, thread: true }])(
+  'with %j, the last voter cannot leave until the remaining member has returned',
+  async (mode) => {
+    const port = await freeBasePort();
+    const discover = [`127.0.0.1:${port}`, `127.0.0.1:${port + 1}`];
+    const errors: unknown[] = [];
+    const logger: JoinOptions['logger'] = (level, _, fields) =>
+      void (level === 'error' && errors.push(fields?.['event']));
+    const common = { ...mode, discover, voters: 1, logger };
+    const voter = {
+      discover: [discover[0]!],
+      listen: discover[0],
+      directory: temporaryDirectory(),
+      bootstrapExpect: 1,
+    };
+    const learner = { listen: discover[1], directory: temporaryDirectory(), bootstrapExpect: 0 };
+    async function start(options: JoinOptions): ReturnType<typeof joinCluster> {
+      const cluster = await joinCluster({ ...common, ...options });
+      onTestFinished(() => cluster.close());
+      await cluster.ready();
+      return cluster;
+    }
+
+    const first = await start(voter);
+    await (await start(learner)).close();
+    await first.kv.set('order', 'paid');
+    await first.close({ leave: true });
+    expect(errors).toEqual(['leave_failed']);
+
+    const leaving = (await start(voter)).close({ leave: true });
+    const remaining = await start(learner);
+    await leaving;
+    expect(await remaining.kv.get('order')).toBeDefined();
+    expect(errors).toEqual(['leave_failed']);
+  },
+);
