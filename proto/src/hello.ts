@@ -47,6 +47,10 @@ export type HelloReply = {
   readonly identities?: readonly GroupIdentity[] | undefined;
   /** The peer may open a second connection for large messages. Default false. */
   readonly takesBulk?: boolean;
+  /** The sender's address in the responding node's configuration of the first group that both have. */
+  readonly recorded?: { readonly address: string; readonly configurationIndex: number };
+  /** Random for each running transport. Sent in reply to a probe with the responding node's own id. */
+  readonly transportId?: string;
   /** Proof that the responding node knows the cluster token. */
   readonly proof?: Uint8Array;
 };
@@ -97,7 +101,7 @@ export function encodeHelloReply(reply: HelloReply): Uint8Array {
 
 /** Throws {@link DecodeError}. */
 export function decodeHelloReply(bytes: Uint8Array): HelloReply {
-  const { accepted, clusterId, nodeId, reason, identities, takesBulk, proof } = decodeMessage(
+  const { accepted, clusterId, nodeId, reason, identities, takesBulk, proof, recorded, transportId } = decodeMessage(
     raftV1.HelloReply,
     bytes,
     'hello reply',
@@ -109,6 +113,10 @@ export function decodeHelloReply(bytes: Uint8Array): HelloReply {
     reason,
     ...identitiesFrom(identities),
     ...(takesBulk ? { takesBulk } : {}),
+    ...(recorded?.address
+      ? { recorded: { address: recorded.address, configurationIndex: recorded.configurationIndex ?? 0 } }
+      : {}),
+    ...(transportId === '' ? {} : { transportId }),
     ...(proof.length === 0 ? {} : { proof }),
   };
 }

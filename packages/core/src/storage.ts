@@ -60,6 +60,13 @@ export interface Storage {
    */
   openSnapshot(): Promise<SnapshotReader | undefined>;
 
+  /**
+   * Durably records that the open storage is a copy of a member that runs elsewhere, and keeps the data. From then on,
+   * `open` throws `RAFT_STORAGE_IDENTITY`. Without this method, the copy counts as the member if it restarts while the
+   * member is down.
+   */
+  markAsCopy?(): Promise<void>;
+
   /** Completes pending appends and releases the storage. Safe to call twice, and after an error. */
   close(): Promise<void>;
 }

@@ -1,5 +1,5 @@
 import type { Message } from './messages.js';
-import type { Address, GroupId, NodeId } from './types.js';
+import type { Address, GroupId, LogIndex, NodeId } from './types.js';
 
 /**
  * Carries messages between group members. One transport serves all groups in a process, as well as clients.
@@ -61,6 +61,11 @@ export interface Transport {
    */
   probe?(address: Address, nodeId: NodeId): Promise<ReadonlyMap<GroupId, MemberIdentity>>;
   /**
+   * Checks in the background whether another process runs as this member at `address`. See {@link Receiver.copyDetected}.
+   * The addresses that this node and its peers have recorded are checked without this call.
+   */
+  checkForCopy?(address: Address): void;
+  /**
    * Serves clients with `handler`, replacing the option `onCall`. Call it before `start`. It lets `startNode` add a
    * `service` to a transport that was created before the node.
    */
@@ -91,6 +96,9 @@ export interface MemberIdentity {
   readonly commandVersion?: number;
   /** The recorded storage ID of each member. Not sent over the network. */
   readonly stores?: Readonly<Record<NodeId, string>> | undefined;
+  /** The recorded address of each member, and the index of that configuration. Absent from the result of `probe`. */
+  readonly addresses?: Readonly<Record<NodeId, Address>> | undefined;
+  readonly configurationIndex?: LogIndex | undefined;
 }
 
 /** Receives the messages and peer events of one group. */
@@ -110,6 +118,11 @@ export interface Receiver {
    * became quiescent without that peer probes it then. Called for every group, perhaps more than once. Must not throw.
    */
   peerUp?(peer: NodeId): void;
+  /**
+   * Reports that this node runs on a copy of a member's storage: another process with the same node ID and store ID has
+   * responded at `address`, the member's recorded address. The transport has detached the group. Must not throw.
+   */
+  copyDetected?(address: Address): void;
 }
 
 /**

@@ -1,3 +1,3 @@
 // The code that only a member with a directory needs. See `loadMemberCode`.
-export { prepareScratch, SetAside, warnIfStalled } from '@raft/storage-common/internal';
+export { MarkedAsCopyError, prepareScratch, SetAside, warnIfStalled } from '@raft/storage-common/internal';
 export { fileStorage } from '@raft/storage-file';

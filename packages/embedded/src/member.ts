@@ -56,7 +56,7 @@ export async function startLocalMember(
   const storage = directory === undefined ? memoryStorage() : createStorage(directory);
   const setAside = scratch && new files!.SetAside({ scratch, storage, createStorage, logger });
   const clusterId = await clusterIdOf(storage, options, { ...resolved, directory }, code).catch((error: unknown) =>
-    explainStartError(error, options),
+    explainStartError(error, options, files),
   );
 
   const member = await startMember({
@@ -83,7 +83,7 @@ export async function startLocalMember(
     extend: app && ((store) => hostApp(store, app.instanceOf(stateMachine!), options.commandVersions)),
     names,
     commands: { transport: 'tcp', tlsFlags: tls === undefined ? [] : ['--tls'] },
-  }).catch((error: unknown) => explainStartError(error, options));
+  }).catch((error: unknown) => explainStartError(error, options, files));
 
   const { node, handover } = member;
   warnOfIgnoredOptions(options, resolved, clusterId);
@@ -118,7 +118,11 @@ const sharingAdvice =
   'To run several workers on one machine, as pm2 and node:cluster do, give all of them the same directory and shared: true';
 
 /** Adds the most likely cause to an error that the options can explain. */
-function explainStartError(error: unknown, { shared, commandVersion }: LoadedOptions): never {
+function explainStartError(
+  error: unknown,
+  { shared, commandVersion }: LoadedOptions,
+  files: MemberCode['files'],
+): never {
   if (error instanceof CommandVersionError && commandVersion !== undefined) {
     const advice = `A cluster's command version cannot be lowered, so commandVersion ${commandVersion} may be too low`;
     throw new CommandVersionError(`${error.message}. ${advice}`);
@@ -130,6 +134,7 @@ function explainStartError(error: unknown, { shared, commandVersion }: LoadedOpt
     throw new StorageError(error.code, `${error.message}. ${sharingAdvice}`, { cause: error.cause });
   }
   if (!(error instanceof StorageError) || error.code !== 'RAFT_STORAGE_IDENTITY') throw error;
+  if (files && error instanceof files.MarkedAsCopyError) throw error;
   const advice =
     `A directory that was created without peers belongs to cluster ${singleNodeClusterId} and cannot be used with ` +
     "peers or discover, and a member's directory cannot be used without peers or discover. " +

@@ -5,6 +5,7 @@ import { dial } from './link/outbound.js';
 import type { Dialer } from './link/outbound.js';
 import { NetworkTransport } from './network-transport.js';
 import type { NetworkTransportOptions } from './network-transport.js';
+import { CopyCheck } from './peer/copy-check.js';
 import type { PeerStats } from './peer/envelope-queue.js';
 import { inLanes } from './peer/lanes.js';
 import { probe } from './peer/probe.js';
@@ -32,19 +33,31 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
   protected readonly isValidToken: TokenOptions['isValidToken'];
   #listening: Promise<PipeListener> | undefined;
   readonly #loopbackName: LoopbackName;
+  readonly #copyCheck: CopyCheck;
 
   /** Without `onCall`, client handshakes are rejected. */
   constructor(options: FramedOptions, dialer: Dialer, onCall?: CallHandler) {
     if (dialer.tls?.requiresCertificate === false) checkTokenAuth(options);
     const dialPeer = inLanes((address, hello, events) =>
       dial(dialer, address, hello, {
-        opened: (link, { takesBulk = false }) => events.opened((source) => link.envelopeWriter(source), takesBulk),
+        opened: (link, { takesBulk = false, recorded }) => {
+          events.opened((source) => link.envelopeWriter(source), takesBulk);
+          if (hello.bulk !== true) this.#copyCheck.request(recorded?.address);
+        },
         closed: (end) => events.closed(end),
       }),
     );
     super(options, dialer.limits, dialPeer);
     this.dialer = dialer;
     this.#loopbackName = new LoopbackName(options.nodeId, dialer.clock, this.logger);
+    this.#copyCheck = new CopyCheck({
+      self: this.self,
+      receivers: this.receivers,
+      clock: dialer.clock,
+      listenAddress: () => this.address,
+      disconnect: (group) => this.peers.setPeers(group, new Map()),
+      dial: (...args) => dial(dialer, ...args),
+    });
     this.isValidToken = options.isValidToken && guardTokenCheck(options.isValidToken, this.logger);
     this.inbound = new InboundConnections({
       self: this.self,
@@ -53,6 +66,7 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
       limits: dialer.limits,
       onCall: onCall && this.#guardHandler(onCall),
       isValidToken: this.isValidToken,
+      replyToNode: (hello) => this.#copyCheck.replyTo(hello),
       peerConnected: ({ nodeId, address, foundAt }) => this.peers.connected(nodeId, address, foundAt),
       peerLost: (peer) => this.peerLost(peer),
       receive: (peer, envelope) => this.receive(peer, envelope),
@@ -62,6 +76,11 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
   override setPeers(...peers: Parameters<Transport['setPeers']>): void {
     super.setPeers(...peers);
     this.#loopbackName.setMembers(peers[0], peers[1]);
+    this.#copyCheck.request();
+  }
+
+  checkForCopy(address: Address): void {
+    this.#copyCheck.request(address);
   }
 
   serve(handler: CallHandler): void {
@@ -108,6 +127,7 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
 
   protected async end(): Promise<void> {
     this.#loopbackName.close();
+    this.#copyCheck.close();
     this.inbound.close(`node ${this.self.nodeId} is stopping`);
     // If listening failed, `start` has already rejected with the error.
     const listener = await this.#listening?.catch(() => undefined);

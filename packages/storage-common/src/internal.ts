@@ -1,5 +1,6 @@
 /** @internal Shared by the disk storage backends. Not covered by compatibility guarantees. */
 export { checkConsistency } from './consistency.js';
+export { copyMarkerName, MarkedAsCopyError } from './copy-marker.js';
 export { checkIdentity, CorruptionError, existingCopyError, unfinishedChangeError } from './errors.js';
 export { isStorageFile } from './file-names.js';
 export { storedNodeId } from './node-id.js';

@@ -78,6 +78,7 @@ export class SetAside {
       compact: (through) => storage.compact(through),
       createSnapshot: (meta) => this.#createSnapshot(meta),
       openSnapshot: () => storage.openSnapshot(),
+      ...(storage.markAsCopy && { markAsCopy: storage.markAsCopy.bind(storage) }),
       close: () => this.#work.then(() => storage.close()),
     };
   }

@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { InvalidArgumentError, StorageError, warnOfMisspeltOptions } from '@raft/core';
 import type {
   Entry,
@@ -15,6 +16,7 @@ import type {
 import { guard, guardLogger, logFailure, realTime } from '@raft/core/internal';
 import { FailStop } from '@raft/storage-common';
 import type { DirectoryWatch } from '@raft/storage-common';
+import { copyMarkerName } from '@raft/storage-common/internal';
 import { LogWriter } from './append/log-writer.js';
 import { recordDurable, removeCompactedSegments, requiredFiles } from './append/upkeep.js';
 import type { FileSystem, Lane } from './disk/file-system.js';
@@ -295,6 +297,15 @@ class FileStorage implements Storage {
     // The restore at startup has no appends to delay.
     const lane = (): Lane => (writer.state.lastIndex === restoredIndex ? 'log' : 'background');
     return openSnapshotFile(inLane(this.#fileSystem, lane), path, store.superblock.frameKey);
+  }
+
+  async markAsCopy(): Promise<void> {
+    const { directory } = this.#options;
+    const path = join(directory, copyMarkerName(this.#use().store.superblock.identity));
+    await withContext(`create ${path}`, async () => {
+      await (await this.#fileSystem.open(path, 'create')).close();
+      await this.#fileSystem.syncDirectory(directory);
+    });
   }
 
   close(): Promise<void> {

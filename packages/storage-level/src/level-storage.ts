@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { resolve } from 'node:path';
+import { writeFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
 import { InvalidArgumentError, StorageError, warnOfMisspeltOptions } from '@raft/core';
 import type {
   Entry,
@@ -15,10 +16,12 @@ import type {
   StorageIdentity,
 } from '@raft/core';
 import { bindContext, guard, guardLogger, logFailure } from '@raft/core/internal';
-import { checkIdentity } from '@raft/storage-common/internal';
+import { checkIdentity, copyMarkerName, MarkedAsCopyError, syncDirectory } from '@raft/storage-common/internal';
 import { deleteGroup } from './compact/delete-group.js';
 import type { Database, DatabaseOptions } from './database.js';
+import { exists } from './disk/file-system.js';
 import { defaultReserveBytes } from './disk/space.js';
+import { withContext } from './errors.js';
 import { GroupStorage } from './group-storage.js';
 import { openDatabase } from './start/open-database.js';
 
@@ -79,6 +82,7 @@ class SharedDatabase {
   readonly directory: string;
   readonly #options: DatabaseOptions;
   #database: Database | undefined;
+  #isCopy = false;
   readonly #groups = new Map<GroupId, OnFailure>();
   /** Repairs that were made while no group was open. The next groups to be opened report them. */
   readonly #unreportedRepairs = new Set<string>();
@@ -112,6 +116,11 @@ class SharedDatabase {
       const database = this.#database ?? (await openDatabase(this.#options, identity));
       try {
         checkOwner(database, identity, only);
+        if (this.#database === undefined) {
+          const marker = join(this.directory, copyMarkerName(identity));
+          this.#isCopy = await withContext(`look for ${marker}`, () => exists(marker));
+        }
+        if (this.#isCopy) throw new MarkedAsCopyError(this.directory, identity);
       } catch (error) {
         if (this.#database === undefined) await database.close();
         throw error;
@@ -122,6 +131,19 @@ class SharedDatabase {
       this.#unreportedRepairs.clear();
       this.#groups.set(groupId, onFailure && guard(onFailure, logFailure(this.#options.logger, 'onFailure')));
       return database;
+    });
+  }
+
+  /** Marks the directory, and thereby all of its groups. A group must be open. */
+  markAsCopy(): Promise<void> {
+    return this.#serialize(async () => {
+      if (this.#isCopy) return;
+      const marker = join(this.directory, copyMarkerName(this.#database!.store));
+      await withContext(`create ${marker}`, async () => {
+        await writeFile(marker, '', { mode: 0o600 });
+        await syncDirectory(this.directory);
+      });
+      this.#isCopy = true;
     });
   }
 
@@ -250,6 +272,11 @@ class LevelStorage implements Storage {
 
   async openSnapshot(): Promise<SnapshotReader | undefined> {
     return this.#use().openSnapshot();
+  }
+
+  async markAsCopy(): Promise<void> {
+    this.#use();
+    return this.#shared.markAsCopy();
   }
 
   async close(): Promise<void> {

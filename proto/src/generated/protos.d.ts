@@ -1649,6 +1649,12 @@ export namespace raft {
             /** HelloReply proof. */
             proof: Uint8Array;
 
+            /** HelloReply recorded. */
+            recorded?: (raft.v1.RecordedAddress.$Properties|null);
+
+            /** HelloReply transportId. */
+            transportId: string;
+
             /** HelloReply takesBulk. */
             takesBulk: boolean;
 
@@ -1697,6 +1703,12 @@ export namespace raft {
                 /** HelloReply proof */
                 proof?: (Uint8Array|null);
 
+                /** HelloReply recorded */
+                recorded?: (raft.v1.RecordedAddress.$Properties|null);
+
+                /** HelloReply transportId */
+                transportId?: (string|null);
+
                 /** HelloReply takesBulk */
                 takesBulk?: (boolean|null);
 
@@ -1706,6 +1718,69 @@ export namespace raft {
 
             /** Shape of a HelloReply. */
             type $Shape = raft.v1.HelloReply.$Properties;
+        }
+
+        /**
+         * Properties of a RecordedAddress.
+         * @deprecated Use raft.v1.RecordedAddress.$Properties instead.
+         */
+        interface IRecordedAddress extends raft.v1.RecordedAddress.$Properties {
+        }
+
+        /** Represents a RecordedAddress. */
+        class RecordedAddress {
+
+            /**
+             * Constructs a new RecordedAddress.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.RecordedAddress.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RecordedAddress address. */
+            address: string;
+
+            /** RecordedAddress configurationIndex. */
+            configurationIndex: number;
+
+            /**
+             * Encodes the specified RecordedAddress message. Does not implicitly {@link raft.v1.RecordedAddress.verify|verify} messages.
+             * @param message RecordedAddress message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.RecordedAddress.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RecordedAddress message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.RecordedAddress & raft.v1.RecordedAddress.$Shape} RecordedAddress
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.RecordedAddress & raft.v1.RecordedAddress.$Shape;
+        }
+
+        namespace RecordedAddress {
+
+            /** Properties of a RecordedAddress. */
+            interface $Properties {
+
+                /** RecordedAddress address */
+                address?: (string|null);
+
+                /** RecordedAddress configurationIndex */
+                configurationIndex?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RecordedAddress. */
+            type $Shape = raft.v1.RecordedAddress.$Properties;
         }
 
         /**

@@ -2322,6 +2322,8 @@ export const raft = $root.raft = (() => {
             HelloReply.prototype.version = 0;
             HelloReply.prototype.identities = $util.emptyArray;
             HelloReply.prototype.proof = $util.newBuffer([]);
+            HelloReply.prototype.recorded = null;
+            HelloReply.prototype.transportId = "";
             HelloReply.prototype.takesBulk = false;
 
             HelloReply.encode = function (message, writer, _depth) {
@@ -2343,6 +2345,10 @@ export const raft = $root.raft = (() => {
                         $root.raft.v1.GroupIdentity.encode(message.identities[i], writer.uint32(50).fork(), _depth + 1).ldelim();
                 if (message.proof != null && $hasOwn.call(message, "proof") && message.proof.length)
                     writer.uint32(58).bytes(message.proof);
+                if (message.recorded != null && $hasOwn.call(message, "recorded"))
+                    $root.raft.v1.RecordedAddress.encode(message.recorded, writer.uint32(66).fork(), _depth + 1).ldelim();
+                if (message.transportId != null && $hasOwn.call(message, "transportId") && message.transportId !== "")
+                    writer.uint32(74).string(message.transportId);
                 if (message.takesBulk != null && $hasOwn.call(message, "takesBulk") && message.takesBulk !== false)
                     writer.uint32(120).bool(message.takesBulk);
                 if (message.$unknowns != null)
@@ -2434,6 +2440,21 @@ export const raft = $root.raft = (() => {
                                 delete message.proof;
                             continue;
                         }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            message.recorded = $root.raft.v1.RecordedAddress.decode(reader, reader.size(), $undefined, _depth + 1, message.recorded);
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.transportId = value;
+                            else
+                                delete message.transportId;
+                            continue;
+                        }
                     case 15: {
                             if (wireType !== 0)
                                 break;
@@ -2451,6 +2472,81 @@ export const raft = $root.raft = (() => {
             };
 
             return HelloReply;
+        })();
+
+        v1.RecordedAddress = (function() {
+
+            const RecordedAddress = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            RecordedAddress.prototype.address = "";
+            RecordedAddress.prototype.configurationIndex = 0;
+
+            RecordedAddress.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                _depth = $checkDepth(_depth, $util);
+                if (message.address != null && $hasOwn.call(message, "address") && message.address !== "")
+                    writer.uint32(10).string(message.address);
+                if (message.configurationIndex != null && $hasOwn.call(message, "configurationIndex") && (typeof message.configurationIndex === "object" ? message.configurationIndex.low || message.configurationIndex.high : message.configurationIndex !== 0))
+                    writer.uint32(16).uint64(message.configurationIndex);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
+                return writer;
+            };
+
+            RecordedAddress.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                _depth = $checkDepth(_depth, $Reader);
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = $endOfMessage(reader, length);
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.RecordedAddress();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.address = value;
+                            else
+                                delete message.address;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.configurationIndex = value;
+                            else
+                                delete message.configurationIndex;
+                            continue;
+                        }
+                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
+                }
+                $leaveMessage(reader, length, end, _end);
+                return message;
+            };
+
+            return RecordedAddress;
         })();
 
         v1.CallBatch = (function() {

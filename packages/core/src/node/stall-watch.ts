@@ -49,6 +49,7 @@ export class StallWatch {
         const reader = await this.#track('open a snapshot', storage.openSnapshot());
         return reader && this.#wrapReader(reader);
       },
+      ...(storage.markAsCopy && { markAsCopy: () => this.#track('mark the storage as a copy', storage.markAsCopy!()) }),
       close: () => this.#track('close the storage', storage.close()),
     };
   }

@@ -105,6 +105,7 @@ export class Observer {
       compact: (through) => storage.compact(through),
       createSnapshot: (meta) => storage.createSnapshot(meta),
       openSnapshot: () => storage.openSnapshot(),
+      ...(storage.markAsCopy && { markAsCopy: storage.markAsCopy.bind(storage) }),
       close: () => storage.close(),
     };
   }
@@ -131,6 +132,7 @@ export class Observer {
       ...(transport.reachedAt === undefined ? {} : { reachedAt: transport.reachedAt.bind(transport) }),
       ...(transport.serve === undefined ? {} : { serve: transport.serve.bind(transport) }),
       ...(transport.connector === undefined ? {} : { connector: transport.connector.bind(transport) }),
+      ...(transport.checkForCopy === undefined ? {} : { checkForCopy: transport.checkForCopy.bind(transport) }),
       ...(transport.probe === undefined ? {} : { probe: transport.probe.bind(transport) }),
     };
   }
@@ -144,6 +146,7 @@ export class Observer {
       },
       peerDown: (peer) => receiver.peerDown?.(peer),
       peerUp: (peer) => receiver.peerUp?.(peer),
+      copyDetected: (address) => receiver.copyDetected?.(address),
       ...(receiver.identity === undefined ? {} : { identity: receiver.identity.bind(receiver) }),
     };
   }

@@ -71,6 +71,9 @@ export class Exchange {
   receiveResponse(response: Report, request: Report, address: Address, askedAt: number): void {
     const { context, fence, members, occupants, standing } = this.#parts;
     const { roster, term } = response;
+    // A copy that has no log yet has no peers either, so only discovery leads it to the member.
+    if (response.id === context.id && response.incarnation !== this.#incarnation && response.hasLog)
+      context.control.checkForCopy(response.address);
     occupants.receiveResponse(address, response);
     fence.receiveResponse(address, response, askedAt);
     // A deposed leader does not know whether its successor counts on this instance.

@@ -93,7 +93,17 @@ export function viewOf(observation: Observation, bootstrapExpect: number, hasScr
     instances.length < bootstrapExpect
       ? `${bootstrapExpect} instances to ${best === undefined ? 'form a' : 'heal the'} cluster (bootstrapExpect)`
       : 'instances at a majority of the discovered addresses';
-  return { obstacle: `${needed}; found ${instances.length}${refused}` };
+  return { obstacle: `${needed}; found ${instances.length}${refused}${describeCopies([self, ...responses.values()])}` };
+}
+
+/** Names instances that count as one because they share an id. Returns an empty string if there are none. */
+function describeCopies(reports: readonly Report[]): string {
+  for (const { id, address, incarnation } of reports) {
+    const copy = reports.find((one) => one.id === id && one.incarnation !== incarnation && one.address !== address);
+    if (copy !== undefined)
+      return `; ${address} and ${copy.address} are both node ${id}, because a data directory was copied, for example in a machine image; start each copy with an empty directory`;
+  }
+  return '';
 }
 
 /** Returns an instance whose cluster can be neither healed nor ignored. */

@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from '@raft/core';
-import type { GroupId, NodeId, Receiver } from '@raft/core';
+import type { Address, GroupId, NodeId, Receiver } from '@raft/core';
 import { DecodeError } from '@raft/proto';
 import { decodeEnvelope } from '@raft/proto';
 import type { GroupIdentity } from '@raft/proto';
@@ -21,7 +21,7 @@ export class Receivers {
 
   /** Returns this node's side of a handshake. Its identities are recomputed on each access. */
   self(clusterId: string, secret?: ClusterSecret): Self {
-    const identities = (): readonly GroupIdentity[] => this.#identities();
+    const identities = (): readonly GroupIdentity[] => this.identities(this.#receivers.keys());
     return {
       clusterId,
       nodeId: this.#nodeId,
@@ -32,11 +32,12 @@ export class Receivers {
     };
   }
 
-  #identities(): readonly GroupIdentity[] {
+  /** Returns the identities of as many of these groups as fit in a handshake. */
+  identities(groups: Iterable<GroupId>): readonly GroupIdentity[] {
     const found: GroupIdentity[] = [];
     let bytes = 0;
-    for (const [groupId, receiver] of this.#receivers) {
-      const identity = receiver.identity?.();
+    for (const groupId of groups) {
+      const identity = this.#receivers.get(groupId)?.identity?.();
       if (identity === undefined || (identity.clusterUuid === '' && identity.storeId === '')) continue;
       // A character takes up to three bytes in UTF-8.
       bytes += 3 * groupId.length + identity.clusterUuid.length + identity.storeId.length + 12;
@@ -55,6 +56,13 @@ export class Receivers {
 
   detach(group: GroupId): void {
     this.#receivers.delete(group);
+  }
+
+  /** Detaches the group immediately, because its node keeps running until it has marked its storage. */
+  copyDetected(group: GroupId, address: Address): void {
+    const receiver = this.#receivers.get(group);
+    this.detach(group);
+    receiver?.copyDetected?.(address);
   }
 
   clear(): void {

@@ -42,6 +42,8 @@ export interface InboundContext extends TokenOptions {
   readonly log: ThrottledLog;
   /** Undefined if the node serves no clients. */
   onCall: CallHandler | undefined;
+  /** Returns additional fields for the reply to an authenticated node. */
+  readonly replyToNode?: (hello: Hello) => Partial<HelloReply>;
   readonly peerConnected: (hello: Hello) => void;
   /** A peer's last connection has closed. */
   readonly peerLost: (peer: NodeId) => void;
@@ -97,6 +99,7 @@ export class InboundConnections {
     if (kind === 'peer') return this.#acceptPeer(inbound, hello);
     if (hello.probe !== true) return this.#acceptClient(inbound, hello);
     // A probe only wants the reply. It needs no client slot, so it must not make calls.
+    if (hello.nodeId === self.nodeId) return this.#answerCopyCheck(inbound, hello);
     inbound.reply(acceptingReply(self, hello), hello);
     return undefined;
   }
@@ -130,6 +133,14 @@ export class InboundConnections {
     for (const inbound of this.#open.keys()) inbound.finish(reason);
   }
 
+  /** Never accepts without `transportId`, or this node would mistake its own reply for that of an earlier release. */
+  #answerCopyCheck(inbound: Inbound, hello: Hello): undefined {
+    const { self, replyToNode } = this.#context;
+    const rejection = self.secret?.validate(hello) ?? inbound.validateNode?.(hello.nodeId);
+    if (rejection !== undefined) return this.#reject(inbound, hello, rejection);
+    inbound.reply({ ...acceptingReply(self, hello), ...replyToNode?.(hello) }, hello);
+  }
+
   #acceptPeer(inbound: Inbound, hello: Hello): Hello | undefined {
     const { self, peerConnected } = this.#context;
     const { nodeId, bulk = false } = hello;
@@ -139,7 +150,7 @@ export class InboundConnections {
     const unpaired = bulk ? this.#lanes.validateBulk(nodeId) : undefined;
     if (unpaired !== undefined) return this.#reject(inbound, hello, unpaired, 'info');
     this.#open.set(inbound, { name: `peer ${nodeId}`, peer: nodeId });
-    inbound.reply(acceptingReply(self, hello), hello);
+    inbound.reply({ ...acceptingReply(self, hello), ...this.#context.replyToNode?.(hello) }, hello);
     this.#lanes.opened(nodeId, inbound, bulk, hello);
     if (!bulk) peerConnected(hello);
     return hello;

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { StorageIdentity } from '@raft/core';
+import { copyMarkerName, MarkedAsCopyError } from '@raft/storage-common/internal';
 import type { FileSystem } from '../disk/file-system.js';
 import type { Leftovers } from '../disk/leftovers.js';
 import { createStore, openSuperblock } from '../disk/superblock-file.js';
@@ -30,6 +31,7 @@ export async function openDirectory(
   const list = (): Promise<string[]> => withContext(`list ${directory}`, () => fileSystem.list(directory));
   const finished = (await list()).includes(changeName) ? await finishChange(fileSystem, directory) : undefined;
   const all = await list();
+  if (all.includes(copyMarkerName(identity))) throw new MarkedAsCopyError(directory, identity);
   const names = all.filter((name) => !isTemporary(name));
   if (!names.includes(storeFileName)) {
     if (idsOf(names, 'log').length + idsOf(names, 'snapshot').length > 0) {

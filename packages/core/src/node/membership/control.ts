@@ -152,6 +152,11 @@ export class MembershipControl {
     return this.#host.transport.reachedAt?.(id);
   }
 
+  /** See `Transport.checkForCopy`. */
+  checkForCopy(address: Address): void {
+    this.#host.transport.checkForCopy?.(address);
+  }
+
   /** See `Raft.expectCluster`. */
   expectCluster(clusterUuid: string): void {
     const { raft, steps } = this.#host;

@@ -6,7 +6,7 @@ import type { Message } from '../../messages.js';
 import type { StateMachine } from '../../state-machine.js';
 import type { Storage } from '../../storage.js';
 import type { Transport } from '../../transport.js';
-import type { Configuration, Entry, LogIndex, NodeId } from '../../types.js';
+import type { Address, Configuration, Entry, LogIndex, NodeId } from '../../types.js';
 import { Admin } from '../admin/admin.js';
 import type { CallOptions, NodeEvents, NodeStatus } from '../api.js';
 import type { VerifiedBackup } from '../backup/restore.js';
@@ -22,6 +22,7 @@ import type { LeaderJobs } from '../jobs/leader-jobs.js';
 import { LeadershipTransfers } from '../membership/leadership-transfers.js';
 import { MembershipChanges } from '../membership/changes.js';
 import { MembershipControl } from '../membership/control.js';
+import { stopCopy } from '../membership/stop-copy.js';
 import { momentOf } from '../reads/freshness.js';
 import { Reads } from '../reads/reads.js';
 import type { ResolvedOptions } from '../options/resolve-options.js';
@@ -82,6 +83,7 @@ export class Driver<Command, Result, Query, Answer> {
   #steppedAt = 0;
   /** The last time that this node, as the leader, was late enough for a follower to campaign. */
   #block: LoopBlock | undefined;
+  #stoppingCopy: Promise<void> = Promise.resolve();
   #isStopped = false;
 
   constructor(
@@ -224,10 +226,11 @@ export class Driver<Command, Result, Query, Answer> {
 
   /** Starts receiving messages. The transport throws if another node is already attached for this group. */
   attach(storeId: string): void {
-    const { options, transport } = this.#host;
+    const { options, transport, storage, failed } = this.#host;
     const identity = { storeId, commandVersion: options.raft.commandVersion };
     const host = {
       receive: (messages: readonly Message[]): void => this.#receive(messages),
+      copyDetected: (address: Address): void => void (this.#stoppingCopy = stopCopy(address, storage, failed)),
       linkChanged: (peer: NodeId): void => {
         if (peer === this.raft.leaderId && this.proposals.leaderLinkChanged()) this.steps.schedule();
       },
@@ -463,7 +466,7 @@ export class Driver<Command, Result, Query, Answer> {
     this.steps.stop();
     this.admin.stop();
     this.#wakeThrottle.stop();
-    const stopped = [this.snapshots.stop(), this.#applier.stop()];
+    const stopped = [this.snapshots.stop(), this.#applier.stop(), this.#stoppingCopy];
     this.proposals.stop(error);
     this.changes.stop(error);
     this.reads.stop();

@@ -3,7 +3,7 @@ import { validateMessage } from '../../consensus/message-validation.js';
 import type { Logger } from '../../logger.js';
 import type { Message } from '../../messages.js';
 import type { Receiver } from '../../transport.js';
-import type { NodeId } from '../../types.js';
+import type { Address, NodeId } from '../../types.js';
 import { validateForwarded } from '../commands/forwarding.js';
 import type { StepScheduler } from './step-scheduler.js';
 
@@ -11,6 +11,7 @@ interface ReceiverHost {
   readonly receive: Receiver['receive'];
   /** A connection to or from the peer has closed or opened. */
   readonly linkChanged: (peer: NodeId) => void;
+  readonly copyDetected: (address: Address) => void;
 }
 
 interface OwnIdentity {
@@ -25,7 +26,7 @@ interface OwnIdentity {
 export function transportReceiver(
   raft: Raft,
   steps: StepScheduler,
-  { receive, linkChanged }: ReceiverHost,
+  { receive, linkChanged, copyDetected }: ReceiverHost,
   { storeId, commandVersion = 0 }: OwnIdentity,
   logger: Logger,
 ): Receiver {
@@ -35,8 +36,11 @@ export function transportReceiver(
       storeId,
       hasLog: raft.lastIndex > 0 && !raft.isSwitchingCluster,
       stores: raft.configuration.stores,
+      addresses: raft.configuration.addresses,
+      configurationIndex: raft.configurationIndex,
       ...(commandVersion === 0 ? {} : { commandVersion }),
     }),
+    copyDetected,
     receive: (messages) => receive(messages.filter((message) => isValid(message, logger))),
     // Most groups only need to record the peer's connection state, which does not require a step.
     peerDown(peer) {
