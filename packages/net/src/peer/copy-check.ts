@@ -115,7 +115,7 @@ export class CopyCheck {
     const isOutdated = isComparable && recorded.configurationIndex > (own.configurationIndex ?? 0);
     if (address !== (isOutdated ? recorded.address : own.addresses?.[self.nodeId])) return;
     for (const { groupId } of shared) {
-      // The transport may outlive the node, and its connections would keep replacing those of the real member.
+      // The transport may outlive the node, and would keep replacing the real member's connections.
       disconnect(groupId);
       receivers.copyDetected(groupId, address);
     }
