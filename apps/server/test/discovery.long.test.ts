@@ -129,3 +129,26 @@ it.each(['simplefile', 'level'])(
     expect(await client(0, 'get', 'key')).toContain('kept');
   },
 );
+
+it.each(['--peers', '--bootstrap-expect'])(
+  'a sole founder warns in a larger cluster until %s is changed',
+  async (flag) => {
+    const { address, client, ready, serve } = await fleet('tcp');
+    const [mode, unsafe, safe] =
+      flag === '--peers'
+        ? [['--id', '1'], `1=${address(0)}`, `1=${address(0)},2=${address(1)}`]
+        : [['--discover', address(0)], '1', '2'];
+    const flags = [...mode, '--storage', 'simplefile', '--data', 'founder', flag];
+    const founder = serve(0, ...flags, unsafe);
+    await serve(1, '--id', '2', '--join').says(/"event":"up"/);
+    await ready(0);
+    await client(0, 'members', 'add', `2=${address(1)}`);
+    await stop(founder);
+    expect(founder.output().match(/^.*bootstrap_unsafe.*$/gm)).toEqual([expect.stringContaining(flag)]);
+
+    const corrected = serve(0, ...flags, safe);
+    await corrected.says(/"event":"up"/);
+    expect(await client(0, 'set', 'key', 'value')).toContain('ok');
+    expect(corrected.output()).not.toContain('bootstrap_unsafe');
+  },
+);

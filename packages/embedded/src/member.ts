@@ -31,6 +31,7 @@ const names = {
   directory: 'directory',
   peers: 'peers',
   join: 'join',
+  bootstrapExpect: 'bootstrapExpect',
   maxMemory: 'the maxMemoryBytes option',
 };
 

@@ -187,3 +187,20 @@ it('connectCluster reports a failed lookup, and finds the cluster behind many st
   await kv.set('k', 'v', { timeoutMs: 8000 });
   expect(await (await connect({ peers: listen })).get('k')).toBeDefined();
 });
+
+it.each<[string, (address: string) => JoinOptions, string[]]>([
+  ['only itself in peers', (address) => ({ id: 1, peers: { 1: address } }), ['list all members in peers']],
+  ['bootstrapExpect 1', (address) => ({ discover: [address], bootstrapExpect: 1 }), ['set bootstrapExpect to 0']],
+  ['ephemeral data', (address) => ({ discover: [address], bootstrapExpect: 1, ephemeral: true }), []],
+])('a sole founder with %s names any setting to change when its cluster grows', async (_, optionsOf, remedies) => {
+  const [listen, other] = (await freeAddresses(2)) as [string, string];
+  const warnings: string[] = [];
+  const logger: JoinOptions['logger'] = (_level, message, fields) =>
+    void (fields?.['event'] === 'bootstrap_unsafe' && warnings.push(message));
+  const founder = await start({ ...optionsOf(listen), listen, logger });
+  await start({ id: 2, peers: { 2: other }, join: true, logger });
+  await founder.ready(limits);
+  expect(warnings).toEqual([]);
+  await founder.node.changeMembership({ learners: ['2'], addresses: { 2: other } }, limits);
+  expect(warnings).toEqual(remedies.map((remedy) => expect.stringContaining(remedy)));
+});

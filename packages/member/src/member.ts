@@ -73,6 +73,8 @@ export async function startMember(options: MemberOptions): Promise<Member> {
   const stopped = new AbortController();
   internalsOf(node)!.ownTransport(() => stopped.abort());
   if (fixed === undefined) internalsOf(node)!.expectManager();
+  const remedy = soleFounderRemedy(options, isEphemeral);
+  if (remedy !== undefined) internalsOf(node)!.bootstrapsAlone(remedy);
   let failure: RaftError | undefined;
   node.on('fatal', ({ error }) => (failure = error));
 
@@ -105,6 +107,15 @@ export async function startMember(options: MemberOptions): Promise<Member> {
     handover: new Handover(node, autopilot, max, logger),
     ready: (limits) => autopilot?.ready(limits) ?? caughtUp(node, limits, tuning.clock),
   };
+}
+
+/** If the settings let this member bootstrap a cluster alone, says how to change them once the cluster has grown. */
+function soleFounderRemedy({ members, names }: MemberOptions, isEphemeral: boolean): string | undefined {
+  if ('peers' in members)
+    return !members.join && Object.keys(members.peers).length === 1 ? `list all members in ${names.peers}` : undefined;
+  // A single ephemeral instance needs this value to heal or start over, and has a second member during every deploy.
+  if (isEphemeral || members.settings.bootstrapExpect !== 1) return undefined;
+  return `set ${names.bootstrapExpect} to 0, or to at least 2`;
 }
 
 let loadedDiscovery: typeof prepareDiscovery | undefined;

@@ -64,7 +64,9 @@ export interface Hosted {
 }
 
 /** The names of the host's flags or options, for use in messages. */
-export type OptionNames = Readonly<Record<'id' | 'directory' | 'peers' | 'join' | 'maxMemory', string>>;
+export type OptionNames = Readonly<
+  Record<'id' | 'directory' | 'peers' | 'join' | 'bootstrapExpect' | 'maxMemory', string>
+>;
 
 type SetByMember = 'id' | 'clusterId' | 'transport' | 'storage' | 'stateMachine' | 'bootstrap' | 'commandVersions';
 

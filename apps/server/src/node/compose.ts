@@ -51,6 +51,7 @@ const names = {
   directory: '--data',
   peers: '--peers',
   join: '--join',
+  bootstrapExpect: '--bootstrap-expect',
   maxMemory: '--max-memory MEBIBYTES',
 };
 

@@ -114,6 +114,7 @@ function describeRecovery(plan: RecoverPlan, configuration: Configuration, optio
   lines.push(
     `nodes of cluster ${before.clusterId} cannot rejoin with their old data: start them empty with --join, and run \`${startCommand('raft-client')} members add\``,
     `start this node with ${startFlags(after, configuration)}`,
+    'after adding the other nodes, list all members in --peers, or this node could bootstrap a second cluster if it loses its data',
     'if the cluster uses discovery, skip --peers, --join and members add: change only the cluster id, and start the other nodes empty',
   );
   return [...lines, ...ending(applied)];

@@ -10,6 +10,8 @@ export interface NodeInternals {
   raiseAutomaticVersion(version: number): void;
   /** Says that membership will be automatic. The node replays its log before the autopilot can start. */
   expectManager(): void;
+  /** Says that the host's settings let this node bootstrap alone, and how to change them. Call it before `start`. */
+  bootstrapsAlone(remedy: string): void;
   /** Makes the node close its transport when it stops or fails, right after it calls `beforeClose`. */
   ownTransport(beforeClose?: () => void): void;
 }

@@ -53,6 +53,7 @@ import { Incidents } from './incidents.js';
 import { LeaderJobs } from './jobs/leader-jobs.js';
 import { setInternals } from './internals.js';
 import { membershipControls } from './membership/control.js';
+import { watchSoleFounder } from './membership/sole-founder.js';
 import { checkChange, checkMembershipOptions } from './membership/validate-change.js';
 import { checkEventName, checkProposeOptions } from './options/call-arguments.js';
 import { checkLevelFields } from './options/read-level.js';
@@ -135,11 +136,13 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     const hasStopped = (): boolean => this.#state === 'stopped';
     const connector = () => options.transport.connector?.();
     this.#instruments = new Instruments({ node: this, clock, logger, hasStopped, connector });
+    this.#events = new EventEmitter(logger);
     setInternals(this, {
       clock,
       hasStopped,
       raiseAutomaticVersion: (version) => this.#raiseAutomaticVersion(version),
       expectManager: () => void (this.#isManaged = true),
+      bootstrapsAlone: watchSoleFounder(this.#options, this.#events, options.transport),
       ownTransport: (beforeClose) => {
         this.#closeTransport = () => (beforeClose?.(), this.#transport.close());
       },
@@ -153,7 +156,6 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#machine = this.#lease as StateMachine<Command, Result, Query, Answer>;
     this.#recovered = (index) => this.#lease.recovered?.(index);
     this.#attach = bindContext(() => options.stateMachine.attach?.({ node: this, clock, logger }));
-    this.#events = new EventEmitter(logger);
     this.#incidents = new Incidents(
       this.id,
       logger,

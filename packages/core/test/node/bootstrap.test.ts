@@ -203,3 +203,21 @@ test('bootstrap members passed on a restart do not change the configuration in t
   await cluster.clock.settle();
   expect(refused.error).toMatchObject({ leaderAddress: '127.0.0.1:7001' });
 });
+
+test('a sole founder warns once when its cluster grows, and at each start until bootstrap lists the members', async () => {
+  const warnings = ({ log }: Member) => log.filter(({ message }) => message.endsWith('list all members in bootstrap'));
+  cluster = testCluster({ ids: ['1'] });
+  const founder = await cluster.elect();
+  expect(warnings(founder)).toEqual([]);
+  const added = await cluster.join('2');
+  const change = watch(founder.node.changeMembership({ add: ['2'], addresses: { 2: '127.0.0.1:7002' } }));
+  await cluster.clock.until(() => change.value !== undefined, 'node 2 votes');
+  expect([warnings(founder), warnings(added)]).toMatchObject([[{ level: 'warn' }], []]);
+
+  const unchanged = await cluster.recreate('1');
+  await unchanged.node.start();
+  expect(warnings(unchanged)).toHaveLength(1);
+  const corrected = await cluster.recreate('1', { bootstrap: { 1: '127.0.0.1:7001', 2: '127.0.0.1:7002' } });
+  await corrected.node.start();
+  expect(warnings(corrected)).toEqual([]);
+});

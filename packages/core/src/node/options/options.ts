@@ -37,7 +37,8 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    * once all voters confirm that they are not in a cluster yet, or once a majority has after 300 election timeouts.
    * A sole voter with a network first listens for two election timeouts, in case it has lost its disk.
    * From then on, members and addresses come from the log, and these addresses are only a fallback for unreachable
-   * members.
+   * members. If you start with one voter and add more, list them here too, or that voter could bootstrap a second
+   * cluster after losing its data.
    * @defaultValue none: the node waits to be added to a cluster.
    */
   readonly bootstrap?: Readonly<Record<NodeId, Address>> | undefined;

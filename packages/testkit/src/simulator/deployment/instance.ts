@@ -142,7 +142,14 @@ export class Instance {
         return app === 'none' ? { stateMachine: store, serve: kvService } : hostApp(store, this.app);
       },
       beforeStart: async ({ node }) => this.#observe(node),
-      names: { id: 'id', directory: 'directory', peers: 'peers', join: 'join', maxMemory: 'maxMemoryBytes' },
+      names: {
+        id: 'id',
+        directory: 'directory',
+        peers: 'peers',
+        join: 'join',
+        bootstrapExpect: 'bootstrapExpect',
+        maxMemory: 'maxMemoryBytes',
+      },
       commands: { transport: 'tcp', tlsFlags: [] },
     };
   }

@@ -115,7 +115,9 @@ export class World {
     const isHasty = event === 'majority_lost' && allowed === 0 && latest.isFirst && this.agenda.now - latest.at < 5000;
     const isAboutEarlierCrash =
       event === 'peer_unreachable' && this.deadBeforePlan.some((id) => message.includes(`peer ${id} `));
-    const isExpected = (!this.isPlanned || isAboutEarlierCrash) && event !== 'autopilot_failed' && !isHasty;
+    const isAboutSettings = event === 'bootstrap_unsafe' && instance.options.bootstrapExpect === 1 && !this.ephemeral;
+    const isExpected =
+      (!this.isPlanned || isAboutEarlierCrash || isAboutSettings) && event !== 'autopilot_failed' && !isHasty;
     this.check(level === 'info' || isExpected, () => `${instance.id} logged: ${message}`);
     if (event === 'cluster_healed') this.count('healingsLogged');
     if (event === 'formation_abandoned') this.count('formationsAbandoned');
