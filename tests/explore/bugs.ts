@@ -93,11 +93,11 @@ export const bugs = {
     replace: 'majorityValue(configuration.outgoing, valueOf)',
     with: 'Infinity',
   },
-  'C(old,new) forgets the store of an outgoing voter': {
+  'an acknowledgment from a new disk counts': {
     violates: 'leader completeness',
-    file: 'configuration.ts',
-    replace: 'next.outgoing.includes(id)',
-    with: 'false',
+    file: 'followers.ts',
+    replace: ' || progress.hasOtherStorage)',
+    with: ')',
   },
   'a vote from a new disk counts during a change': {
     violates: 'leader completeness',

@@ -153,7 +153,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   },
   'joint-leader-disk': lossDuringReplacement(1),
   'joint-staying-disk': lossDuringReplacement(2),
-  'joint-outgoing-disk': { ...lossDuringReplacement(3), bug: 'C(old,new) forgets the store of an outgoing voter' },
+  'joint-outgoing-disk': { ...lossDuringReplacement(3), bug: 'an acknowledgment from a new disk counts' },
   'joint-incoming-disk': lossDuringReplacement(4),
   'late-response': {
     voters,

@@ -132,8 +132,9 @@ export interface StateMachine<
    * Makes everything that was applied before the call durable, including its index. Ignored without {@link appliedIndex}.
    *
    * With this method, the node compacts its log by storing a checkpoint, which has no copy of the state. It calls
-   * {@link snapshot} only for a follower, a backup or an explicit request. A node that starts with a state older than
-   * its checkpoint gets a snapshot from the leader, or refuses to start if it is the only voter.
+   * {@link snapshot} only before the first command, and for a follower, a backup or an explicit request. A node that
+   * starts with a state older than its checkpoint gets a snapshot from the leader, or refuses to start if it is the
+   * only voter.
    *
    * The node calls it between two batches. `apply` and `query` continue while a returned promise is pending, but
    * `snapshot`, `restore` and {@link RaftNode.stop} wait. If it fails, the node keeps its log and tries again later.

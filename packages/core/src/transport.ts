@@ -18,7 +18,7 @@ import type { Address, GroupId, LogIndex, NodeId } from './types.js';
 export interface Transport {
   /**
    * True if this transport can never connect to another node. A new single-node cluster then elects itself immediately,
-   * instead of waiting an election timeout for the leader of an existing cluster to make contact.
+   * instead of waiting two election timeouts for a member of an existing cluster to make contact.
    */
   readonly standalone?: boolean;
   /**

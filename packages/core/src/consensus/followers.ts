@@ -2,8 +2,9 @@ import type { NodeId } from '../types.js';
 import { membersOf } from './configuration.js';
 import { isReachable } from './extensions/quiescence.js';
 import { compareStore, storeOf, storeStatus } from './extensions/store-identity.js';
-import { verifiedValue } from './extensions/unverified-stores.js';
+import { isUnverified, verifiedValue } from './extensions/unverified-stores.js';
 import { Progress } from './progress.js';
+import { quorumValue } from './quorum.js';
 import type { Leader } from './state.js';
 
 // The leader's followers: which nodes receive the log (section 6), and which have caught up (thesis, section 4.2.1).
@@ -32,14 +33,19 @@ export function applyConfiguration(state: Leader): void {
   }
 }
 
-/** The largest value that a quorum has reached (`quorum.ts`), given the leader's own value. */
+/** The largest value that a quorum has reached (`quorumValue`), given the leader's own value. */
 export function quorumOf(state: Leader, own: number, valueOf: (progress: Progress) => number): number {
-  const { configuration, leader } = state;
+  const { configuration, leader, options } = state;
+  let hasUnverified = isUnverified(state, state.id, options.storeId);
   const valueAt = (id: NodeId): number => {
     if (id === state.id) return own;
     const progress = leader.progress.get(id);
-    return progress === undefined ? Number.NEGATIVE_INFINITY : valueOf(progress);
+    if (progress === undefined || progress.hasOtherStorage) return Number.NEGATIVE_INFINITY;
+    hasUnverified ||= isUnverified(state, id, progress.storeId);
+    return valueOf(progress);
   };
+  const value = quorumValue(configuration, valueAt);
+  if (!hasUnverified) return value;
   return verifiedValue(configuration, valueAt, (id) => storeStatus(state, id, storeOf(state, id)));
 }
 

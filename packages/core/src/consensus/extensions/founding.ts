@@ -202,7 +202,6 @@ function foundWith(state: RaftState, { configuration, initialState }: Founding, 
   if (!hasFounded || !configuration.voters.includes(request.from) || initialState !== undefined) return;
   appendFirstEntry(state);
   state.rareEffects.founded = true;
-  state.drawElectionTimeout();
 }
 
 function found(state: RaftState, founding: Founding): void {
@@ -230,6 +229,7 @@ function appendFirstEntry(state: RaftState): void {
   const { configuration } = state;
   if (state.currentTerm === 0) state.setTermAndVote(1, undefined);
   state.appendToLog({ index: 1, term: 1, type: EntryType.configuration, data: encodeConfiguration(configuration) });
+  state.drawElectionTimeout();
 }
 
 function explainWait(state: RaftState, founding: Founding): void {

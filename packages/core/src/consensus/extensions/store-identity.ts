@@ -19,7 +19,6 @@ export function hasOtherStorage({ stores }: Configuration, id: NodeId, storeId: 
 }
 
 export function storeStatus(state: RaftState, id: NodeId, storeId: string): StoreStatus {
-  if (state.configuration.stores[id] === storeId) return 'verified';
   if (hasOtherStorage(state.configuration, id, storeId)) return 'wiped';
   return isUnverified(state, id, storeId) ? 'unverified' : 'verified';
 }

@@ -42,7 +42,9 @@ export function recordVerification(state: RaftState, message: RequestVoteRespons
     state.verifiedStores.set(from, storeId);
 }
 
+/** Called once the candidate has a majority. */
 export function hasVerifiedVotes({ candidate: { stores, votes }, configuration }: Candidate): boolean {
+  if (![...stores.values()].includes('unverified')) return true;
   const voteOf = (id: NodeId): number => (votes.get(id) === true ? 1 : 0);
   return verifiedValue(configuration, voteOf, (id) => stores.get(id) ?? 'unverified') > 0;
 }
@@ -53,21 +55,12 @@ export function verifiedValue(
   valueOf: (id: NodeId) => number,
   statusOf: (id: NodeId) => StoreStatus,
 ): number {
-  return Math.min(verifiedValueIn(voters, valueOf, statusOf), verifiedValueIn(outgoing, valueOf, statusOf));
-}
-
-function verifiedValueIn(
-  voters: readonly NodeId[],
-  valueOf: (id: NodeId) => number,
-  statusOf: (id: NodeId) => StoreStatus,
-): number {
-  let hasUnverified = false;
-  const ofVerified = majorityValue(voters, (id) => {
-    const status = statusOf(id);
-    hasUnverified ||= status === 'unverified';
-    return status === 'verified' ? valueOf(id) : Number.NEGATIVE_INFINITY;
-  });
-  if (!hasUnverified) return ofVerified;
-  const remaining = voters.filter((id) => statusOf(id) !== 'wiped');
-  return 2 * remaining.length > voters.length ? Math.max(ofVerified, Math.min(...remaining.map(valueOf))) : ofVerified;
+  function valueIn(ids: readonly NodeId[]): number {
+    const ofVerified = majorityValue(ids, (id) =>
+      statusOf(id) === 'verified' ? valueOf(id) : Number.NEGATIVE_INFINITY,
+    );
+    const remaining = ids.filter((id) => statusOf(id) !== 'wiped');
+    return 2 * remaining.length > ids.length ? Math.max(ofVerified, Math.min(...remaining.map(valueOf))) : ofVerified;
+  }
+  return Math.min(valueIn(voters), valueIn(outgoing));
 }
