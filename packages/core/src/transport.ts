@@ -18,9 +18,14 @@ import type { Address, GroupId, LogIndex, NodeId } from './types.js';
 export interface Transport {
   /**
    * True if this transport can never connect to another node. A new single-node cluster then elects itself immediately,
-   * instead of waiting two election timeouts for a member of an existing cluster to make contact.
+   * instead of waiting for a member of an existing cluster to make contact.
    */
   readonly standalone?: boolean;
+  /**
+   * The longest pause between attempts to connect to a peer. A new single-node cluster waits for this long, up to one
+   * second, in addition to an election timeout. Default: another election timeout.
+   */
+  readonly reconnectMs?: number;
   /**
    * Resolves once peers and clients can connect. Throws {@link TransportError} `RAFT_ADDRESS_IN_USE`, `RAFT_TRANSPORT`.
    */

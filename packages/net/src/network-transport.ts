@@ -38,6 +38,7 @@ export interface NetworkTransportOptions {
 
 /** Base class of the network transports. Manages groups, peers and the start/close lifecycle. */
 export abstract class NetworkTransport implements Omit<Transport, 'probe'> {
+  readonly reconnectMs: number;
   protected readonly self: Self;
   protected readonly logger: Logger;
   protected readonly log: ThrottledLog;
@@ -59,6 +60,7 @@ export abstract class NetworkTransport implements Omit<Transport, 'probe'> {
     this.receivers = new Receivers(nodeId);
     this.self = this.receivers.self(clusterId, clusterToken && new ClusterSecret(clusterToken));
     this.logger = logger;
+    this.reconnectMs = limits.maxBackoffMs;
     this.log = throttledLog(logger, clock);
     this.peers = new Peers({
       self: this.self,

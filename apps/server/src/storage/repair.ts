@@ -111,6 +111,8 @@ function describeRecovery(plan: RecoverPlan, configuration: Configuration, optio
     lines.push(`start the application with the joinCluster option clusterId: ${JSON.stringify(after.clusterId)}`);
     return [...lines, ...ending(applied)];
   }
+  if (voters.length > 1)
+    lines.push('the first election needs every listed voter, so start the others empty with --join');
   lines.push(
     `nodes of cluster ${before.clusterId} cannot rejoin with their old data: start them empty with --join, and run \`${startCommand('raft-client')} members add\``,
     `start this node with ${startFlags(after, configuration)}`,

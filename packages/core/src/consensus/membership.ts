@@ -3,7 +3,7 @@ import type { Address, Configuration, LogIndex, NodeId } from '../types.js';
 import { encodeConfiguration, isVoter, membersOf, withMemberRecords, withReturning } from './configuration.js';
 import type { ChangeRejection } from './effects.js';
 import { isHandingOver } from './extensions/leader-jobs.js';
-import { hasOtherStorage, storeOf, withStores } from './extensions/store-identity.js';
+import { hasOtherStorage, isUnrecorded, storeOf, withStores } from './extensions/store-identity.js';
 import { appendEntry, startHeartbeatRound } from './leader.js';
 import type { Leader, RaftState } from './state.js';
 
@@ -74,7 +74,9 @@ export function configurationCommitted(state: Leader): void {
   }
   if (configuration.outgoing.length > 0) {
     const demoted = configuration.learners.filter((id) => configuration.outgoing.includes(id));
-    const stores = withStores(state, configuration.stores, demoted);
+    // Without a store ID, the only voter would take itself for a founder that has lost its disk (`mayHaveLostStorage`).
+    const sole = configuration.voters.filter((id, _, voters) => voters.length === 1 && isUnrecorded(state, id));
+    const stores = withStores(state, configuration.stores, [...demoted, ...sole]);
     const next = successorOf(configuration, { outgoing: [], stores });
     appendEntry(state, EntryType.configuration, encodeConfiguration(next));
   } else if (!isVoter(configuration, state.id)) {

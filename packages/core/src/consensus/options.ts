@@ -89,6 +89,8 @@ export interface InitialState {
   readonly hasUniqueId?: boolean | undefined;
   /** Set if no other node can ever reach this one (`Transport.standalone`). */
   readonly standalone?: boolean | undefined;
+  /** See `Transport.reconnectMs`. */
+  readonly reconnectMs?: number | undefined;
 }
 
 /** `lease` skips the heartbeat round that `linearizable` requires, and relies on the members' clocks instead. */

@@ -159,7 +159,7 @@ export class Incidents {
     ];
     this.noLeaderReason = `cannot elect a leader: ${missing.join(', ')}`;
     if (unverified !== undefined)
-      this.noLeaderReason += `; the cluster has not recorded the storage of ${unverified.join(', ')} yet and cannot rule out a lost disk, so start the missing voters`;
+      this.noLeaderReason += `; the cluster has not recorded the storage of ${unverified.join(', ')} yet and cannot rule out a lost disk, so start the missing voters (empty and set to join, if their data is lost)`;
     if (wiped.length === 0) return this.#logger('warn', this.noLeaderReason, { event: 'no_leader' });
     const advice = `${this.noLeaderReason}; if the old storage is permanently lost, start a new cluster from the data on this node with`;
     const suggestion: Suggestion = { advice, program: 'raft-server', args: ['storage', 'recover'] };

@@ -50,6 +50,13 @@ describe('member store IDs', () => {
     expect(cluster.raft('1').configuration).toMatchObject({ voters: ['1', '2', '3', '4'], stores });
   });
 
+  it('include that of a node that becomes the only voter before it has responded', () => {
+    const cluster = recorded({ stores: { ...stores, 4: 'd' }, nonMembers: ['4'] });
+    cluster.change('1', { add: ['4'], remove: ['1', '2', '3'] });
+    cluster.settle();
+    expect(cluster.raft('4').configurationAt(4).configuration).toMatchObject({ outgoing: [], stores: { 4: 'd' } });
+  });
+
   it('are not recorded if they are empty', () => {
     const cluster = recorded({ stores: {} });
     cluster.beat('1', 2 * ELECTION_MS.max);

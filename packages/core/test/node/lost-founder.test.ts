@@ -124,6 +124,36 @@ describe.each([
   });
 });
 
+it('a sole founder with a short election timeout still gives its peers time to reconnect', async () => {
+  cluster = testCluster({ ids: ['1'], transport: () => ({ reconnectMs: 1000 }) });
+  await start('1');
+  const early = watch(cluster.member('1').node.propose('early', { timeoutMs: 1300 }));
+  await cluster.clock.advance(1500);
+  expect(String(early.error)).toContain('listening for an existing cluster');
+  expect(leaders()).toEqual(['1']);
+});
+
+it('two empty founders do not start over once one has heard from a member that was added later', async () => {
+  cluster = testCluster({ storage: newDisk, ids: ['1', '2'], options: defaults });
+  const { node } = await cluster.elect();
+  await write('1', 'first');
+  const add = ['3', '4', '5'];
+  for (const id of add) await cluster.join(id);
+  await done(
+    node.changeMembership({ add, addresses: Object.fromEntries(add.map((id) => [id, `127.0.0.1:700${id}`])) }),
+  );
+  await stop('1', '2', '4', '5');
+  await start('1', {}, 'empty');
+  await cluster.clock.advance(2000);
+  await stop('3');
+  await start('2', {}, 'empty');
+  await cluster.clock.advance(SIX_MINUTES);
+  expect(leaders()).toEqual([]);
+  for (const id of add) await start(id, { ...joining, random: () => Number(id) / 10 });
+  await cluster.clock.advance(5000);
+  expect(['1', '2'].map(commandsOf)).toEqual([['first'], ['first']]);
+});
+
 describe('founders with imported on-disk state', () => {
   const imported = (): RecorderDisk => ({ ...recorderDisk(), applied: [{ index: 0, term: 0, command: 'old' }] });
   const on = (disk: RecorderDisk, methods = {}) => ({ stateMachine: { ...durableRecorder(disk), ...methods } });
@@ -156,12 +186,23 @@ describe('founders with imported on-disk state', () => {
     expect(commandsOf('3')).toEqual(['old', 'new']);
   });
 
+  it('send a new member their current state instead of the initial one', async () => {
+    cluster = testCluster({ storage: newDisk, ids: ['1'], options: { ...defaults, ...on(imported()) } });
+    const { node } = await cluster.elect();
+    await write('1', 'first');
+    const [{ appliedIndex }, disk] = [node.status(), recorderDisk()];
+    await cluster.join('2', on(disk));
+    await done(node.changeMembership({ add: ['2'], addresses: { 2: '127.0.0.1:7002' } }));
+    expect(disk.restored[0]).toBeGreaterThanOrEqual(appliedIndex);
+  });
+
   it('found the cluster after a restart during the first snapshot', async () => {
     cluster = testCluster({ storage: newDisk, ids: ['1'], options: defaults });
     const snapshot = () => ({ [Symbol.asyncIterator]: () => ({ next: () => new Promise(() => {}) }) });
     await start('1', on(imported(), { snapshot }));
-    await cluster.clock.advance(5000);
-    expect(cluster.member('1').node.status()).toMatchObject({ term: 1, lastIndex: 0 });
+    const waiting = watch(cluster.member('1').node.propose('early'));
+    await cluster.clock.advance(6000);
+    expect(String(waiting.error)).toContain('waiting for the first snapshot');
     await start('1', on(imported()));
     await write('1', 'new');
     expect(commandsOf('1')).toEqual(['old', 'new']);
@@ -176,6 +217,7 @@ describe('founders with imported on-disk state', () => {
     await write('3', 'new');
     expect(commandsOf('3')).toEqual(['old', 'new']);
     expect(logOf('3')).toContain('a snapshot could not be taken: not implemented');
+    expect(logOf('3')).toContain('it will differ from the other members');
   });
 
   it('do not differ after an interrupted restore that is restarted without the backup', async () => {

@@ -163,7 +163,7 @@ export class Handover {
 
   #logFailedLeave(obstacle = 'there is no other member'): void {
     const risk = 'this node is still a voter and may have the only copy of the latest writes';
-    const advice = 'keep its directory; to retry, restart it and leave while the remaining members are running';
+    const advice = 'keep its directory; to retry, restart it and leave while another member is running';
     this.#context.log('error', 'leave_failed', `cannot leave the cluster: ${obstacle}; ${risk}, so ${advice}`);
   }
 

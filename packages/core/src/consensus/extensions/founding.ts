@@ -30,9 +30,9 @@ import { newUuid } from './uuid.js';
 const BOOTSTRAP_TIMEOUTS = 300;
 /**
  * A sole founder has no one to poll, but it may have lost its disk and belong to a cluster that has since grown. It
- * listens for this many election timeouts: one for the other members to reconnect, and one for them to campaign.
+ * listens while the other members reconnect, up to this limit, and then for an election timeout, in which they campaign.
  */
-const SOLE_FOUNDER_TIMEOUTS = 2;
+const MAX_RECONNECT_MS = 1000;
 /** The number of unsuccessful request rounds after which the node reports what it is waiting for. */
 const ROUNDS_UNTIL_NOTICE = 5;
 
@@ -61,9 +61,10 @@ export function startFounding(state: RaftState, configuration: Configuration, in
   };
   state.electionDeadline = state.now;
   if (!isSole) return;
+  const { max } = state.options.electionTimeoutMs;
   if (initial.standalone === true) continueFounding(state, state.founding);
   else if (isNew) state.drawElectionTimeout();
-  else state.electionDeadline += SOLE_FOUNDER_TIMEOUTS * state.options.electionTimeoutMs.max;
+  else state.electionDeadline += Math.min(initial.reconnectMs ?? max, MAX_RECONNECT_MS) + max;
 }
 
 /** Polls the other members once per election timeout. */
@@ -82,10 +83,18 @@ export function continueFounding(state: RaftState, founding: Founding): void {
 }
 
 /** An empty node that only waits to join does not count, because that is how an operator replaces a lost disk. */
-function isMajorityNew(state: RaftState, { configuration, established, founders, newcomers }: Founding): boolean {
-  const willing = [...newcomers].filter((id) => founders.has(id) || state.verifiedStores.has(id));
-  return willing.length > configuration.voters.length / 2 && established === undefined;
+const isFounder = (state: RaftState, { founders }: Founding, id: NodeId): boolean =>
+  founders.has(id) || state.verifiedStores.has(id);
+
+function isMajorityNew(state: RaftState, founding: Founding): boolean {
+  const { configuration, established, newcomers } = founding;
+  const founders = [...newcomers].filter((id) => isFounder(state, founding, id));
+  return founders.length > configuration.voters.length / 2 && established === undefined;
 }
+
+/** Whether a cluster exists beyond the founders. They must not start another one, even if all of them are empty. */
+const isOutgrown = ({ configuration, established }: Founding): boolean =>
+  established !== undefined && !configuration.voters.includes(established);
 
 const isStoring = ({ firstSnapshot, initialState }: Founding): boolean =>
   firstSnapshot !== undefined || initialState === 'storing';
@@ -104,7 +113,8 @@ export function receiveWhileFounding(state: RaftState, founding: Founding, messa
   if (isStoring(founding)) return true;
   const hasKnownLeader =
     message.type === 'requestVote' ? message.lastLogTerm > 1 : message.type !== 'requestVoteResponse';
-  if (hasKnownLeader) founding.established = message.from;
+  if (hasKnownLeader && !isOutgrown(founding)) founding.established = message.from;
+  if (isOutgrown(founding)) return !hasKnownLeader;
   if (message.type === 'requestVote' && message.lastLogIndex === 0) {
     recordPoll(state, founding, message);
     // A response would tell the sender that it may bootstrap.
@@ -131,11 +141,11 @@ function recordPoll(state: RaftState, founding: Founding, poll: RequestVote): vo
 
 /** Asks the host for the first snapshot, if it is this node's turn to write one. Returns whether it has. */
 function foundsFromClock(state: RaftState, founding: Founding): boolean {
-  const { configuration, established, founders, fromClock, withoutUuid } = founding;
+  const { configuration, founders, fromClock, withoutUuid } = founding;
   const { voters } = configuration;
   if (voters[0] !== state.id || !voters.every((id) => fromClock?.get(id) === true)) return false;
   // Unlike a poll, a response cannot be from before this node lost its disk.
-  if (!voters.every((id) => withoutUuid.has(id)) || (voters.length === 1 && established !== undefined)) return false;
+  if (!voters.every((id) => withoutUuid.has(id)) || isOutgrown(founding)) return false;
   const stores = Object.fromEntries([...founders].filter(([, storeId]) => storeId !== ''));
   const clusterUuid = newUuid(state.options.random);
   const commandVersion = initialCommandVersion(state);
@@ -239,6 +249,7 @@ function explainWait(state: RaftState, founding: Founding): void {
   if (established !== undefined) {
     const advice =
       `not bootstrapping a new cluster: node ${label(established)} already belongs to one; waiting for its leader; ` +
+      (isOutgrown(founding) ? 'to start over, stop that node and restart this one; ' : '') +
       'if this node is not a member of that cluster, run';
     const member = `${state.id}=${addresses[state.id] ?? 'HOST:PORT'}`;
     const suggestion: Suggestion = { advice, program: 'raft-client', args: ['members', 'add', member] };
@@ -263,7 +274,9 @@ function explainWait(state: RaftState, founding: Founding): void {
   // If all have responded, the first voter has yet to start the log from the clock.
   const silent = (missing.length > 0 ? missing : voters.filter((id) => id !== state.id)).map(label);
   const seconds = Math.max(0, Math.round((majorityFoundsAt - state.now) / 1000));
+  const joining = [...newcomers].filter((id) => !isFounder(state, founding, id)).map(label);
+  const uncounted = joining.length > 0 ? `, not counting nodes that only wait to join: ${joining.join(', ')}` : '';
   state.rareEffects.founding =
     `cannot bootstrap the cluster yet: no response from ${silent.join(', ')}, which may already belong to a cluster; ` +
-    `start the missing nodes, or omit them on every node and add them later; a majority will bootstrap without them in ${seconds} s`;
+    `start the missing nodes, or omit them on every node and add them later; a majority will bootstrap without them in ${seconds} s${uncounted}`;
 }

@@ -126,6 +126,14 @@ export class MembershipControl {
     return `no leader is known: waiting for the members ${listed} to ${voters.length > 0 ? 'elect one' : 'form a cluster'}`;
   }
 
+  /** Why no leader is known, if there is no {@link missingCluster}. */
+  get expectedWait(): string {
+    const { configuration, initialSnapshot, lastIndex, term } = this.#host.raft;
+    if (initialSnapshot !== undefined) return 'no leader is known: waiting for the first snapshot of the state machine';
+    const isListening = lastIndex === 0 && term === 0 && configuration.voters.length === 1;
+    return `no leader is known${isListening ? ': listening for an existing cluster before forming a new one' : ''}`;
+  }
+
   /**
    * Whether the leader that this node follows has been silent for long enough to have been replaced. A voter would have
    * campaigned by then, but a node that cannot campaign, such as a learner, keeps its `leaderId` indefinitely.

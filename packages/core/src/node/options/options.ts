@@ -35,7 +35,7 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
   /**
    * The initial voters and their addresses, including this node. Must be identical on every node. The cluster forms
    * once all voters confirm that they are not in a cluster yet, or once a majority has after 300 election timeouts.
-   * A sole voter with a network first listens for two election timeouts, in case it has lost its disk.
+   * A sole voter with a network first listens for an existing cluster, by default for two seconds.
    * From then on, members and addresses come from the log, and these addresses are only a fallback for unreachable
    * members. If you start with one voter and add more, list them here too, or that voter could bootstrap a second
    * cluster after losing its data.

@@ -208,7 +208,7 @@ export class Snapshots {
     });
   }
 
-  /** Opens the stored snapshot. If that is a checkpoint, takes a full snapshot first. */
+  /** Opens the stored snapshot. If that is a checkpoint or the initial state, takes a current snapshot first. */
   open(): Promise<SnapshotReader | undefined> {
     return this.#open((error) => {
       throw error;
@@ -219,7 +219,9 @@ export class Snapshots {
     const open = (): Promise<SnapshotReader | undefined> => this.#host.storage.openSnapshot();
     // A node that is waiting for a snapshot may still store the checkpoint that it could not use.
     return this.#taker.withoutCheckpoints<SnapshotReader | undefined | T>(() =>
-      this.#taker.hasCheckpoint || this.#isInconsistent ? this.take(false).then(open, notTaken) : open(),
+      this.#taker.hasCheckpoint || this.#isInconsistent || this.latestIndex === 1
+        ? this.take(false).then(open, notTaken)
+        : open(),
     );
   }
 
@@ -346,12 +348,18 @@ export class Snapshots {
 
   /** Takes `Raft.initialSnapshot`, which holds the data that a founder's state machine starts with. */
   async takeInitial(): Promise<void> {
-    const { enqueue, raft } = this.#host;
+    const { enqueue, logger, raft } = this.#host;
+    logger('info', 'taking a snapshot of the on-disk state before forming the cluster');
     try {
       await this.take(false);
     } catch {
       // The taker has reported the error. A cluster can run without snapshots, so it still forms.
-      if (!this.#isStopped) enqueue((now) => raft.initialStateStored(false, now));
+      if (this.#isStopped) return;
+      const risk = 'if this node loses data that its state machine started with, it will differ from the other members';
+      logger('error', `forming the cluster without a snapshot: ${risk}; fix the cause, and call node.snapshot()`, {
+        event: 'snapshot_failed',
+      });
+      enqueue((now) => raft.initialStateStored(false, now));
     }
   }
 

@@ -56,6 +56,11 @@ export async function prepareStartup(storage: Storage, opened: Restored, options
     const unapplied = entriesBetween(storage, Math.max(appliedIndex + 1, restored.firstIndex), restored.lastIndex);
     await checkLoggedCommands({ id, names, codec }, configurations, unapplied);
   }
+  if (snapshotIndex === 1 && own.appliedIndex === 0 && options.machine.appliedIndex !== undefined) {
+    const message =
+      'restoring the state that the cluster began with, because appliedIndex is 0; changes that were not made by commands are discarded';
+    options.logger('warn', message, { event: 'state_reset' });
+  }
   const stored = snapshot && (await tryRestore(() => restoreSnapshot(storage, options, own), configurations, options));
   const isRestored = snapshot === undefined || stored !== undefined;
   const baseline = { stored, entries: 0, bytes: 0 };

@@ -96,13 +96,13 @@ export class Driver<Command, Result, Query, Answer> {
     const { maxInflightBytes, maxMessageBytes } = options.raft;
     const notLeader = (): NotLeaderError => notLeaderError(this.raft, transport);
     const noLeader = (): string | undefined =>
-      this.raft.leaderId === undefined ? (this.control.missingCluster ?? 'no leader is known') : undefined;
+      this.raft.leaderId === undefined ? (this.control.missingCluster ?? this.control.expectedWait) : undefined;
     this.#host = host;
     this.steps = new StepScheduler(clock, () => this.step());
-    const { standalone } = host.sharedTransport;
+    const { reconnectMs, standalone } = host.sharedTransport;
     this.raft = new Raft(
       { ...options.raft, storeId: restored.storeId },
-      { ...initial, standalone, isNew: options.isNew, backupId: host.backup?.id },
+      { ...initial, reconnectMs, standalone, isNew: options.isNew, backupId: host.backup?.id },
       clock.now(),
     );
     this.#announced = { role: 'follower', term: this.raft.term, leaderId: undefined };

@@ -1,4 +1,4 @@
-import { EntryType } from '@raft/core';
+import { encodeConfiguration, EntryType } from '@raft/core';
 import { decodeConfiguration } from '@raft/core/consensus';
 import type { Applied, Entry, LogBatch, LogIndex, Message, NodeId, NodeStatus, Term } from '@raft/core';
 import type { Content } from '../../shared/content.js';
@@ -229,6 +229,13 @@ export class Invariants {
     this.ledger.leaderGrew(term, lastIndex);
   }
 
+  /** A founder with on-disk state stores a snapshot in place of the first entry, which no leader can replace. */
+  #commitFirstSnapshot({ snapshot }: Content): void {
+    if (snapshot?.meta.index !== 1 || this.ledger.committedIndex > 0) return;
+    const data = encodeConfiguration(snapshot.meta.configuration);
+    this.ledger.commit(1, [{ index: 1, term: 1, type: EntryType.configuration, data }], () => true);
+  }
+
   #checkCommit(
     id: NodeId,
     seen: ObservedNode,
@@ -239,6 +246,7 @@ export class Invariants {
     const { commitIndex } = status;
     checkCommitIndex(id, seen.commitIndex, commitIndex, status.lastIndex);
     seen.commitIndex = commitIndex;
+    this.#commitFirstSnapshot(written);
     if (ledIn !== undefined && commitIndex > this.ledger.committedIndex) {
       const news: Entry[] = [];
       for (let index = this.ledger.committedIndex + 1; index <= commitIndex; index++)
@@ -281,7 +289,8 @@ export class Invariants {
   #checkApplied(id: NodeId, seen: ObservedNode, status: NodeStatus, { durable }: NodeDisk): void {
     const { appliedIndex } = status;
     for (const batch of seen.batches) {
-      if ('restoredTo' in batch) seen.machineIndex = Math.max(seen.machineIndex, batch.restoredTo);
+      // The replacement for a corrupt snapshot can be older than the on-disk state that the node started with.
+      if ('restoredTo' in batch) seen.machineIndex = Math.max(seen.appliedIndex, batch.restoredTo);
       else this.#checkAppliedBatch(id, seen, batch.entries, batch.results);
     }
     seen.batches = [];
