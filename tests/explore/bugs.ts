@@ -171,13 +171,13 @@ export const bugs = {
     replace: 'else if (!mayHaveOtherData) founding.newcomers.add(from);',
     with: 'else founding.newcomers.add(from), founding.founders.set(from, message.storeId);',
   },
-  'a sole founder trusts the first entry of its own cluster': {
+  'a sole founder trusts the first entry of its cluster': {
     violates: 'leader completeness',
     file: 'extensions/store-identity.ts',
     replace: 'return isOthersTerm &&',
     with: 'return false &&',
   },
-  'a sole founder ignores the candidates of its own cluster': {
+  'a sole founder ignores the candidates of its cluster': {
     violates: 'leader completeness',
     file: 'extensions/founding.ts',
     replace: 'message.lastLogTerm > 1',

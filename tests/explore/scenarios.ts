@@ -267,13 +267,13 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     bounds: { timeouts: 4, changes: 1, lostDisks: 1, crashes: 1, losses: 1 },
     only: { timeouts: [1, 2], crashes: [1], losses: [1] },
     deep: {},
-    bug: 'a sole founder trusts the first entry of its own cluster',
+    bug: 'a sole founder trusts the first entry of its cluster',
   },
   'founding-alone-again': {
     ...soleFounder,
     bounds: { timeouts: 3, lostDisks: 1 },
     deep: { crashes: 1, losses: 1 },
-    bug: 'a sole founder ignores the candidates of its own cluster',
+    bug: 'a sole founder ignores the candidates of its cluster',
   },
   'founding-again': {
     voters,

@@ -50,7 +50,7 @@ describe('member store IDs', () => {
     expect(cluster.raft('1').configuration).toMatchObject({ voters: ['1', '2', '3', '4'], stores });
   });
 
-  it('include that of a node that becomes the only voter before it has responded', () => {
+  it('are recorded for a node that becomes the only voter before it has responded', () => {
     const cluster = recorded({ stores: { ...stores, 4: 'd' }, nonMembers: ['4'] });
     cluster.change('1', { add: ['4'], remove: ['1', '2', '3'] });
     cluster.settle();

@@ -82,6 +82,8 @@ export class DiskLosses {
   hasQuorum(isAvailable: (id: NodeId) => boolean = () => true): boolean {
     const usable = this.#replicas().filter(({ id, hasCorruptSnapshot }) => isAvailable(id) && !hasCorruptSnapshot);
     const { configurations, committedIndex } = this.#ledger;
+    // With on-disk state, one founder may have had the only snapshot of the data that the cluster begins with.
+    if (committedIndex > 0 && usable.every(({ logs }) => logs.every(({ lastIndex }) => lastIndex === 0))) return false;
     const committed = configurations.at(-1);
     const committedTerm = this.#ledger.committed(committedIndex)?.entry.term ?? 0;
     const pending = this.#logs.flatMap((log) =>
