@@ -272,7 +272,8 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   'founding-alone-again': {
     ...soleFounder,
     bounds: { timeouts: 3, lostDisks: 1 },
-    deep: { crashes: 1, losses: 1 },
+    only: { crashes: [1] },
+    deep: { crashes: 1 },
     bug: 'a sole founder ignores the candidates of its cluster',
   },
   'founding-again': {

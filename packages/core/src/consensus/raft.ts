@@ -20,6 +20,7 @@ import { diskIsFull, writeCompleted } from './extensions/disk-health.js';
 import { forward, receivePropose } from './extensions/forwarding.js';
 import {
   campaignInOrder,
+  detectCluster,
   finishFounding,
   pollMember,
   receiveWhileFounding,
@@ -115,6 +116,7 @@ export class Raft extends RaftStatus {
     const state = this.#at(now);
     if (message.to !== state.id || message.from === state.id || isFromOtherCluster(state, message)) return;
     memberReturned(state, message.from);
+    if (state.founding !== undefined) detectCluster(state.founding, message);
     if (message.type === 'requestVoteResponse') {
       // The request may be from before this node lost its disk.
       if ((message.candidateStoreId ?? state.options.storeId) !== state.options.storeId) return;

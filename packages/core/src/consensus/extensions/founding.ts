@@ -108,13 +108,20 @@ export function pollMember(state: RaftState, id: NodeId): void {
   if (founding?.configuration.voters.includes(id) === true && !founding.newcomers.has(id)) requestVote(state, id, true);
 }
 
+const hasKnownLeader = (message: Message): boolean =>
+  message.type === 'requestVote' ? message.lastLogTerm > 1 : message.type !== 'requestVoteResponse';
+
+/** Notices an existing cluster. A founder polls only founders, so any other node responds to a campaign of a lost disk. */
+export function detectCluster(founding: Founding, message: Message): void {
+  const isFromLaterMember =
+    message.type === 'requestVoteResponse' && !founding.configuration.voters.includes(message.from);
+  if ((hasKnownLeader(message) || isFromLaterMember) && !isOutgrown(founding)) founding.established = message.from;
+}
+
 /** Returns true if the message needs no further handling. */
 export function receiveWhileFounding(state: RaftState, founding: Founding, message: Message): boolean {
   if (isStoring(founding)) return true;
-  const hasKnownLeader =
-    message.type === 'requestVote' ? message.lastLogTerm > 1 : message.type !== 'requestVoteResponse';
-  if (hasKnownLeader && !isOutgrown(founding)) founding.established = message.from;
-  if (isOutgrown(founding)) return !hasKnownLeader;
+  if (isOutgrown(founding)) return !hasKnownLeader(message);
   if (message.type === 'requestVote' && message.lastLogIndex === 0) {
     recordPoll(state, founding, message);
     // A response would tell the sender that it may bootstrap.
@@ -162,7 +169,7 @@ function foundsFromClock(state: RaftState, founding: Founding): boolean {
 function recordBootstrapResponse(state: RaftState, founding: Founding, message: RequestVoteResponse): void {
   // A late response to a campaign from before this node lost its disk says nothing about the sender's log.
   const isForPoll = message.preVote && (message.term === 1 || message.term === state.currentTerm + 1);
-  if ((message.granted && !isForPoll) || !founding.configuration.voters.includes(message.from)) return;
+  if (message.granted && !isForPoll) return;
   const { clusterUuid, from, granted, term } = message;
   // A founder that has finished no longer polls, so this node cannot compare their data. It waits for a snapshot.
   const mayHaveOtherData = founding.initialState !== undefined && !granted && !founding.founders.has(from);
