@@ -45,7 +45,7 @@ export class LogReader {
     const { state } = this.#options;
     this.#rejectCompacted(from);
     const reading: ReadCursor = { entries: [], next: from, last: Math.min(to, state.lastIndex), bytesLeft: maxBytes };
-    while (reading.next <= reading.last && (reading.bytesLeft > 0 || reading.entries.length === 0)) {
+    while (reading.next <= reading.last && (reading.bytesLeft >= 0 || reading.entries.length === 0)) {
       const found = this.#options.index.find(reading.next, reading.last);
       if (found === undefined) {
         // The entry was compacted since this read began, or truncated; `read` starts again in the latter case.
@@ -148,5 +148,5 @@ function takeEntries(buffer: Buffer, at: number, header: FrameHeader, through: L
     }
     offset += ENTRY_HEADER_BYTES + bytes;
   }
-  return reading.bytesLeft > 0;
+  return reading.bytesLeft >= 0;
 }
