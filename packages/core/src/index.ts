@@ -26,9 +26,7 @@ export type {
   AutopilotStatus,
   BackupOptions,
   CallOptions,
-  CheckResult,
   KeepSessionOptions,
-  MemberCheck,
   Membership,
   MembershipChange,
   MembershipOptions,
@@ -48,6 +46,7 @@ export type {
   SessionPosition,
   SnapshotInfo,
 } from './node/api.js';
+export type { CheckOptions, CheckResult, LastCheck, MemberCheck } from './node/check/types.js';
 export type { CommandVersions } from './node/commands/command-versions.js';
 export type { NodeSettings, RaftNodeOptions } from './node/options/options.js';
 export { checkSettings } from './node/options/settings.js';

@@ -154,7 +154,8 @@ export interface StateMachine<
    * Returns a value that is equal on two replicas if and only if their states are equal. {@link RaftNode.check} compares
    * its SHA-256. Default: the bytes of {@link snapshot}. Provide this method if equal states can have different
    * snapshots, as with database files or timestamps. The value must describe the state at the time of the call, because
-   * `apply` continues while a returned promise is pending.
+   * `apply` continues while a returned promise is pending. If the node abandons an automatic check, it may also call
+   * `snapshot`, `restore` or `digest` in that time.
    */
   digest?(): string | Uint8Array | Promise<string | Uint8Array>;
   /**

@@ -67,6 +67,9 @@ export interface Storage {
    */
   markAsCopy?(): Promise<void>;
 
+  /** True if the data is lost when the process exits. A node then takes no snapshot when it stops. */
+  readonly volatile?: boolean | undefined;
+
   /** Completes pending appends and releases the storage. Safe to call twice, and after an error. */
   close(): Promise<void>;
 }

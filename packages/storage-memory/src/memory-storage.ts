@@ -42,6 +42,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): Storage {
 }
 
 class MemoryStorage implements Storage {
+  readonly volatile = true;
   readonly #storeId = crypto.randomUUID();
   readonly #log: MemoryLog;
   #identity: StorageIdentity | undefined;

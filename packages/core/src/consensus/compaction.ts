@@ -93,12 +93,13 @@ function release(state: RaftState, id: NodeId, progress: Progress, why: Laggard[
 
 /**
  * The first entry that a follower can get without a snapshot. Founders write entry 1 themselves, so a follower that lacks
- * it has started empty, without the data that the founders may have imported.
+ * it has started empty, without the data that the founders may have imported, and perhaps with newer code.
  */
-export function firstSendableIndex({ configuration, log, options }: RaftState): LogIndex {
+export function firstSendableIndex({ configuration, log, options }: RaftState, progress: Progress): LogIndex {
   // A new cluster has nothing to take a snapshot of, and may need a late founder for its first commit.
   const isForming = log.commitIndex === 0 && configuration.learners.length + configuration.returning.length === 0;
-  return options.mayHaveImportedState === true && !isForming ? Math.max(log.firstIndex, 2) : log.firstIndex;
+  const needsState = options.mayHaveImportedState === true || (options.avoidsReplay === true && !progress.mayReplay);
+  return needsState && !isForming ? Math.max(log.firstIndex, 2) : log.firstIndex;
 }
 
 /** Asks the host to send a snapshot to a reachable follower, unless one is already being sent. */
@@ -121,7 +122,7 @@ export function caughtUp(state: RaftState, progress: Progress): void {
   const { matchIndex } = progress;
   progress.advancedAt = state.now;
   if (progress.keepsAfter !== undefined) progress.keepsAfter = Math.max(progress.keepsAfter, matchIndex);
-  if (progress.state === 'snapshot' && matchIndex >= firstSendableIndex(state) - 1) {
+  if (progress.state === 'snapshot' && matchIndex >= firstSendableIndex(state, progress) - 1) {
     progress.isStreaming = false;
     progress.probe(matchIndex + 1);
   }

@@ -42,6 +42,8 @@ export interface RaftOptions {
   readonly commandNames?: string | undefined;
   /** Whether the state machine may have had data before the first entry, which only a snapshot can carry. */
   readonly mayHaveImportedState?: boolean | undefined;
+  /** Whether an empty follower gets a snapshot if possible, because its code may treat old commands differently. */
+  readonly avoidsReplay?: boolean | undefined;
   readonly random: Random;
 }
 

@@ -69,6 +69,8 @@ export class Progress {
   streamId = 0;
   snapshotAgainAt = 0;
   snapshotsRefused = 0;
+  /** The leader could not take a snapshot, so the follower gets the log despite `avoidsReplay`. */
+  mayReplay = false;
   /** @deprecated Has no effect. */
   pausedUntil: number = Number.NEGATIVE_INFINITY;
 

@@ -55,8 +55,9 @@ import {
   snapshotDamaged,
   snapshotFailed,
   snapshotInstalled,
+  wantSnapshot,
 } from './snapshot.js';
-import type { SnapshotChunk, WrittenChunk } from './snapshot.js';
+import type { SnapshotChunk, SnapshotFailure, WrittenChunk } from './snapshot.js';
 import { RaftState } from './state.js';
 import { RaftStatus } from './status.js';
 import { startStep, tick } from './tick.js';
@@ -368,7 +369,7 @@ export class Raft extends RaftStatus {
    * Reports that the host aborted the stream to `peer`. If the peer still needs a snapshot, another is requested after
    * an election timeout, with exponential backoff if it is `refused` repeatedly.
    */
-  snapshotFailed(peer: NodeId, now: number, why: 'silent' | 'refused' = 'silent'): void {
+  snapshotFailed(peer: NodeId, now: number, why: SnapshotFailure = 'silent'): void {
     snapshotFailed(this.#at(now), peer, why);
   }
 
@@ -377,6 +378,11 @@ export class Raft extends RaftStatus {
    */
   snapshotDamaged(now: number): void {
     snapshotDamaged(this.#at(now));
+  }
+
+  /** Requests a snapshot that covers `index` from the leader of `term`, although the log suffices. Undefined cancels. */
+  wantSnapshot(wanted: { readonly term: Term; readonly index: LogIndex } | undefined, now: number): void {
+    wantSnapshot(this.#at(now), wanted);
   }
 
   /** Reports that this leader cannot create a snapshot for a follower. Transfers leadership if a voter is ready. */

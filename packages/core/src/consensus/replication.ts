@@ -156,7 +156,7 @@ export function sendAppends(state: Leader): void {
 
 /** Returns false if nothing more can be sent now: the entries must be read from the disk first, or are compacted. */
 function sendEntries(state: Leader, id: NodeId, progress: Progress): boolean {
-  if (progress.nextIndex < firstSendableIndex(state)) {
+  if (progress.nextIndex < firstSendableIndex(state, progress)) {
     progress.needSnapshot();
     return false;
   }

@@ -1,7 +1,8 @@
 import type { InstallSnapshot, InstallSnapshotResponse } from '../messages.js';
-import type { NodeId, SnapshotMeta, Term } from '../types.js';
+import type { LogIndex, NodeId, SnapshotMeta, Term } from '../types.js';
 import { caughtUp, compact } from './compaction.js';
 import { stepDown, recognizeLeader } from './election.js';
+import { wakeGroup } from './extensions/quiescence.js';
 import { recordContact } from './extensions/store-identity.js';
 import { completeReads } from './read-index.js';
 import { updateMatchIndex } from './replication.js';
@@ -13,7 +14,10 @@ export type SnapshotChunk = Pick<InstallSnapshot, 'snapshot' | 'streamId' | 'off
 export type WrittenChunk = Pick<InstallSnapshotResponse, 'streamId' | 'index' | 'offset' | 'outcome' | 'to' | 'term'>;
 
 /** The stream ID of an unsolicited `refused` response, which requests a snapshot that covers its `index`. */
-const NO_STREAM = 0;
+export const NO_STREAM = 0;
+
+/** `unavailable`: the leader has no snapshot, and could not take one. */
+export type SnapshotFailure = 'silent' | 'refused' | 'unavailable';
 
 // InstallSnapshot RPC, receiver implementation (figure 13)
 
@@ -30,13 +34,15 @@ export function receiveInstallSnapshot(state: RaftState, message: InstallSnapsho
   // Indexes never decrease, so only a snapshot beyond its end can replace the log of another cluster.
   if (state.isSwitchingCluster && index <= state.log.lastIndex)
     reply(state, { to, term: state.currentTerm, streamId, index, offset, outcome: 'refused' });
-  else if (index > state.log.commitIndex || state.needsSnapshot) (state.rareEffects.chunks ??= []).push(message);
+  else if (index > state.log.commitIndex || requestedIndex(state) !== undefined)
+    (state.rareEffects.chunks ??= []).push(message);
   else reply(state, { to, term: state.currentTerm, streamId, index, offset, outcome: 'installed' });
 }
 
 /** Steps 6 to 8. Called once the snapshot is durable and the state machine has been restored from it. */
 export function snapshotInstalled(state: RaftState, meta: SnapshotMeta): void {
   const { log } = state;
+  state.wantedSnapshot = undefined;
   if (meta.index <= (state.snapshot?.index ?? 0) && !state.needsSnapshot) return;
   state.needsSnapshot = false;
   state.snapshot = meta;
@@ -93,11 +99,26 @@ export function snapshotDamaged(state: RaftState): void {
   if (!state.isFollower()) stepDown(state, 'the snapshot is corrupt');
 }
 
+export function wantSnapshot(state: RaftState, wanted: RaftState['wantedSnapshot']): void {
+  state.wantedSnapshot = wanted;
+  if (wanted === undefined || !state.isFollower()) return;
+  // A quiescent leader sends no heartbeat to respond to.
+  state.follower.mustReply = true;
+  wakeGroup(state);
+}
+
+/** The index that a snapshot must cover, if this node needs one regardless of its log. */
+function requestedIndex({ currentTerm, needsSnapshot, snapshot, wantedSnapshot }: RaftState): LogIndex | undefined {
+  if (wantedSnapshot?.term === currentTerm) return wantedSnapshot.index;
+  return needsSnapshot ? (snapshot?.index ?? 0) : undefined;
+}
+
 /** Requests a snapshot in each heartbeat round, because the leader cannot otherwise tell that this node needs one. */
 export function requestMissingSnapshot(state: RaftState): void {
-  const { currentTerm: term, leaderId: to, snapshot } = state;
-  if (!state.needsSnapshot || !state.isFollower() || !state.follower.mustReply || to === undefined) return;
-  reply(state, { to, term, streamId: NO_STREAM, index: snapshot?.index ?? 0, offset: 0, outcome: 'refused' });
+  const { currentTerm: term, leaderId: to } = state;
+  const index = requestedIndex(state);
+  if (index === undefined || !state.isFollower() || !state.follower.mustReply || to === undefined) return;
+  reply(state, { to, term, streamId: NO_STREAM, index, offset: 0, outcome: 'refused' });
 }
 
 // InstallSnapshot RPC, invoked by the leader
@@ -136,6 +157,7 @@ export function receiveInstallSnapshotResponse(state: RaftState, message: Instal
     }
   } else if (message.outcome === 'refused' && message.streamId === NO_STREAM && progress.state !== 'snapshot') {
     progress.needSnapshot();
+    wakeGroup(state);
   }
   (state.rareEffects.snapshotAcks ??= []).push(message);
   completeReads(state);
@@ -145,12 +167,16 @@ export function receiveInstallSnapshotResponse(state: RaftState, message: Instal
 const MAX_DOUBLINGS = 4;
 
 /** Handles an aborted snapshot stream. Stops retaining entries for the follower until the next attempt. */
-export function snapshotFailed(state: RaftState, peer: NodeId, why: 'silent' | 'refused'): void {
+export function snapshotFailed(state: RaftState, peer: NodeId, why: SnapshotFailure): void {
   const progress = state.leader?.progress.get(peer);
   if (progress?.isStreaming !== true) return;
   progress.isStreaming = false;
   progress.keepsAfter = undefined;
-  const doublings = why === 'refused' ? Math.min(progress.snapshotsRefused++, MAX_DOUBLINGS) : 0;
+  if (why === 'unavailable' && state.options.avoidsReplay === true) {
+    progress.mayReplay = true;
+    progress.probe(progress.matchIndex + 1);
+  }
+  const doublings = why !== 'silent' ? Math.min(progress.snapshotsRefused++, MAX_DOUBLINGS) : 0;
   progress.snapshotAgainAt = state.now + state.options.electionTimeoutMs.max * 2 ** doublings;
   compact(state);
 }

@@ -64,6 +64,8 @@ export class RaftState {
   snapshot: SnapshotMeta | undefined;
   /** See {@link InitialState}. */
   needsSnapshot: boolean;
+  /** For a repair, this follower requests a snapshot that covers `index` from the leader of `term`. */
+  wantedSnapshot: { readonly term: Term; readonly index: LogIndex } | undefined;
 
   /** This node's reads that need an index from the leader (thesis, section 6.4). They survive a change of leader. */
   readonly readRequests: Readonly<Record<ReadLevel, ReadRequest>> = {

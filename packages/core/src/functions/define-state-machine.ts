@@ -1,5 +1,7 @@
 import { checkObject } from '../util/check-arguments.js';
 import { InvalidArgumentError } from '../errors.js';
+import { offerAutoCheck } from '../node/check/digest-source.js';
+import type { PauseLimit } from '../node/check/digest-source.js';
 import { joined } from '../node/snapshots/chunks.js';
 import { checkFunctions, digestOf, dispatchCalls, runCommand, runQuery } from './calls.js';
 import { formatOf } from './format.js';
@@ -25,6 +27,12 @@ export function defineStateMachine<
   const { commands, queries, digest, commandVersions } = definition;
   return () => {
     let state = format.decode(initial) as State;
+    let snapshotBytes = 0;
+    async function* encodeWithin(limit: PauseLimit): AsyncGenerator<Uint8Array> {
+      // Do not start if the state is known to be large, because listing the keys of one object can exceed the limit.
+      limit()(2 * snapshotBytes);
+      yield format.encodeState(state, 'state', limit());
+    }
     const machine: FunctionsStateMachine<Commands, Queries> = {
       ...dispatchCalls<Commands, Queries>(format, {
         commands,
@@ -34,7 +42,9 @@ export function defineStateMachine<
         query: (name, args) => runQuery(format, name, state, (view) => queries[name]!.call(undefined, view, ...args)),
       }),
       async *snapshot() {
-        yield format.encodeState(state);
+        const bytes = format.encodeState(state);
+        snapshotBytes = bytes.length;
+        yield bytes;
       },
       async restore(chunks) {
         const parts: Uint8Array[] = [];
@@ -45,11 +55,13 @@ export function defineStateMachine<
             'cannot restore the snapshot: it was written by defineObjects, but this node uses defineStateMachine',
           );
         state = format.decode(bytes) as State;
+        snapshotBytes = bytes.length;
       },
     };
     const { canonical } = format;
     if (digest !== undefined) machine.digest = () => digestOf(format, state, digest);
     else if (canonical !== undefined) machine.digest = () => canonical(state);
+    else offerAutoCheck(machine, (limit) => ({ snapshot: () => encodeWithin(limit) }));
     return machine;
   };
 }

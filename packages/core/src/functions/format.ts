@@ -3,6 +3,7 @@ import type { Codec } from '../state-machine.js';
 import { describeThrown } from '../util/thrown.js';
 import { findDifference } from '../serializer/difference.js';
 import { copyJson, decodeJson, encodeJson } from '../serializer/json.js';
+import type { Meter } from '../serializer/marks.js';
 import { runReadOnly } from './read-only.js';
 import { structuredCodec } from '../serializer/structured-codec.js';
 
@@ -10,8 +11,8 @@ import { structuredCodec } from '../serializer/structured-codec.js';
 export interface Format {
   encode(value: unknown, what: string): Uint8Array;
   encodeInitial(initial: unknown): Uint8Array;
-  /** Throws unless decoding the result gives a state that behaves like this one. */
-  encodeState(state: unknown, what?: string): Uint8Array;
+  /** Throws unless decoding the result gives a state that behaves like this one. A custom codec ignores `meter`. */
+  encodeState(state: unknown, what?: string, meter?: Meter): Uint8Array;
   /** Returns bytes that are equal for equal states. Absent if `encodeState` already does. */
   canonical?(state: unknown): Uint8Array;
   decode(bytes: Uint8Array): unknown;
@@ -28,7 +29,7 @@ function jsonFormat(structured: boolean): Format {
   return {
     encode: (value, what) => encodeJson(value, what, callExtent, structured),
     encodeInitial: (initial) => encodeJson(initial, 'initial', 'initial', structured),
-    encodeState: (state, what = 'state') => encodeJson(state, what, 'state', structured),
+    encodeState: (state, what = 'state', meter) => encodeJson(state, what, 'state', structured, meter),
     decode: decodeJson,
     copy: (value, what) => copyJson(value, what, callExtent, structured),
     runQuery: runReadOnly,

@@ -1,3 +1,4 @@
+import type { CheckOptions, CheckResult, LastCheck } from './check/types.js';
 import type { RaftError } from '../errors.js';
 import type { JobContext } from '../job.js';
 import type { StateMachineCodecs } from '../state-machine.js';
@@ -162,32 +163,6 @@ export interface SnapshotInfo {
   readonly term: Term;
 }
 
-/** The outcome of {@link RaftNode.check}. */
-export interface CheckResult {
-  /** Whether every member took part and agrees. */
-  readonly ok: boolean;
-  /** The log index at which the states were compared; 0 if no member computed a digest. */
-  readonly index: LogIndex;
-  /** Voters and learners. */
-  readonly members: readonly MemberCheck[];
-}
-
-export interface MemberCheck {
-  readonly id: NodeId;
-  /**
-   * - `agrees`: it has the most common digest;
-   * - `differs`: it has another digest, or no digest is more common than all others;
-   * - `unreachable`: it did not respond;
-   * - `unsupported`: it runs a version without checks;
-   * - `failed`: it responded, but computed no digest.
-   */
-  readonly status: 'agrees' | 'differs' | 'unreachable' | 'unsupported' | 'failed';
-  /** SHA-256 in hexadecimal, if it agrees or differs. */
-  readonly digest?: string | undefined;
-  /** Why there is no digest. */
-  readonly reason?: string | undefined;
-}
-
 /** A member of a Raft group. Created by {@link createNode}. */
 export interface RaftNode<Command, Result, Query, Answer> {
   readonly id: NodeId;
@@ -294,10 +269,10 @@ export interface RaftNode<Command, Result, Query, Answer> {
   /**
    * Has every member compute a digest of its state at the same log index ({@link StateMachine.digest}), and reports
    * which members differ or could not take part. Writes continue meanwhile. The default timeout is 60 seconds. Throws
-   * {@link OverloadedError} during another check, {@link TimeoutError} without a quorum, {@link NotLeaderError} (only
-   * without `forward`), {@link AbortedError} and {@link NodeStoppedError}.
+   * {@link OverloadedError} during another call, {@link TimeoutError} without a quorum, {@link NotLeaderError} (only
+   * without `forward`), {@link AbortedError} and {@link NodeStoppedError}. See {@link CheckOptions.repair} too.
    */
-  check(options?: CallOptions): Promise<CheckResult>;
+  check(options?: CheckOptions): Promise<CheckResult>;
   /**
    * Changes settings at runtime and returns all current settings. Call it without arguments to read them. Changes are
    * validated like the options of {@link createNode} and do not survive a restart. Throws {@link InvalidArgumentError},
@@ -380,6 +355,10 @@ export interface NodeStatus {
    * clears this field.
    */
   readonly snapshotError?: string | undefined;
+  /** The latest automatic or manual check that this node has heard of. Absent until the first one after its start. */
+  readonly lastCheck?: LastCheck | undefined;
+  /** Why automatic checks skip this node, such as a state that is too large. Cleared when one includes it again. */
+  readonly autoCheckError?: string | undefined;
   readonly membership: Membership;
   /**
    * The highest command version that every member supports and that can therefore be proposed

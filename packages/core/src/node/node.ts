@@ -24,7 +24,6 @@ import { commonVersion, coveringVersion } from '../consensus/extensions/version-
 import type {
   BackupOptions,
   CallOptions,
-  CheckResult,
   KeepSessionOptions,
   Membership,
   MembershipChange,
@@ -39,9 +38,9 @@ import type {
   SnapshotInfo,
 } from './api.js';
 import { createBackup, streamBackup } from './backup/create.js';
-import { verifyBackup } from './backup/restore.js';
-import type { OpenBackup, VerifiedBackup } from './backup/restore.js';
+import type { VerifiedBackup } from './backup/restore.js';
 import { PendingCalls } from './calls/pending-calls.js';
+import type { CheckOptions, CheckResult } from './check/types.js';
 import { commandNamesOf } from './commands/command-names.js';
 import type { CommandNames } from './commands/command-names.js';
 import type { CommandVersions } from './commands/command-versions.js';
@@ -71,7 +70,9 @@ import { finishRecovery } from './start/finish-recovery.js';
 import { MachineLease, NO_QUERY } from './start/machine-lease.js';
 import { prepareStartup } from './start/startup.js';
 import type { Startup } from './start/startup.js';
+import { backupToRestore } from './start/verify-backup.js';
 import { statusOf } from './status.js';
+import { prepareStop } from './stop/prepare-stop.js';
 
 /** The node returned by `createNode`. It handles startup and shutdown, and passes API calls to the {@link Driver}. */
 export class Node<Command, Result, Query, Answer> implements RaftNode<Command, Result, Query, Answer> {
@@ -102,12 +103,13 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
 
   #state: 'new' | 'starting' | 'running' | 'stopped' = 'new';
   #isManaged = false;
+  #isDraining = false;
   /** The fatal error that stopped the node, if any. */
   #failure: RaftError | undefined;
   /** Settles when startup is no longer using the storage. */
   #startup: Promise<Startup> | undefined;
   #isStorageOpen = false;
-  /** Settles when a stopping leader has ended its jobs and tried to transfer leadership. */
+  /** Settles when a stopping node no longer needs the other members. */
   #handover: Promise<void> | undefined;
   /** Set if the node owns its transport. */
   #closeTransport: (() => Promise<void>) | undefined;
@@ -212,9 +214,12 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     );
     this.#isStorageOpen = true;
     const { restoreFrom } = this.#given;
-    if (restoreFrom && restored.lastIndex === 0 && restored.snapshot === undefined)
-      this.#backup = await this.#verifyBackup(restoreFrom);
-    else if (restoreFrom) logger('info', 'not restoring the backup, because this node already has a log');
+    const starting = {
+      options: this.#options,
+      isManaged: this.#isManaged,
+      hasStopped: () => this.#state === 'stopped',
+    };
+    if (restoreFrom) this.#backup = await backupToRestore(restoreFrom, restored, starting);
     this.#lease.acquire(restored.snapshot !== undefined);
     const { commandVersion } = this.#options.raft;
     const restorable = { clock, machine: this.#machine, sessions: this.#sessions, commandVersion };
@@ -231,18 +236,6 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     return finishRecovery(this.#storage, startup, { logger, recovered: this.#recovered, ...restorable });
   }
 
-  async #verifyBackup(restoreFrom: OpenBackup): Promise<VerifiedBackup> {
-    const { bootstrap, clock, logger, raft } = this.#options;
-    if (bootstrap === undefined && !this.#isManaged)
-      throw new InvalidArgumentError(
-        'cannot restore a backup on a node that joins a cluster; list the founding members',
-      );
-    const hasStopped = (): boolean => this.#state === 'stopped';
-    const backup = await verifyBackup(restoreFrom, { clock, commandVersion: raft.commandVersion ?? 0, hasStopped });
-    logger('info', `verified the backup of index ${backup.index}; it will be restored unless a cluster already exists`);
-    return backup;
-  }
-
   #run(startup: Startup): void {
     if (this.#state !== 'starting')
       throw this.#failure ?? new NodeStoppedError(`node ${this.id} was stopped during startup`);
@@ -254,6 +247,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
         transport: this.#instruments.observer.transport(this.#transport),
         sharedTransport: this.#transport,
         machine: this.#machine,
+        digestSource: (limit) => this.#lease.digestSource(limit),
         backup: this.#backup,
         sessions: this.#sessions,
         calls: this.#calls,
@@ -286,9 +280,10 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   }
 
   async stop(): Promise<void> {
-    if (this.#state === 'running' && this.#driver !== undefined && this.#jobs.needsHandover(this.#driver.raft)) {
-      this.#handover ??= this.#handOver();
-      this.#jobs.close(new NodeStoppedError(`node ${this.id} is stopping`));
+    if (this.#state === 'running' && this.#driver !== undefined && this.#handover === undefined) {
+      const parts = { options: this.#options, raft: this.#driver.raft, calls: this.#calls, jobs: this.#jobs };
+      this.#handover = prepareStop({ ...parts, node: this, drain: () => this.#drain() });
+      if (this.#handover !== undefined) this.#jobs.close(new NodeStoppedError(`node ${this.id} is stopping`));
     }
     if (this.#handover !== undefined) await this.#handover;
     try {
@@ -298,18 +293,14 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     }
   }
 
-  /** The node keeps running until its jobs have returned, so that its lease keeps a successor out in the meantime. */
-  async #handOver(): Promise<void> {
-    const { logger, raft } = this.#options;
-    await this.#jobs.idle();
-    const { role, membership } = this.status();
-    if (role !== 'leader' || membership.voters.length < 2) return;
-    try {
-      // After this long, the followers elect a leader anyway.
-      await this.transferLeadership(undefined, { timeoutMs: raft.electionTimeoutMs.min });
-    } catch (error) {
-      logger('info', `stopping without a successor: ${describeThrown(error)}`, { error });
-    }
+  #drain(): (timeoutMs: number) => Promise<unknown> {
+    const { reads, steps } = this.#driver!;
+    this.#isDraining = true;
+    return (timeoutMs) =>
+      new Promise((resolve, reject) => {
+        reads.add(NO_QUERY as Query, 'linearizable', { timeoutMs }, { resolve, reject });
+        steps.schedule();
+      });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -368,6 +359,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   async #closeStorage(stopped: Promise<void> | undefined): Promise<void> {
     await this.#startup?.catch(() => 'start() reports this error');
     await stopped;
+    if (this.#failure === undefined) await this.#driver?.snapshots.takeFinal();
     this.#lease.release();
     if (this.#isStorageOpen) await this.#storage.close();
   }
@@ -530,8 +522,9 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     );
   }
 
-  async check(given: CallOptions = noOptions): Promise<CheckResult> {
+  async check(given: CheckOptions = noOptions): Promise<CheckResult> {
     const options = checkCallOptions(given);
+    checkOptional('repair', options.repair, 'boolean');
     const { admin, control } = this.#accept(options);
     return control.withAllPeers(() => admin.check(options));
   }
@@ -562,7 +555,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
 
   /** Throws if the node cannot take a call now. */
   #accept(options: CallOptions): Driver<Command, Result, Query, Answer> {
-    if (this.#state !== 'running' || this.#driver === undefined) throw this.#stoppedError(false);
+    if (this.#state !== 'running' || this.#driver === undefined || this.#isDraining) throw this.#stoppedError(false);
     if (options.signal?.aborted === true) {
       throw new AbortedError('the signal was already aborted', { cause: options.signal.reason });
     }
@@ -581,6 +574,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       raft: this.#driver?.raft,
       appliedIndex: this.#driver?.appliedIndex ?? 0,
       snapshots: this.#driver?.snapshots,
+      admin: this.#driver?.admin,
       incidents: this.#incidents,
       isRunning: this.#state === 'running',
     });

@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from '../errors.js';
 import { Marker } from './marks.js';
-import type { Extent } from './marks.js';
+import type { Extent, Meter } from './marks.js';
 import { unmark } from './unmark.js';
 
 const encoder = new TextEncoder();
@@ -8,9 +8,9 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 const CHUNK_BYTES = 1024 * 1024;
 
-function textOf(value: unknown, what: string, extent: Extent, structured: boolean): string {
+function textOf(value: unknown, what: string, extent: Extent, structured: boolean, meter?: Meter): string {
   try {
-    return new Marker(what, extent, structured).stringify(value);
+    return new Marker(what, extent, structured, meter).stringify(value);
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     throw new InvalidArgumentError(`${what} is too large or too deeply nested to encode: ${error.message}`);
@@ -22,8 +22,14 @@ function textOf(value: unknown, what: string, extent: Extent, structured: boolea
  * `structuredCodec` supports. Throws {@link InvalidArgumentError} if a detail that `extent` requires would not survive
  * a round trip. The message gives the path of the value, with `what` as its root.
  */
-export function encodeJson(value: unknown, what: string, extent: Extent, structured = false): Uint8Array {
-  return encoder.encode(textOf(value, what, extent, structured));
+export function encodeJson(
+  value: unknown,
+  what: string,
+  extent: Extent,
+  structured = false,
+  meter?: Meter,
+): Uint8Array {
+  return encoder.encode(textOf(value, what, extent, structured, meter));
 }
 
 /**

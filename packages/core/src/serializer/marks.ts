@@ -37,6 +37,18 @@ export function word(value: unknown): string {
  */
 export type Extent = 'call' | 'initial' | 'state';
 
+/** Called before a value is encoded, with its cost in characters. It can throw to end an encoding that takes too long. */
+export type Meter = (characters: number) => void;
+
+/** Listing the keys of an array cannot be interrupted, and costs as much as this many characters per element. */
+const CHARACTERS_PER_ELEMENT = 30;
+
+function costOf(value: unknown): number {
+  if (typeof value === 'string') return value.length;
+  if (value instanceof Uint8Array) return 3 * value.length;
+  return Array.isArray(value) ? CHARACTERS_PER_ELEMENT * value.length : 0;
+}
+
 /** Replaces values that `JSON.stringify` would lose or change with marks. Copies only objects that need a mark. */
 export class Marker {
   readonly #what: string;
@@ -45,9 +57,11 @@ export class Marker {
   /** The objects visited so far and their numbers. For a `call`, only the ancestors of the current value. */
   readonly #seen = new Map<object, number>();
   readonly #byteArrays: { readonly bytes: Uint8Array; readonly path: Path }[] = [];
+  readonly #meter: Meter | undefined;
   #isStructured = false;
 
-  constructor(what: string, extent: Extent, allowsStructured: boolean) {
+  constructor(what: string, extent: Extent, allowsStructured: boolean, meter?: Meter) {
+    this.#meter = meter;
     this.#what = what;
     this.#extent = extent;
     this.#allowsStructured = allowsStructured;
@@ -64,6 +78,7 @@ export class Marker {
   }
 
   #mark(value: unknown, path: Path): unknown {
+    this.#meter?.(costOf(value));
     switch (typeof value) {
       case 'string':
         return value.startsWith(MARK) ? MARK + value : value;

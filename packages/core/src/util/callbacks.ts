@@ -53,16 +53,18 @@ export function logFailure(logger: Logger, name: string): (error: unknown) => vo
   return (error) => logger('error', `${name} threw an error`, { event: 'callback_failed', error });
 }
 
-/** Without a logger, a bug in the application's own callback would otherwise leave no trace. */
+/** Without a logger, a bug in the application's own callback or commands would otherwise leave no trace. */
 const noLogger: Logger = (_level, message, fields) => {
   if (fields?.['event'] === 'callback_failed') printError(message, fields['error']);
+  else if (fields?.['event'] === 'replicas_differ') printError(`${message} [replicas_differ]`);
 };
 
 const guardedLoggers = new WeakSet<Logger>([noLogger]);
 
 /**
  * Returns a logger that never throws or rejects. If `logger` fails, the console gets its first failure and every error
- * message that it loses. Without `logger`, only failed callbacks are printed. Guarding a logger twice has no effect.
+ * message that it loses. Without `logger`, only failed callbacks and differing replicas are printed.
+ * Guarding a logger twice has no effect.
  * While `logger` runs, `fields.error` converts to JSON with its message, stack and cause. It runs in the async
  * context in which it was first guarded.
  */
@@ -82,7 +84,7 @@ export function guardLogger(logger: Logger | undefined): Logger {
   return guarded;
 }
 
-function printError(message: string, error: unknown): void {
+function printError(message: string, ...details: unknown[]): void {
   const { console } = globalThis as unknown as { console: { error(...values: unknown[]): void } };
-  console.error(`raft error: ${message}`, error);
+  console.error(`raft error: ${message}`, ...details);
 }

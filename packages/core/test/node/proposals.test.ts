@@ -20,6 +20,7 @@ function proposed(count: number) {
     self: '1',
     commandNames: undefined,
     isDiskFull: () => false,
+    awaitsSnapshot: () => false,
     noLeader: () => undefined,
     notLeader() {
       throw new Error('unexpected NotLeaderError: forwarding is enabled');

@@ -8,7 +8,7 @@ import {
   type RecoveryContext,
   type StateMachine,
 } from '@raft/core';
-import { checkObject, checkType, fromDecimal, wrongNumber } from '@raft/core/internal';
+import { checkObject, checkType, fromDecimal, offerAutoCheck, wrongNumber } from '@raft/core/internal';
 import { attachExpiry } from '../expiry/attach.js';
 import { attachMonitoring } from '../monitoring/attach.js';
 import { nodeModule } from '../node-module.js';
@@ -69,6 +69,7 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
     this.#memory = options.memory;
     if (options.memory) trackedStores.set(options.memory, this.#store);
     this.#store.onFreed = () => this.#reportFreed();
+    if (new.target === KvStateMachine) offerAutoCheck(this, () => this);
   }
 
   /** Number of keys in the store. */

@@ -16,6 +16,8 @@ import {
   checkInteger,
   COMMAND_NAMES,
   commandNamesOf,
+  limitedSourceOf,
+  offerAutoCheck,
   firstVersion,
   isThenable,
   MAX_SECOND_VERSION,
@@ -105,6 +107,12 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
           : undefined;
       };
       Object.assign(this, { [COMMAND_NAMES]: { all: names.all, of } });
+    }
+    const limited = limitedSourceOf(app);
+    if (limited !== undefined) {
+      offerAutoCheck(this, (limit) =>
+        this.#isEnabled ? { snapshot: () => this.snapshot(), digest: () => digestOf(limited(limit), store) } : store,
+      );
     }
     const { latest = 0, automatic = latest } = versions ?? {};
     this.commandVersions = {

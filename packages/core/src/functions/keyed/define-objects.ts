@@ -2,7 +2,9 @@ import { checkInteger, checkObject, checkOptional, wrongType } from '../../util/
 import { CommandRejectedError, InvalidArgumentError } from '../../errors.js';
 import { Changes, CHANGES } from '../../node/reads/changes.js';
 import type { Scope } from '../../node/reads/changes.js';
-import { createHash } from '../../node/snapshots/digests.js';
+import { offerAutoCheck } from '../../node/check/digest-source.js';
+import type { PauseLimit } from '../../node/check/digest-source.js';
+import { createHash } from '../../node/check/hash.js';
 import { checkFunctions, digestOf, dispatchCalls, runCommand, runQuery } from '../calls.js';
 import type { FunctionsStateMachine, StateFunctions } from '../types.js';
 import { formatOf } from '../format.js';
@@ -47,6 +49,8 @@ function makeObjects<State, Commands extends StateFunctions<State>, Queries exte
     row === undefined ? (format.decode(initial) as State) : row.state;
   const stream = (encode: (row: Row<State>) => Uint8Array): AsyncIterable<Uint8Array> =>
     writeObjects(table.scan(encode), changes.clock);
+  const snapshot = (limit?: PauseLimit): AsyncIterable<Uint8Array> =>
+    stream(({ key, state }) => format.encodeState(state, `objects[${JSON.stringify(key)}]`, limit?.()));
 
   function execute(name: string, [key, ...args]: readonly unknown[]): unknown {
     // A client with another codec can get such a command into the log, where it must not stop every node.
@@ -83,7 +87,7 @@ function makeObjects<State, Commands extends StateFunctions<State>, Queries exte
         return runQuery(format, name, stateOf(table.get(key)), (view) => queries[name]!.call(undefined, view, ...args));
       },
     }),
-    snapshot: () => stream(({ key, state }) => format.encodeState(state, `objects[${JSON.stringify(key)}]`)),
+    snapshot: () => snapshot(),
     async restore(chunks) {
       const restored = new ObjectTable<State>();
       await readObjects(chunks, changes.clock, (key, bytes) => restored.add(key, format.decode(bytes) as State));
@@ -95,6 +99,7 @@ function makeObjects<State, Commands extends StateFunctions<State>, Queries exte
   if (digest !== undefined)
     machine.digest = () => hashOf(stream(({ state }) => asBytes(digestOf(format, state, digest))));
   else if (canonical !== undefined) machine.digest = () => hashOf(stream(({ state }) => canonical(state)));
+  else offerAutoCheck(machine, (limit) => ({ snapshot: () => snapshot(limit) }));
   const changes = new Changes(machine, scopeOfCall);
   return Object.assign(machine, { [CHANGES]: changes });
 }

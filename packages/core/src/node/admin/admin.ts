@@ -1,15 +1,21 @@
 import { membersOf } from '../../consensus/configuration.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { Message } from '../../messages.js';
-import type { NodeId } from '../../types.js';
-import type { CallOptions, CheckResult, Membership, MembershipChange, MembershipOptions } from '../api.js';
+import type { LogIndex, NodeId } from '../../types.js';
+import type { CallOptions, Membership, MembershipChange, MembershipOptions } from '../api.js';
 import type { PendingCall } from '../calls/pending-calls.js';
 import type { MembershipChanges } from '../membership/changes.js';
 import type { LeadershipTransfers } from '../membership/leadership-transfers.js';
 import { validateChange } from '../membership/validate-change.js';
-import type { Digests } from '../snapshots/digests.js';
-import { Checks } from './check.js';
-import type { ChecksHost } from './check.js';
+import { AutoCheck } from '../check/auto-check.js';
+import { AutoDigests } from '../check/auto-digests.js';
+import type { AutoDigestsHost } from '../check/auto-digests.js';
+import { Checks } from '../check/check.js';
+import type { ChecksHost } from '../check/check.js';
+import { Findings } from '../check/findings.js';
+import { repair } from '../check/repair.js';
+import type { CheckOptions, CheckResult } from '../check/types.js';
+import type { Reload } from '../snapshots/reload.js';
 import type { AdminRequest } from './frames.js';
 import type { RemoteCaller } from './incoming-calls.js';
 import { LeaderCalls } from './leader-calls.js';
@@ -17,14 +23,19 @@ import type { LeaderCallsHost } from './leader-calls.js';
 import { MemberCalls } from './member-calls.js';
 import type { MemberCallsHost } from './member-calls.js';
 
-export interface AdminHost extends Omit<ChecksHost & LeaderCallsHost & MemberCallsHost, 'members' | 'serve'> {
+type PartsHost = AutoDigestsHost & ChecksHost & LeaderCallsHost & MemberCallsHost;
+
+export interface AdminHost extends Omit<PartsHost, 'findings' | 'members' | 'serve' | 'skipped'> {
   readonly changes: MembershipChanges;
   readonly transfers: LeadershipTransfers;
-  readonly digests: Digests;
+  readonly reload: Reload;
 }
 
 /** Routes administrative calls to this node or to another member, and serves the calls that other members send. */
 export class Admin {
+  readonly autoCheck: AutoCheck;
+  readonly autoDigests: AutoDigests;
+  readonly findings: Findings;
   readonly #host: AdminHost;
   readonly #members: MemberCalls;
   readonly #leader: LeaderCalls;
@@ -35,7 +46,12 @@ export class Admin {
     this.#host = host;
     this.#members = members;
     this.#leader = new LeaderCalls({ ...host, members });
-    this.#checks = new Checks({ ...host, members });
+    const { options, raft, calls, budget, digests, digestSource, proposeMarker } = host;
+    this.findings = new Findings(raft, options.logger);
+    this.#checks = new Checks({ options, raft, calls, members, proposeMarker, findings: this.findings });
+    this.autoCheck = new AutoCheck({ options, raft, members, budget, checks: this.#checks });
+    const skipped = (index: LogIndex): void => this.autoCheck.covered(index);
+    this.autoDigests = new AutoDigests({ options, budget, digests, digestSource, skipped });
   }
 
   changeMembership(change: MembershipChange, options: MembershipOptions, caller: PendingCall<Membership>): void {
@@ -49,8 +65,9 @@ export class Admin {
     this.#leader.transferLeadership(target, options).then(caller.resolve, caller.reject);
   }
 
-  check(options: CallOptions): Promise<CheckResult> {
-    return this.#checks.run(options);
+  check(options: CheckOptions): Promise<CheckResult> {
+    if (options.repair !== true) return this.#checks.run(options);
+    return repair({ ...this.#host, members: this.#members, checks: this.#checks }, options);
   }
 
   /** Returns false for a message that belongs to the Raft core. */
@@ -60,6 +77,7 @@ export class Admin {
 
   stop(): void {
     this.#members.stop();
+    this.autoCheck.stop();
   }
 
   get #forwards(): boolean {
@@ -68,7 +86,7 @@ export class Admin {
 
   /** Never forwards a request again. If this node is not the leader, it rejects the request and the sender retries. */
   #serve(request: AdminRequest, caller: RemoteCaller): void {
-    const { options, raft, changes, transfers, digests } = this.#host;
+    const { options, raft, changes, transfers, digests, reload } = this.#host;
     if (!membersOf(raft.configuration).has(caller.from)) {
       throw new InvalidArgumentError(`node ${options.raft.id} does not recognize node ${caller.from} as a member`);
     }
@@ -80,7 +98,17 @@ export class Admin {
           throw new InvalidArgumentError('cannot transfer leadership: the target must be a node id');
         return transfers.add(request.target, caller.options, caller);
       case 'digest':
+        if (request.isAutomatic === true) return this.autoDigests.arm(request.marker, caller);
+        this.autoCheck.cancel();
         return digests.arm(request.marker, caller.options, caller);
+      case 'checkSoon':
+        return caller.resolve(this.autoCheck.request());
+      case 'checked':
+        this.findings.record(request);
+        if (request.isCompared) this.autoCheck.covered(request.index);
+        return caller.resolve(undefined);
+      case 'reload':
+        return void reload.run(request.term, request.index, caller.options).then(caller.resolve, caller.reject);
       default:
         throw new InvalidArgumentError(`node ${options.raft.id} does not support this request; upgrade it`);
     }

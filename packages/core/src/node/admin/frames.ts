@@ -12,8 +12,9 @@ import {
 } from '../../errors.js';
 import type { RaftErrorCode } from '../../errors.js';
 import { describeThrown } from '../../util/thrown.js';
-import type { NodeId } from '../../types.js';
+import type { LogIndex, NodeId, Term } from '../../types.js';
 import type { MembershipChange, MembershipOptions } from '../api.js';
+import type { LastCheck } from '../check/types.js';
 
 /** A request that one member sends to another. */
 export type AdminRequest =
@@ -23,7 +24,10 @@ export type AdminRequest =
       readonly options: Pick<MembershipOptions, 'expected' | 'failIfBehind' | 'allowUnreachable'>;
     }
   | { readonly type: 'transferLeadership'; readonly target: NodeId | undefined }
-  | { readonly type: 'digest'; readonly marker: number };
+  | { readonly type: 'digest'; readonly marker: number; readonly isAutomatic?: boolean }
+  | { readonly type: 'checkSoon' }
+  | ({ readonly type: 'checked'; readonly isCompared: boolean } & LastCheck)
+  | { readonly type: 'reload'; readonly term: Term; readonly index: LogIndex };
 
 /** Identifies the receiver's process and the number of calls that it had started when it issued the ticket. */
 export interface Ticket {

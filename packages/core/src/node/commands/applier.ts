@@ -73,6 +73,11 @@ export class Applier<Command, Result> {
     return Math.min(this.#awaitedSince, this.#pausedSince);
   }
 
+  /** Whether the state may be ahead of `appliedIndex`, because the node stopped during a batch that never finished. */
+  get isMidBatch(): boolean {
+    return this.#suspectFrom !== 0;
+  }
+
   get #isPaused(): boolean {
     return this.#pausedSince < Number.POSITIVE_INFINITY;
   }

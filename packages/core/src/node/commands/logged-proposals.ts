@@ -112,6 +112,10 @@ export class LoggedProposals {
     ranges.splice(kept, seen - kept);
   }
 
+  get isEmpty(): boolean {
+    return this.#ranges.length === 0;
+  }
+
   /** Fails commands up to `appliedIndex`. A snapshot replaced their entries, so their outcomes are unknown here. */
   skippedTo(appliedIndex: LogIndex): void {
     for (const range of this.#ranges) {

@@ -27,6 +27,8 @@ import type { Proposer } from './proposal.js';
 export interface ProposalsOptions extends ForwardingOptions, CommandGateOptions {
   readonly maxUncommittedBytes: number;
   isDiskFull(): boolean;
+  /** Whether this node may be about to install a snapshot. */
+  awaitsSnapshot(): boolean;
   /** Explains why no leader is known, or returns undefined if one is. */
   noLeader(): string | undefined;
   notLeader(): NotLeaderError;
@@ -111,6 +113,8 @@ export class Proposals {
       return;
     }
     this.#isHeld = held.length === this.#queue.size || (isLeader && raft.validateProposal(0) === 'transferring');
+    // The snapshot could include the commands, and this node would then never learn their results.
+    this.#isHeld ||= !isLeader && raft.leaderId !== undefined && this.#options.awaitsSnapshot();
     if (this.#isHeld) return;
     if (held.length > 0) this.#queue.take(held);
     if (isLeader) this.#append(raft, now);
@@ -143,6 +147,11 @@ export class Proposals {
       }
       if (rejection !== undefined) this.#rejected(proposal, rejection);
     }
+  }
+
+  /** Whether commands have been forwarded or appended, and are waiting for their results. */
+  get areInFlight(): boolean {
+    return this.#forwarding.inflight > 0 || !this.#logged.isEmpty;
   }
 
   #forward(raft: Raft, now: number): void {
@@ -239,6 +248,7 @@ export class Proposals {
   #whyQueued(): string {
     const noLeader = this.#options.noLeader();
     if (noLeader !== undefined) return noLeader;
+    if (this.#options.awaitsSnapshot()) return "this node was waiting for the leader's state";
     const isRefused = this.#isHeld || this.#forwarding.isBackingOff;
     return isRefused ? 'the leader is not accepting commands' : 'it was queued behind earlier work';
   }

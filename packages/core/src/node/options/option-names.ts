@@ -39,6 +39,7 @@ export const optionNames: Readonly<
   snapshotChunkBytes: true,
   maxSnapshotStreams: true,
   maxSnapshotBytesPerSecond: true,
+  autoCheck: true,
   readmitWiped: true,
   maxSessions: true,
   sessionTimeoutMs: true,

@@ -204,6 +204,15 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
   // Members and sessions.
 
   /**
+   * Whether the members compare their states in the background, as {@link RaftNode.check} does, using at most about 1% of
+   * their time. A difference is logged as `replicas_differ` and shown in {@link NodeStatus.lastCheck}. Set it on every
+   * member, and only if equal states have equal digests ({@link StateMachine.digest}).
+   * @defaultValue true for the key-value store, `defineStateMachine` and `defineObjects`, unless they are wrapped or have
+   * a custom codec or digest; otherwise false.
+   */
+  readonly autoCheck?: boolean | undefined;
+
+  /**
    * Whether a voter that rejoins with empty storage is demoted to learner and promoted again once it catches up.
    * @defaultValue true: a node recovers from a disk replacement without operator action.
    */

@@ -7,6 +7,8 @@ import { InvalidArgumentError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
 import type { Address, NodeId } from '../../types.js';
 import { commonVersion } from '../../consensus/extensions/version-pairs.js';
+import { limitedSourceOf } from '../check/digest-source.js';
+import { canHash } from '../check/hash.js';
 import { commandNamesOf, encodeNames } from '../commands/command-names.js';
 import type { RaftNodeOptions } from './options.js';
 import type { SnapshotOptions } from '../snapshots/snapshots.js';
@@ -27,6 +29,7 @@ export interface ResolvedOptions {
   readonly maxSessions: number;
   readonly sessionTimeoutMs: number;
   readonly readmitWiped: boolean;
+  readonly autoCheck: boolean;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -74,6 +77,9 @@ export function resolveOptions(
   const commandVersion = wholeNumber('commandVersions.latest', options.commandVersions?.latest ?? 0);
   const automatic = wholeNumber('commandVersions.automatic', options.commandVersions?.automatic ?? commandVersion);
   const commandNames = commandNamesOf(options.stateMachine);
+  const isPersistent = Reflect.get(Object(options.stateMachine), 'appliedIndex') !== undefined;
+  // Named commands are an application's functions, which may change with each deploy.
+  const avoidsReplay = commandNames !== undefined && !isPersistent;
   const clock = options.clock ?? systemClock();
   checkType('clock.now', clock.now, 'function');
   const random = options.random ?? Math.random;
@@ -92,6 +98,11 @@ export function resolveOptions(
     maxSessions: count('maxSessions', options.maxSessions ?? 10_000),
     sessionTimeoutMs: positive('sessionTimeoutMs', options.sessionTimeoutMs ?? 3_600_000),
     readmitWiped: checkFlag('readmitWiped', options.readmitWiped, true),
+    autoCheck: checkFlag(
+      'autoCheck',
+      options.autoCheck,
+      canHash() && limitedSourceOf(options.stateMachine) !== undefined,
+    ),
     clock,
     random,
     logger: guardLogger(options.logger),
@@ -117,7 +128,8 @@ export function resolveOptions(
       automaticVersion: commonVersion(automatic, commandVersion),
       commandNames: commandNames && encodeNames(commandNames.all),
       quiesce: checkFlag('quiesce', options.quiesce, false),
-      mayHaveImportedState: Reflect.get(Object(options.stateMachine), 'appliedIndex') !== undefined,
+      mayHaveImportedState: isPersistent,
+      avoidsReplay,
       diskRetryMs: 500,
       // Filled in once the storage is open.
       storeId: '',
@@ -134,6 +146,8 @@ export function resolveOptions(
         options.maxSnapshotBytesPerSecond === undefined
           ? Number.POSITIVE_INFINITY
           : count('maxSnapshotBytesPerSecond', options.maxSnapshotBytesPerSecond),
+      avoidsReplay,
+      isTakenAtStop: avoidsReplay && options.storage?.volatile !== true,
       silenceMs: electionTimeoutMs.max,
       idleMs: 60 * electionTimeoutMs.max,
     },

@@ -1,5 +1,5 @@
 import type { Clock } from '../../clock.js';
-import type { SnapshotChunk } from '../../consensus/snapshot.js';
+import type { SnapshotChunk, SnapshotFailure } from '../../consensus/snapshot.js';
 import { StorageError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
 import type { InstallSnapshotResponse } from '../../messages.js';
@@ -29,13 +29,13 @@ export interface SenderHost {
   readonly clock: Clock;
   readonly logger: Logger;
   /** Opens a full snapshot. Resolves with `unavailable` if one had to be taken, and that failed. */
-  openSnapshot(): Promise<SnapshotReader | 'unavailable' | undefined>;
+  openSnapshot(peer: NodeId): Promise<SnapshotReader | 'unavailable' | undefined>;
   /** Takes a snapshot of the applied state. Reuses the current snapshot if it is up to date and `corrupt` is false. */
   takeSnapshot(corrupt: boolean): Promise<unknown>;
   /** Returns false if the Raft core no longer wants the stream. */
   send(peer: NodeId, term: Term, chunk: SnapshotChunk): boolean;
   /** Reports that the follower did not install the snapshot. The Raft core requests another stream later. */
-  failed(peer: NodeId, why: 'silent' | 'refused'): void;
+  failed(peer: NodeId, why: SnapshotFailure): void;
   /** Hands over leadership, because this node cannot produce a valid snapshot. */
   transferLeadership(): void;
   broken(error: StorageError): void;
@@ -148,7 +148,8 @@ export class SnapshotSender {
       const end = await this.#sendIntact(job);
       if (job.isCancelled) return;
       logger('info', `the snapshot transfer to ${job.peer} ended: ${end}`, { index: job.meta?.index });
-      if (end === 'refused' || end === 'damaged' || end === 'unavailable') this.#host.failed(job.peer, 'refused');
+      if (end === 'unavailable') this.#host.failed(job.peer, end);
+      else if (end === 'refused' || end === 'damaged') this.#host.failed(job.peer, 'refused');
       else if (end !== 'installed' || job.isRequestedAgain) this.#host.failed(job.peer, 'silent');
     } catch (error) {
       if (!job.isCancelled) this.#broken(error);
@@ -202,10 +203,10 @@ export class SnapshotSender {
   }
 
   async #send(job: Job): Promise<End> {
-    let reader = await this.#host.openSnapshot();
+    let reader = await this.#host.openSnapshot(job.peer);
     if (reader === undefined && !job.isCancelled) {
       await this.#take(false);
-      reader = await this.#host.openSnapshot();
+      reader = await this.#host.openSnapshot(job.peer);
     }
     if (reader === undefined) return 'none';
     if (reader === 'unavailable') return reader;

@@ -1,22 +1,26 @@
 import type { Effects } from '../../consensus/effects.js';
 import type { InitialState } from '../../consensus/options.js';
 import type { Raft } from '../../consensus/raft.js';
+import { NO_STREAM } from '../../consensus/snapshot.js';
 import { AbortedError, StorageError, TimeoutError } from '../../errors.js';
 import type { RaftError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
 import type { Message } from '../../messages.js';
 import type { RecoveryContext, StateMachine } from '../../state-machine.js';
 import type { SnapshotReader, Storage } from '../../storage.js';
+import { EntryType } from '../../types.js';
 import type { Configuration, Entry, LogIndex, NodeId, SnapshotMeta } from '../../types.js';
 import type { CallOptions, NodeEvents, SnapshotInfo } from '../api.js';
 import type { PendingCall, PendingCalls } from '../calls/pending-calls.js';
+import { Digests } from '../check/digests.js';
 import type { Applier } from '../commands/applier.js';
 import { encodeSessions } from '../sessions/table-snapshot.js';
+import { storeFinalSnapshot } from '../stop/final-snapshot.js';
 import { frameCheckpoint } from './checkpoint.js';
-import { Digests } from './digests.js';
 import { frameSnapshot } from './framing.js';
 import { Mutex } from './mutex.js';
 import { SnapshotReceiver } from './receiver.js';
+import { Reload } from './reload.js';
 import { isCorrupt, restoreSnapshot } from './restore.js';
 import type { FoundingState, Restorable } from './restore.js';
 import { SnapshotSender } from './sender.js';
@@ -29,6 +33,9 @@ import { writeSnapshot } from './write.js';
 export interface SnapshotOptions extends ThresholdOptions, SenderOptions {
   /** Milliseconds without a chunk after which a partly received snapshot is removed. */
   readonly idleMs: number;
+  /** See `RaftOptions`. */
+  readonly avoidsReplay: boolean;
+  readonly isTakenAtStop: boolean;
 }
 
 export interface SnapshotsHost extends Restorable {
@@ -37,13 +44,17 @@ export interface SnapshotsHost extends Restorable {
   readonly storage: Storage;
   readonly raft: Raft;
   readonly calls: PendingCalls;
-  readonly applier: Pick<Applier<never, never>, 'appliedIndex' | 'afterMarker' | 'betweenBatches' | 'pause' | 'resume'>;
+  readonly applier: Pick<
+    Applier<never, never>,
+    'appliedIndex' | 'afterMarker' | 'betweenBatches' | 'isMidBatch' | 'pause' | 'resume'
+  >;
   readonly machine: Pick<StateMachine, 'appliedIndex' | 'snapshot' | 'digest' | 'restore' | 'recovered' | 'sync'>;
   /** See `checkpoint.ts`. */
   stateIndex(): LogIndex;
   /** Queues `input` for the next step. Inputs run in the order in which they were queued. */
   enqueue(input: (now: number) => void): void;
   send(message: Message): void;
+  hasProposalsInFlight(): boolean;
   /** Reports that the state machine was restored to `index`, so entries up to that index will not be applied. */
   skippedTo(index: LogIndex): void;
   /** Returns an error if this node's version is too old to apply the entries that follow the configuration. */
@@ -55,7 +66,16 @@ export interface SnapshotsHost extends Restorable {
 /** Coordinates taking snapshots, sending them to followers, and receiving and installing them from the leader. */
 export class Snapshots {
   readonly digests: Digests;
+  readonly reload: Reload;
+  /** The last command that this node has applied since it started, or 0. */
+  commandIndex: LogIndex = 0;
   readonly #host: SnapshotsHost;
+  readonly #options: SnapshotOptions;
+  /**
+   * The index that a follower's next snapshot should cover. It stays fixed until the follower has installed one, even
+   * across terms, so that a transfer can resume and a slow snapshot cannot cause one election after another.
+   */
+  readonly #wanted = new Map<NodeId, LogIndex>();
   readonly #writing = new Mutex();
   readonly #taker: SnapshotTaker;
   readonly #sender: SnapshotSender;
@@ -64,6 +84,7 @@ export class Snapshots {
   #restoring: Promise<void> | undefined;
   /** Cleared one step before `#restoring`, as soon as the state is consistent again. */
   #isInconsistent = false;
+  #isInstalling = false;
   #founding: Promise<unknown> | undefined;
   /** The indexes of the first snapshots for which `recovered` was called, and which was stored. A retry skips those steps. */
   readonly #founded = { recovered: 0, stored: 0 };
@@ -80,11 +101,13 @@ export class Snapshots {
     baseline: SnapshotBaseline,
   ) {
     this.#host = host;
+    this.#options = options;
     this.#latest = snapshot;
     if (needsSnapshot === true) this.#hideMachine();
     const { clock, logger, storage, raft } = host;
     const broken = (error: unknown): void => host.failed('the storage failed', error);
     this.digests = new Digests(host, this.#writing);
+    this.reload = new Reload(host, () => this.#isInstalling || this.#isInconsistent);
     this.#taker = new SnapshotTaker(
       {
         clock,
@@ -111,8 +134,7 @@ export class Snapshots {
         clock,
         logger,
         broken,
-        // The taker has already reported the error.
-        openSnapshot: () => this.#open(() => 'unavailable' as const),
+        openSnapshot: (peer) => this.#openFor(peer),
         takeSnapshot: (corrupt) => this.take(corrupt),
         send: (peer, term, chunk) => {
           const message = this.#isStopped ? undefined : raft.snapshotChunk(peer, term, chunk);
@@ -129,7 +151,7 @@ export class Snapshots {
         clock,
         logger,
         broken,
-        neededIndex: () => this.#latest?.index ?? 0,
+        neededIndex: () => Math.max(this.latestIndex, this.reload.index),
         reserve: () => this.#reserve(),
         createSnapshot: (meta) => storage.createSnapshot(meta),
         respond: ({ from, term, streamId }, response) =>
@@ -159,6 +181,10 @@ export class Snapshots {
     const { raft } = this.#host;
     this.#sender.retain(raft.role === 'leader' ? raft.term : undefined, raft.progress);
     this.#receiver.termIs(raft.term);
+    this.reload.checkLeader();
+    for (const { from, outcome, streamId, index } of snapshotAcks)
+      if (outcome === 'refused' && streamId === NO_STREAM) this.#wanted.set(from, index);
+    if (this.#wanted.size > 0 && raft.role === 'leader') this.#forgetServed();
     for (const { peer, term } of snapshotsToSend) this.#sender.start(peer, term);
     for (const ack of snapshotAcks) this.#sender.handleResponse(ack);
     if (chunks.length > 0) this.#receiver.receive(chunks);
@@ -167,7 +193,10 @@ export class Snapshots {
 
   applied(entries: readonly Entry[]): void {
     let bytes = 0;
-    for (const { data } of entries) bytes += data.length;
+    for (const { data, index, type } of entries) {
+      bytes += data.length;
+      if (type === EntryType.command || type === EntryType.sessionCommand) this.commandIndex = index;
+    }
     this.#taker.applied(entries.length, bytes);
     this.#onApplied?.();
   }
@@ -188,6 +217,19 @@ export class Snapshots {
     await Promise.all([this.#taker.stop(), this.#sender.stop(), this.#receiver.stop(), this.#founding]);
   }
 
+  /** Ends a clean stop. Call it after {@link stop} has resolved and applying has stopped. */
+  async takeFinal(): Promise<void> {
+    const { applier, raft } = this.#host;
+    if (!this.#options.isTakenAtStop || this.commandIndex <= this.latestIndex) return;
+    // In these cases, a snapshot from another node replaces the state.
+    if (this.#isInstalling || this.#isInconsistent || raft.isSwitchingCluster) return;
+    const meta = await storeFinalSnapshot(this.#host, () => {
+      if (applier.isMidBatch) throw new Error('the state machine was still applying commands');
+      return this.#begin(false);
+    });
+    this.#latest = meta ?? this.#latest;
+  }
+
   // Taking snapshots
 
   request(options: CallOptions, caller: PendingCall<SnapshotInfo>, isForBackup: boolean = false): void {
@@ -197,6 +239,7 @@ export class Snapshots {
         : new TimeoutError('the snapshot did not finish in time; it may still be taken', { maybeDone: true }),
     );
     call.markStarted();
+    this.digests.abandonAutomatic();
     // On shutdown, leave it to `PendingCalls` to reject the call, because the snapshot may already be on disk.
     this.#taker.request({
       resolve: (info) => {
@@ -213,6 +256,35 @@ export class Snapshots {
     return this.#open((error) => {
       throw error;
     });
+  }
+
+  /** Opens a snapshot for a follower. One that may be empty gets a current snapshot, so that it replays no command. */
+  #openFor(peer: NodeId): Promise<SnapshotReader | undefined | 'unavailable'> {
+    const { logger, raft } = this.#host;
+    const mayBeEmpty = this.#options.avoidsReplay && raft.progress.get(peer)?.matchIndex === 0;
+    if (mayBeEmpty && !this.#wanted.has(peer)) this.#wanted.set(peer, Math.max(1, this.commandIndex));
+    const isStale = (): boolean => this.latestIndex < (this.#wanted.get(peer) ?? 0);
+    return this.#taker.withoutCheckpoints(async () => {
+      try {
+        // The first call may get a snapshot that was already in progress.
+        for (let calls = 0; calls < 2 && isStale(); calls++) await this.take(false);
+      } catch {
+        // The taker has reported the error. A member that replays commands is better than one that cannot join.
+        if (mayBeEmpty && !this.#isStopped)
+          logger('warn', `node ${peer} has to replay old commands, because there is no current snapshot`, {
+            event: 'snapshot_failed',
+          });
+        if (this.#latest === undefined) return 'unavailable';
+      }
+      return this.#open(() => 'unavailable' as const);
+    });
+  }
+
+  #forgetServed(): void {
+    for (const peer of this.#wanted.keys()) {
+      const state = this.#host.raft.progress.get(peer)?.state;
+      if (state === undefined || state === 'replicate') this.#wanted.delete(peer);
+    }
   }
 
   #open<T>(notTaken: (error: unknown) => T): Promise<SnapshotReader | undefined | T> {
@@ -272,6 +344,7 @@ export class Snapshots {
   /** Unlike {@link request}, this has no timeout. `corrupt` says that the latest snapshot cannot be reused. */
   take(corrupt: boolean): Promise<unknown> {
     if (corrupt) this.#taker.markCorrupt();
+    this.digests.abandonAutomatic();
     return new Promise((resolve, reject) => this.#taker.request({ resolve, reject }));
   }
 
@@ -396,10 +469,13 @@ export class Snapshots {
       failed('its application version is too old', tooOld);
       return false;
     }
+    this.#isInstalling = true;
     try {
       await applier.pause();
       if (this.#isStopped) return false;
-      const isNewer = applier.appliedIndex < meta.index;
+      const isNewer =
+        applier.appliedIndex < meta.index ||
+        (applier.appliedIndex === meta.index && (this.reload.index > 0 || this.#isInconsistent));
       // Race against shutdown, so that a hung `restore` cannot prevent the node from stopping.
       if (isNewer) await Promise.race([this.#restore(), this.#stopping]);
       if (this.#isStopped) return false;
@@ -407,7 +483,9 @@ export class Snapshots {
       this.#taker.installed(meta);
       enqueue((now) => {
         raft.snapshotInstalled(meta, now);
+        this.#isInstalling = false;
         applier.resume(meta.index);
+        this.reload.installed(isNewer);
         if (isNewer) {
           // Queries wait until here, so that none sees the new state with the old configuration and cluster UUID.
           this.#resumeQueries();

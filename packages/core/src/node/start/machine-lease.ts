@@ -4,6 +4,8 @@ import { isThenable, onRejection } from '../../util/callbacks.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { Applied, Codec, StateMachine } from '../../state-machine.js';
 import type { GroupId, LogIndex, NodeId } from '../../types.js';
+import { limitedSourceOf } from '../check/digest-source.js';
+import type { DigestSource, PauseLimit } from '../check/digest-source.js';
 
 /**
  * A state machine whose state lives in a closure has a token under this key, so that a wrapper such as
@@ -98,6 +100,11 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
 
   get digest(): StateMachine['digest'] {
     return this.#bind(this.#machine.digest?.bind(this.#machine));
+  }
+
+  /** What an automatic check hashes. A limited source runs no application code, so it needs no context. */
+  digestSource(limit: PauseLimit): DigestSource {
+    return limitedSourceOf(this.#machine)?.(limit) ?? (this as DigestSource);
   }
 
   apply(entries: readonly Applied<Command>[]): readonly Result[] | Promise<readonly Result[]> {

@@ -12,6 +12,8 @@ import type { CallOptions, NodeEvents, NodeStatus } from '../api.js';
 import type { VerifiedBackup } from '../backup/restore.js';
 import { notLeaderError } from '../calls/errors.js';
 import type { PendingCalls } from '../calls/pending-calls.js';
+import { budgetOf } from '../check/budget.js';
+import type { LimitedSource } from '../check/digest-source.js';
 import { validateMemberVersion } from '../commands/command-versions.js';
 import { Applier } from '../commands/applier.js';
 import { LogStorage } from '../commands/log-storage.js';
@@ -44,6 +46,7 @@ export interface DriverHost<Command, Result, Query, Answer> {
   /** `transport` without this node's instruments: the same object for all groups that share it. */
   readonly sharedTransport: Transport;
   readonly machine: StateMachine<Command, Result, Query, Answer>;
+  readonly digestSource: LimitedSource;
   readonly sessions: SessionTable;
   /** See `snapshots/checkpoint.ts`. */
   stateIndex(): LogIndex;
@@ -120,6 +123,7 @@ export class Driver<Command, Result, Query, Answer> {
         return options.raft.maxUncommittedBytes;
       },
       isDiskFull: () => incidents.isDiskFull,
+      awaitsSnapshot: () => this.raft.lastIndex === 0 || this.snapshots.reload.isActive,
     });
     this.#log = new LogStorage({
       storage,
@@ -180,6 +184,7 @@ export class Driver<Command, Result, Query, Answer> {
         applier: this.#applier,
         enqueue: (input) => this.steps.enqueue(input),
         send: (message) => transport.send(groupId, [message]),
+        hasProposalsInFlight: () => this.proposals.areInFlight,
         skippedTo: (index) => this.#skippedTo(index),
         validateVersion: (configuration) => this.#validateVersion(configuration),
         stateIndex: host.stateIndex,
@@ -197,6 +202,9 @@ export class Driver<Command, Result, Query, Answer> {
       changes: this.changes,
       transfers: this.transfers,
       digests: this.snapshots.digests,
+      reload: this.snapshots.reload,
+      digestSource: host.digestSource,
+      budget: budgetOf(clock, host.sharedTransport),
       proposeMarker: host.closeSession,
       wakeGroup: () => this.steps.enqueue((now) => this.raft.wakeGroup(now)),
       send: (message) =>
@@ -236,6 +244,7 @@ export class Driver<Command, Result, Query, Answer> {
       },
     };
     transport.attach(options.groupId, transportReceiver(this.raft, this.steps, host, identity, options.logger));
+    this.admin.autoCheck.changed(this.appliedIndex);
   }
 
   #receive(messages: readonly Message[]): void {
@@ -369,6 +378,8 @@ export class Driver<Command, Result, Query, Answer> {
     const tooOld = this.#validateVersion(configuration);
     if (tooOld !== undefined) return this.#host.failed('its application version is too old', tooOld);
     incidents.configurationChanged(configuration);
+    // After a tie, the members that remain may agree.
+    if (this.admin.findings.last?.differing.length) this.admin.autoCheck.changed(this.appliedIndex);
     this.control.updatePeers();
     events.emit('membership', status().membership);
   }
@@ -413,10 +424,13 @@ export class Driver<Command, Result, Query, Answer> {
   #applied(entries: readonly Entry[], outcomes: readonly Outcome<Result>[]): void {
     this.proposals.applied(entries, outcomes, this.#host.options.clock.now());
     this.snapshots.applied(entries);
+    const { commandIndex } = this.snapshots;
+    if (commandIndex >= entries[0]!.index) this.admin.autoCheck.changed(commandIndex);
     this.#appliedIndexChanged();
   }
 
   #skippedTo(index: LogIndex): void {
+    this.admin.autoCheck.changed(index);
     this.proposals.skippedTo(index, this.#host.options.clock.now());
     this.#appliedIndexChanged();
   }

@@ -11,9 +11,12 @@ import { runTask } from '../calls/task.js';
 import type { Task } from '../calls/task.js';
 import type { Applier } from '../commands/applier.js';
 import { encodeSessionEntry } from '../sessions/entries.js';
-import { checkedChunk } from './framing.js';
-import type { Mutex } from './mutex.js';
-import { TimeSlice } from './time-slice.js';
+import { checkedChunk } from '../snapshots/framing.js';
+import type { Mutex } from '../snapshots/mutex.js';
+import { TimeSlice } from '../snapshots/time-slice.js';
+import type { DigestSource } from './digest-source.js';
+import { createHash } from './hash.js';
+import type { Hash } from './hash.js';
 
 /** Bytes to hash before yielding to the event loop. */
 const SLICE_BYTES = 256 * 1024;
@@ -22,19 +25,19 @@ export interface Digest {
   readonly index: LogIndex;
   /** SHA-256, in hexadecimal. */
   readonly hash: string;
+  /** For an automatic check, see `CheckBudget`. */
+  readonly restMs?: number;
 }
+
+/** Wraps the computation for an automatic check. It is called at the marker, and must call `compute` synchronously. */
+export type Limiter = (index: LogIndex, compute: (source: DigestSource) => Promise<Digest>) => Promise<Digest>;
 
 export interface DigestsHost {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly calls: PendingCalls;
   readonly applier: Pick<Applier<never, never>, 'appliedIndex' | 'afterMarker'>;
-  readonly machine: Pick<StateMachine, 'snapshot' | 'digest'>;
-}
-
-interface Hash {
-  update(data: Uint8Array): void;
-  digest(encoding: 'hex'): string;
+  readonly machine: DigestSource;
 }
 
 /**
@@ -47,6 +50,8 @@ export class Digests {
   /** Fails the digest in progress, if there is one. */
   #fail: ((error: unknown) => void) | undefined;
   #unlock: () => void = () => {};
+  /** Whether the latest digest is for an automatic check. */
+  #isAutomatic = false;
 
   constructor(host: DigestsHost, lock: Mutex) {
     this.#host = host;
@@ -55,11 +60,13 @@ export class Digests {
 
   /**
    * Computes a digest of the state at the entry that closes session `marker`. Calls `ready` once this node is watching
-   * for that entry.
+   * for that entry. An automatic check has a `limiter`.
    */
-  arm(marker: number, options: CallOptions, caller: PendingCall<Digest> & { ready(): void }): void {
+  arm(marker: number, options: CallOptions, caller: PendingCall<Digest> & { ready(): void }, limiter?: Limiter): void {
+    if (limiter === undefined) this.abandonAutomatic();
     if (this.#fail !== undefined) return caller.reject(new OverloadedError('another check is in progress'));
     if (!Number.isSafeInteger(marker) || marker < 1) return caller.reject(new InvalidArgumentError('invalid marker'));
+    this.#isAutomatic = limiter !== undefined;
     let waitsFor = 'a snapshot to finish';
     const work = async ({ signal, reject }: Task): Promise<Digest> => {
       const hash = createHash();
@@ -71,10 +78,13 @@ export class Digests {
         signal.throwIfAborted();
         waitsFor = 'the log to be applied';
         return await new Promise((resolve, abort) => {
-          const { applier } = this.#host;
+          const { applier, machine } = this.#host;
           const disarm = applier.afterMarker(encodeSessionEntry({ kind: 'close', id: marker }), () => {
             waitsFor = 'the state machine';
-            if (!signal.aborted) resolve(this.#compute(applier.appliedIndex, hash, signal));
+            if (signal.aborted) return;
+            const index = applier.appliedIndex;
+            const compute = (source: DigestSource): Promise<Digest> => this.#compute(source, index, hash, signal);
+            resolve(limiter ? limiter(index, compute) : compute(machine).catch((error) => this.#report(error)));
           });
           // Once `#compute` starts, this promise settles with it, so the stream is closed before the lock is released.
           onAbort(signal, () => {
@@ -103,25 +113,32 @@ export class Digests {
     this.#unlock();
   }
 
+  /** Ends an automatic check, so that a caller with a deadline gets the lock. */
+  abandonAutomatic(): void {
+    if (!this.#isAutomatic) return;
+    this.#fail?.(new AbortedError('the member is needed for a snapshot or a manual check'));
+    // A stream is closed after its next chunk, but a call of `digest` cannot be canceled.
+    if (this.#host.machine.digest !== undefined) this.#unlock();
+  }
+
+  #report(error: unknown): never {
+    const message = `its state machine could not compute a digest: ${describeThrown(error)}`;
+    this.#host.logger('warn', `a check failed on this node: ${message}`, { event: 'check_failed', error });
+    throw new InvalidArgumentError(message);
+  }
+
   /** Calls the state machine before the first `await`, while its state is still at `index`. */
-  async #compute(index: LogIndex, hash: Hash, signal: AbortSignal): Promise<Digest> {
-    const { clock, logger, machine } = this.#host;
-    const slice = new TimeSlice(clock, SLICE_BYTES);
-    try {
-      for await (const chunk of machine.digest === undefined ? machine.snapshot() : asStream(machine.digest())) {
-        const bytes = checkedChunk(chunk);
-        for (let at = 0; at < bytes.length && !signal.aborted; at += SLICE_BYTES) {
-          const part = bytes.subarray(at, at + SLICE_BYTES);
-          hash.update(part);
-          await slice.worked(part.length);
-        }
-        // The call has already settled, so the partial hash is discarded.
-        if (signal.aborted) break;
+  async #compute(source: DigestSource, index: LogIndex, hash: Hash, signal: AbortSignal): Promise<Digest> {
+    const slice = new TimeSlice(this.#host.clock, SLICE_BYTES);
+    for await (const chunk of source.digest === undefined ? source.snapshot() : asStream(source.digest())) {
+      const bytes = checkedChunk(chunk);
+      for (let at = 0; at < bytes.length && !signal.aborted; at += SLICE_BYTES) {
+        const part = bytes.subarray(at, at + SLICE_BYTES);
+        hash.update(part);
+        await slice.worked(part.length);
       }
-    } catch (error) {
-      const message = `its state machine could not compute a digest: ${describeThrown(error)}`;
-      logger('warn', `a check failed on this node: ${message}`, { event: 'check_failed', error });
-      throw new InvalidArgumentError(message);
+      // The call has already settled, so the partial hash is discarded.
+      if (signal.aborted) break;
     }
     return { index, hash: hash.digest('hex') };
   }
@@ -132,15 +149,4 @@ async function* asStream(digest: ReturnType<NonNullable<StateMachine['digest']>>
   if (typeof value === 'string') yield new TextEncoder().encode(value);
   else if (ArrayBuffer.isView(value)) yield value;
   else throw new TypeError(`digest must return a string or a Uint8Array, not ${typeof value}`);
-}
-
-/** Loads the module at run time, so that this package still loads in a browser. */
-export function createHash(): Hash {
-  const { process } = globalThis as {
-    process?: { getBuiltinModule?(name: 'crypto'): { createHash(algorithm: string): Hash } | undefined };
-  };
-  const hash = process?.getBuiltinModule?.('crypto')?.createHash('sha256');
-  if (hash === undefined)
-    throw new InvalidArgumentError('cannot compute a digest: the node:crypto module is not available');
-  return hash;
 }

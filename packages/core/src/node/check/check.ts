@@ -9,18 +9,20 @@ import {
 } from '../../errors.js';
 import { describeThrown } from '../../util/thrown.js';
 import type { NodeId } from '../../types.js';
-import type { CallOptions, CheckResult, MemberCheck } from '../api.js';
+import type { CallOptions } from '../api.js';
 import type { PendingCalls } from '../calls/pending-calls.js';
 import { runTask } from '../calls/task.js';
 import type { Task } from '../calls/task.js';
 import type { ResolvedOptions } from '../options/resolve-options.js';
-import type { Digest } from '../snapshots/digests.js';
-import type { MemberCalls } from './member-calls.js';
-import type { CallOutcome } from './outgoing-calls.js';
+import type { MemberCalls } from '../admin/member-calls.js';
+import type { CallOutcome } from '../admin/outgoing-calls.js';
+import type { Digest } from './digests.js';
+import type { Findings } from './findings.js';
+import type { CheckResult, MemberCheck } from './types.js';
 
 /** Hashing a large state takes longer than the default timeout of other calls. */
 const DEFAULT_TIMEOUT_MS = 60_000;
-/** Maximum attempts to commit the marker. Each attempt times out after two election timeouts. */
+/** Maximum attempts to send the marker to a busy member, and to commit it. */
 const MAX_ATTEMPTS = 5;
 /** Session ids are log indexes, which never get this large. */
 const FIRST_MARKER = 2 ** 52;
@@ -30,6 +32,7 @@ export interface ChecksHost {
   readonly raft: Raft;
   readonly calls: PendingCalls;
   readonly members: MemberCalls;
+  readonly findings: Findings;
   /** Proposes the entry that closes the session with this id. */
   proposeMarker(marker: number, options: CallOptions): Promise<unknown>;
 }
@@ -52,7 +55,17 @@ export class Checks {
     this.#host = host;
   }
 
-  run({ timeoutMs = DEFAULT_TIMEOUT_MS, signal }: CallOptions): Promise<CheckResult> {
+  async run(options: CallOptions): Promise<CheckResult> {
+    return compare(await this.#run(options, false));
+  }
+
+  /** Resolves with the longest rest that a member needs (see `CheckBudget`). */
+  async runAutomatic(signal: AbortSignal): Promise<number> {
+    const reports = await this.#run({ signal }, true);
+    return Math.max(0, ...reports.map((report) => ('status' in report ? 0 : Number(report.digest.restMs) || 0)));
+  }
+
+  #run({ timeoutMs = DEFAULT_TIMEOUT_MS, signal }: CallOptions, isAutomatic: boolean): Promise<Report[]> {
     return runTask(
       this.#host.calls,
       { timeoutMs, signal },
@@ -60,46 +73,68 @@ export class Checks {
         why === 'abort'
           ? new AbortedError('the check was aborted')
           : new TimeoutError('the check did not finish in time'),
-      (task) => this.#check(task),
+      (task) => this.#check(task, isAutomatic),
     );
   }
 
-  async #check(task: Task): Promise<CheckResult> {
+  async #check(task: Task, isAutomatic: boolean): Promise<Report[]> {
     const { options, raft } = this.#host;
     this.#nextMarker ??= FIRST_MARKER + Math.floor(options.random() * 2 ** 48);
     const marker = this.#nextMarker++;
     // Both phases end before the deadline, so that one slow member does not turn the whole result into a timeout.
     const leftMs = task.deadline - options.clock.now();
     const after = (ms: number, reason: string): Promise<string> => task.sleep(ms).then(() => reason, describeThrown);
-    const armingEnded = after(leftMs / 2, 'it was not ready in time; it may be writing or receiving a snapshot');
+    // Members that are ready cannot compact their logs. One that misses an automatic check requests another.
+    const armingMs = Math.min(leftMs / 2, isAutomatic ? 2 * options.raft.electionTimeoutMs.max : leftMs);
+    const armingEnded = after(armingMs, 'it was not ready in time; it may be writing or receiving a snapshot');
     const hashingEnded = after(leftMs * 0.95, 'it did not compute a digest in time');
 
     const ids = [...membersOf(raft.configuration)];
-    const armed = await Promise.all(ids.map((id) => this.#arm(id, marker, task, armingEnded)));
+    const armed = await Promise.all(ids.map((id) => this.#arm(id, { marker, isAutomatic }, task, armingEnded)));
+    if (isAutomatic && armed.filter(({ isReady }) => isReady).length < 2) return [];
     const ended = Promise.race([hashingEnded, this.#mark(marker, task).then((failure) => failure ?? hashingEnded)]);
     const reports = await Promise.all(armed.map(async ({ id, end }) => reportOf(id, await Promise.race([end, ended]))));
     for (const id of membersOf(raft.configuration)) {
       if (!ids.includes(id)) reports.push(reportOf(id, 'it was added during the check'));
     }
-    return compare(reports);
+    task.signal.throwIfAborted();
+    const announcingMs = Math.min(options.raft.electionTimeoutMs.min, (task.deadline - options.clock.now()) / 2);
+    await Promise.race([this.#announce(compare(reports), task), after(announcingMs, 'a member missed the result')]);
+    return reports;
+  }
+
+  async #announce(result: CheckResult, task: Task): Promise<void> {
+    const { findings, members } = this.#host;
+    const last = findings.conclude(result);
+    if (last === undefined) return;
+    const calls = result.members
+      .filter(({ status }) => status !== 'unreachable' && status !== 'unsupported')
+      .map(({ id, digest }) => members.call(id, { type: 'checked', ...last, isCompared: digest !== undefined }, task));
+    await Promise.all(calls);
   }
 
   /** Resolves once the member is watching for the marker or has dropped out. A string outcome explains why it did. */
   async #arm(
     id: NodeId,
-    marker: number,
-    { deadline, signal }: Task,
+    request: { readonly marker: number; readonly isAutomatic: boolean },
+    { deadline, signal, sleep }: Task,
     armingEnded: Promise<string>,
-  ): Promise<{ readonly id: NodeId; readonly end: Promise<CallOutcome | string> }> {
+  ): Promise<{ readonly id: NodeId; readonly isReady: boolean; readonly end: Promise<CallOutcome | string> }> {
+    const { members, options } = this.#host;
     let onReady = (): void => {};
     const ready = new Promise<undefined>((resolve) => (onReady = () => resolve(undefined)));
-    const outcome = this.#host.members.call(id, { type: 'digest', marker }, { deadline, signal, onReady });
-    const early = await Promise.race([ready, outcome, armingEnded]);
-    if (typeof early === 'object' && early.kind === 'error' && early.error instanceof OverloadedError) {
-      throw new OverloadedError(`another check is in progress on node ${id}; try again when it has finished`);
+    for (let attempt = 1; ; attempt++) {
+      const outcome = members.call(id, { type: 'digest', ...request }, { deadline, signal, onReady });
+      const early = await Promise.race([ready, outcome, armingEnded]);
+      if (early === undefined) return { id, isReady: true, end: outcome };
+      // Exclude a member that becomes ready after the marker was proposed, because it may have missed the marker.
+      if (typeof early === 'string' || early.kind !== 'error' || !(early.error instanceof OverloadedError))
+        return { id, isReady: false, end: Promise.resolve(early) };
+      if (request.isAutomatic || id === options.raft.id || attempt === MAX_ATTEMPTS)
+        throw new OverloadedError(`another check is in progress on node ${id}; try again when it has finished`);
+      // A member with an older version abandons an automatic check only when the leader cancels it.
+      await sleep(options.raft.heartbeatIntervalMs);
     }
-    // Exclude a member that becomes ready after the marker was proposed, because it may have missed the marker.
-    return { id, end: early === undefined ? outcome : Promise.resolve(early) };
   }
 
   /**

@@ -1,0 +1,58 @@
+import type { Clock } from '../../clock.js';
+import { InvalidArgumentError } from '../../errors.js';
+import type { Meter } from '../../serializer/marks.js';
+import type { StateMachine } from '../../state-machine.js';
+
+const AUTO_CHECK = Symbol.for('raft.autoCheck');
+
+/** An estimate of the time to stringify and encode one character, which cannot be interrupted. */
+const MS_PER_CHARACTER = 1e-5;
+/** Reading the clock costs more than visiting a value. */
+const VALUES_PER_READING = 256;
+
+/** What a check hashes: the result of `digest`, or else the bytes of `snapshot`. */
+export type DigestSource = Pick<StateMachine, 'snapshot' | 'digest'>;
+
+/** Starts measuring one synchronous encoding. */
+export type PauseLimit = () => Meter;
+
+/** Returns a source with the state machine's own digest, which throws instead of exceeding the limit. */
+export type LimitedSource = (limit: PauseLimit) => DigestSource;
+
+/**
+ * Declares that equal states of `machine` have equal digests, which makes `autoCheck` its default. This does not carry
+ * over to a wrapper, or to a replaced method.
+ */
+export function offerAutoCheck(machine: object, source: LimitedSource): void {
+  const ownMethods = (): unknown[] =>
+    ['apply', 'snapshot', 'restore', 'digest'].map((name) => Reflect.getOwnPropertyDescriptor(machine, name)?.value);
+  const original = ownMethods();
+  Object.defineProperty(machine, AUTO_CHECK, {
+    // A proxy may return a bound copy only if the property is configurable.
+    configurable: true,
+    value(this: object): LimitedSource | undefined {
+      return this === machine && ownMethods().every((method, at) => method === original[at]) ? source : undefined;
+    },
+  });
+}
+
+export function limitedSourceOf(machine: object | undefined): LimitedSource | undefined {
+  return (machine as { [AUTO_CHECK]?(): LimitedSource | undefined } | undefined)?.[AUTO_CHECK]?.();
+}
+
+export function pauseLimit(clock: Clock, maxMs: number): PauseLimit {
+  return () => {
+    const startedAt = clock.now();
+    let values = 0;
+    let elapsedMs = 0;
+    let expectedMs = 0;
+    return (characters) => {
+      expectedMs += characters * MS_PER_CHARACTER;
+      if (++values % VALUES_PER_READING === 0) elapsedMs = clock.now() - startedAt;
+      if (elapsedMs + expectedMs <= maxMs) return;
+      throw new InvalidArgumentError(
+        `the state is too large to encode within ${Math.round(maxMs)} ms, and a longer pause could cause an election; split it into small objects with defineObjects`,
+      );
+    };
+  };
+}

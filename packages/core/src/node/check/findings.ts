@@ -1,0 +1,53 @@
+import { membersOf } from '../../consensus/configuration.js';
+import type { Raft } from '../../consensus/raft.js';
+import { InvalidArgumentError } from '../../errors.js';
+import type { Logger } from '../../logger.js';
+import type { NodeId } from '../../types.js';
+import type { CheckResult, LastCheck } from './types.js';
+
+export const listNodes = (ids: readonly NodeId[]): string => `${ids.length === 1 ? 'node' : 'nodes'} ${ids.join(', ')}`;
+
+/** Remembers which members differ. Every member is told, so that the status and the alert outlast a change of leader. */
+export class Findings {
+  readonly #raft: Raft;
+  readonly #logger: Logger;
+  #last: LastCheck | undefined;
+
+  constructor(raft: Raft, logger: Logger) {
+    this.#raft = raft;
+    this.#logger = logger;
+  }
+
+  get last(): LastCheck | undefined {
+    if (this.#last === undefined || this.#last.differing.length === 0) return this.#last;
+    const members = membersOf(this.#raft.configuration);
+    return { ...this.#last, differing: this.#last.differing.filter((id) => members.size > 1 && members.has(id)) };
+  }
+
+  /** Records and logs a check that this node has run. Returns undefined if it had too few digests to compare. */
+  conclude({ ok, index, members }: CheckResult): LastCheck | undefined {
+    if (!ok && members.filter(({ digest }) => digest !== undefined).length < 2) return undefined;
+    const before = this.last?.differing ?? [];
+    // A member is not repaired by missing a check.
+    const differing = members
+      .filter(({ id, status }) => status === 'differs' || (status !== 'agrees' && before.includes(id)))
+      .map(({ id }) => id);
+    this.record({ index, differing });
+    if (differing.some((id) => !before.includes(id))) {
+      this.#logger(
+        'error',
+        `the state of ${listNodes(differing)} differs from other members at index ${index}, so reads depend on which member serves them. The usual causes are a command that reads the clock, a random value or a local setting, and an edited command or initial state. Fix the cause, then run "raft-client check --repair" or call check({ repair: true }); see docs/changing-state-machines.md`,
+        { event: 'replicas_differ', index, differing },
+      );
+    } else if (before.length > 0 && differing.length === 0) {
+      this.#logger('info', `the replicas agree again at index ${index}`, { event: 'replicas_agree', index });
+    }
+    return { index, differing };
+  }
+
+  record({ index, differing }: LastCheck): void {
+    if (!Number.isSafeInteger(index) || !Array.isArray(differing))
+      throw new InvalidArgumentError('invalid check result');
+    if (index >= (this.#last?.index ?? 0)) this.#last = { index, differing };
+  }
+}

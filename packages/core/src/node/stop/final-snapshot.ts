@@ -1,0 +1,65 @@
+import { TimeoutError } from '../../errors.js';
+import type { SnapshotMeta } from '../../types.js';
+import { describeThrown } from '../../util/thrown.js';
+import type { SnapshotsHost } from '../snapshots/snapshots.js';
+import type { BegunSnapshot } from '../snapshots/taker.js';
+import { writeSnapshot } from '../snapshots/write.js';
+
+/** A third of the usual grace period of a container. `StallWatch` bounds the wait for a disk that hangs. */
+const MAX_WAIT_MS = 10_000;
+
+type Host = Pick<SnapshotsHost, 'clock' | 'logger' | 'raft' | 'storage'>;
+
+/**
+ * Stores the state of a node that has stopped applying, so that the next release of the application does not run the
+ * same commands again with different code. Resolves with undefined on failure, which leaves the commands in the log.
+ */
+export async function storeFinalSnapshot(host: Host, begin: () => BegunSnapshot): Promise<SnapshotMeta | undefined> {
+  const { clock, logger, storage } = host;
+  let timeout: TimeoutError | undefined;
+  let interrupt: (error: unknown) => void = () => {};
+  const timer = clock.setTimer(clock.now() + MAX_WAIT_MS, () => {
+    timeout = new TimeoutError(`it took longer than ${MAX_WAIT_MS / 1000} s`);
+    interrupt(timeout);
+  });
+  const inTime = <T>(result: Promise<T>): Promise<T> =>
+    new Promise((resolve, reject) => {
+      interrupt = reject;
+      if (timeout !== undefined) reject(timeout);
+      result.then(resolve, reject);
+    });
+  try {
+    const { meta, bytes } = begin();
+    const limited: BegunSnapshot['bytes'] = {
+      [Symbol.asyncIterator]: () => limited,
+      next: () => inTime(bytes.next()),
+      async return() {
+        // A state machine that hangs would not return either.
+        bytes.return?.().catch(() => 'the snapshot is complete, or its first error is reported');
+        return { done: true, value: undefined };
+      },
+    };
+    await writeSnapshot(storage, meta, limited);
+    await compact(host, meta);
+    return meta;
+  } catch (error) {
+    const risk = 'the next start will replay the commands since the last snapshot';
+    logger('warn', `stopping without a final snapshot: ${describeThrown(error)}; ${risk}`, {
+      event: 'snapshot_failed',
+      error,
+    });
+    return undefined;
+  } finally {
+    timer.cancel();
+  }
+}
+
+/** A node that always restarts before it reaches a snapshot threshold has no other chance to compact its log. */
+async function compact({ clock, logger, raft, storage }: Host, meta: SnapshotMeta): Promise<void> {
+  raft.snapshotTaken(meta, clock.now());
+  try {
+    if (raft.firstIndex > 1) await storage.compact(raft.firstIndex - 1);
+  } catch (error) {
+    logger('warn', `cannot compact the log: ${describeThrown(error)}`, { event: 'compaction_failed', error });
+  }
+}
