@@ -26,12 +26,16 @@ export type {
   AutopilotStatus,
   BackupOptions,
   CallOptions,
+  CheckOptions,
+  CheckResult,
   KeepSessionOptions,
+  LastCheck,
+  MemberCheck,
+  MemberStatus,
   Membership,
   MembershipChange,
   MembershipOptions,
   MembershipPreview,
-  MemberStatus,
   NodeEvents,
   NodeFor,
   NodeStatus,
@@ -46,7 +50,6 @@ export type {
   SessionPosition,
   SnapshotInfo,
 } from './node/api.js';
-export type { CheckOptions, CheckResult, LastCheck, MemberCheck } from './node/check/types.js';
 export type { CommandVersions } from './node/commands/command-versions.js';
 export type { NodeSettings, RaftNodeOptions } from './node/options/options.js';
 export { checkSettings } from './node/options/settings.js';

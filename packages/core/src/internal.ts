@@ -45,7 +45,7 @@ export { OutOfOrderError } from './node/sessions/order.js';
 export type { OrderedPosition } from './node/sessions/order.js';
 export { checkedChunk } from './node/snapshots/framing.js';
 export { Changes, CHANGES, changesOf, scopeOf } from './node/reads/changes.js';
-export { limitedSourceOf, offerAutoCheck } from './node/check/digest-source.js';
+export { limitedSourceOf, offerAutoCheck } from './node/snapshots/digest-source.js';
 export { COMMAND_NAMES, commandNamesOf } from './node/commands/command-names.js';
 export { STATE_TOKEN } from './node/start/machine-lease.js';
 export { countTypos } from './util/typos.js';

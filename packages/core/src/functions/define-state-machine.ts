@@ -1,7 +1,7 @@
 import { checkObject } from '../util/check-arguments.js';
 import { InvalidArgumentError } from '../errors.js';
-import { offerAutoCheck } from '../node/check/digest-source.js';
-import type { PauseLimit } from '../node/check/digest-source.js';
+import { offerAutoCheck } from '../node/snapshots/digest-source.js';
+import type { PauseLimit } from '../node/snapshots/digest-source.js';
 import { joined } from '../node/snapshots/chunks.js';
 import { checkFunctions, digestOf, dispatchCalls, runCommand, runQuery } from './calls.js';
 import { formatOf } from './format.js';

@@ -39,7 +39,7 @@ export interface StateMachineDefinition<State, Commands, Queries> {
    * The state before the first command: a plain JSON object or array, which commands mutate in place.
    *
    * Never change this value after a cluster has started, not even to add a field. Nodes that restore a snapshot would
-   * lack the field while nodes that replay the log would have it, so the replicas would silently diverge. Instead, make
+   * lack the field while nodes that replay the log would have it, so the replicas would differ. Instead, make
    * the field optional and create it in a new command: `state.bids ??= []`.
    */
   readonly initial: State;

@@ -24,6 +24,8 @@ import { commonVersion, coveringVersion } from '../consensus/extensions/version-
 import type {
   BackupOptions,
   CallOptions,
+  CheckOptions,
+  CheckResult,
   KeepSessionOptions,
   Membership,
   MembershipChange,
@@ -40,7 +42,6 @@ import type {
 import { createBackup, streamBackup } from './backup/create.js';
 import type { VerifiedBackup } from './backup/restore.js';
 import { PendingCalls } from './calls/pending-calls.js';
-import type { CheckOptions, CheckResult } from './check/types.js';
 import { commandNamesOf } from './commands/command-names.js';
 import type { CommandNames } from './commands/command-names.js';
 import type { CommandVersions } from './commands/command-versions.js';
@@ -72,7 +73,7 @@ import { prepareStartup } from './start/startup.js';
 import type { Startup } from './start/startup.js';
 import { backupToRestore } from './start/verify-backup.js';
 import { statusOf } from './status.js';
-import { prepareStop } from './stop/prepare-stop.js';
+import { prepareStop } from './prepare-stop.js';
 
 /** The node returned by `createNode`. It handles startup and shutdown, and passes API calls to the {@link Driver}. */
 export class Node<Command, Result, Query, Answer> implements RaftNode<Command, Result, Query, Answer> {
@@ -574,7 +575,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       raft: this.#driver?.raft,
       appliedIndex: this.#driver?.appliedIndex ?? 0,
       snapshots: this.#driver?.snapshots,
-      admin: this.#driver?.admin,
+      checks: this.#driver?.admin,
       incidents: this.#incidents,
       isRunning: this.#state === 'running',
     });

@@ -3,7 +3,6 @@ import type { Raft } from '../consensus/raft.js';
 import { latestTerms } from '../observe/latest-terms.js';
 import type { Restored } from '../storage.js';
 import type { LogIndex, NodeId } from '../types.js';
-import type { Admin } from './admin/admin.js';
 import type { Membership, NodeStatus, PeerStatus, Role } from './api.js';
 import type { Incidents } from './incidents.js';
 import type { ResolvedOptions } from './options/resolve-options.js';
@@ -16,7 +15,7 @@ interface Source {
   readonly raft: Raft | undefined;
   readonly appliedIndex: LogIndex;
   readonly snapshots: Snapshots | undefined;
-  readonly admin: Admin | undefined;
+  readonly checks: Pick<NodeStatus, 'lastCheck' | 'autoCheckError'> | undefined;
   readonly incidents: Incidents;
   readonly isRunning: boolean;
 }
@@ -24,8 +23,7 @@ interface Source {
 /** Builds the node's status. A stopped node reports its last term and indexes, but no leader or peers. */
 export function statusOf(source: Source): NodeStatus {
   const { id, options, restored, raft, appliedIndex, snapshots, incidents, isRunning } = source;
-  const lastCheck = source.admin?.findings.last;
-  const autoCheckError = source.admin?.autoDigests.error;
+  const { lastCheck, autoCheckError } = source.checks ?? {};
   return {
     id,
     clusterId: options.clusterId,

@@ -1,4 +1,4 @@
-import { afterEach, expect, expectTypeOf, test } from 'vitest';
+import { afterEach, expect, expectTypeOf, test, vi } from 'vitest';
 import { defineStateMachine } from '../../src/index.js';
 import type { NodeId, RaftError } from '../../src/index.js';
 import { COMMAND_NAMES } from '../../src/internal.js';
@@ -99,12 +99,12 @@ test('the first call succeeds after all members have restarted together', async 
 test('a member refuses to start without a command in its log, unless a snapshot covers it', async () => {
   await start(after);
   await propose('1', 'reset');
+  vi.spyOn(cluster.member('3').storage, 'createSnapshot').mockRejectedValueOnce(new Error('no final snapshot'));
   const { node } = await cluster.recreate('3', before());
   expect(await outcomeOf(node.start())).toMatch(
     /^RAFT_COMMAND_VERSION: cannot start node 3: .* the command reset, .* start a version that defines reset/,
   );
   await deploy(['3'], after);
-  expect(await outcomeOf(cluster.member('3').node.snapshot())).toBe('done');
   await deploy(['3'], before);
   expect(await propose('3', 'add')).toBe('done');
   expect(await propose('1', 'reset')).toMatch(lackedBy('node 3'));
@@ -125,6 +125,9 @@ test('a learner blocks a command that it lacks', async () => {
 test('a learner that lacks a command in the log stops, and does not block it for the others', async () => {
   await start(after);
   await propose('1', 'reset');
+  vi.spyOn(cluster.member('1').machine, 'snapshot').mockImplementation(() => {
+    throw new Error('the learner has to replay the log');
+  });
   await addOldLearner();
   expect(errors()).toEqual([expect.stringMatching(/node 4 stopped: .* start a version that defines reset/)]);
   expect(await propose('2', 'reset')).toBe('done');

@@ -2,9 +2,9 @@ import { checkInteger, checkObject, checkOptional, wrongType } from '../../util/
 import { CommandRejectedError, InvalidArgumentError } from '../../errors.js';
 import { Changes, CHANGES } from '../../node/reads/changes.js';
 import type { Scope } from '../../node/reads/changes.js';
-import { offerAutoCheck } from '../../node/check/digest-source.js';
-import type { PauseLimit } from '../../node/check/digest-source.js';
-import { createHash } from '../../node/check/hash.js';
+import { offerAutoCheck } from '../../node/snapshots/digest-source.js';
+import type { PauseLimit } from '../../node/snapshots/digest-source.js';
+import { createHash } from '../../node/snapshots/hash.js';
 import { checkFunctions, digestOf, dispatchCalls, runCommand, runQuery } from '../calls.js';
 import type { FunctionsStateMachine, StateFunctions } from '../types.js';
 import { formatOf } from '../format.js';

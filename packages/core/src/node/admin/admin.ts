@@ -2,19 +2,26 @@ import { membersOf } from '../../consensus/configuration.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { Message } from '../../messages.js';
 import type { LogIndex, NodeId } from '../../types.js';
-import type { CallOptions, Membership, MembershipChange, MembershipOptions } from '../api.js';
+import type {
+  CallOptions,
+  CheckOptions,
+  CheckResult,
+  LastCheck,
+  Membership,
+  MembershipChange,
+  MembershipOptions,
+} from '../api.js';
 import type { PendingCall } from '../calls/pending-calls.js';
 import type { MembershipChanges } from '../membership/changes.js';
 import type { LeadershipTransfers } from '../membership/leadership-transfers.js';
 import { validateChange } from '../membership/validate-change.js';
-import { AutoCheck } from '../check/auto-check.js';
-import { AutoDigests } from '../check/auto-digests.js';
-import type { AutoDigestsHost } from '../check/auto-digests.js';
-import { Checks } from '../check/check.js';
-import type { ChecksHost } from '../check/check.js';
-import { Findings } from '../check/findings.js';
-import { repair } from '../check/repair.js';
-import type { CheckOptions, CheckResult } from '../check/types.js';
+import { AutoCheck } from './checks/auto-check.js';
+import { AutoDigests } from './checks/auto-digests.js';
+import type { AutoDigestsHost } from './checks/auto-digests.js';
+import { Checks } from './checks/check.js';
+import type { ChecksHost } from './checks/check.js';
+import { Findings } from './checks/findings.js';
+import { repair } from './checks/repair.js';
 import type { Reload } from '../snapshots/reload.js';
 import type { AdminRequest } from './frames.js';
 import type { RemoteCaller } from './incoming-calls.js';
@@ -34,8 +41,8 @@ export interface AdminHost extends Omit<PartsHost, 'findings' | 'members' | 'ser
 /** Routes administrative calls to this node or to another member, and serves the calls that other members send. */
 export class Admin {
   readonly autoCheck: AutoCheck;
-  readonly autoDigests: AutoDigests;
-  readonly findings: Findings;
+  readonly #autoDigests: AutoDigests;
+  readonly #findings: Findings;
   readonly #host: AdminHost;
   readonly #members: MemberCalls;
   readonly #leader: LeaderCalls;
@@ -47,11 +54,19 @@ export class Admin {
     this.#members = members;
     this.#leader = new LeaderCalls({ ...host, members });
     const { options, raft, calls, budget, digests, digestSource, proposeMarker } = host;
-    this.findings = new Findings(raft, options.logger);
-    this.#checks = new Checks({ options, raft, calls, members, proposeMarker, findings: this.findings });
+    this.#findings = new Findings(raft, options.logger);
+    this.#checks = new Checks({ options, raft, calls, members, proposeMarker, findings: this.#findings });
     this.autoCheck = new AutoCheck({ options, raft, members, budget, checks: this.#checks });
     const skipped = (index: LogIndex): void => this.autoCheck.covered(index);
-    this.autoDigests = new AutoDigests({ options, budget, digests, digestSource, skipped });
+    this.#autoDigests = new AutoDigests({ options, budget, digests, digestSource, skipped });
+  }
+
+  get lastCheck(): LastCheck | undefined {
+    return this.#findings.last;
+  }
+
+  get autoCheckError(): string | undefined {
+    return this.#autoDigests.error;
   }
 
   changeMembership(change: MembershipChange, options: MembershipOptions, caller: PendingCall<Membership>): void {
@@ -98,13 +113,13 @@ export class Admin {
           throw new InvalidArgumentError('cannot transfer leadership: the target must be a node id');
         return transfers.add(request.target, caller.options, caller);
       case 'digest':
-        if (request.isAutomatic === true) return this.autoDigests.arm(request.marker, caller);
+        if (request.isAutomatic === true) return this.#autoDigests.arm(request.marker, caller);
         this.autoCheck.cancel();
         return digests.arm(request.marker, caller.options, caller);
       case 'checkSoon':
         return caller.resolve(this.autoCheck.request());
       case 'checked':
-        this.findings.record(request);
+        this.#findings.record(request);
         if (request.isCompared) this.autoCheck.covered(request.index);
         return caller.resolve(undefined);
       case 'reload':

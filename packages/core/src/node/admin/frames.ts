@@ -13,8 +13,7 @@ import {
 import type { RaftErrorCode } from '../../errors.js';
 import { describeThrown } from '../../util/thrown.js';
 import type { LogIndex, NodeId, Term } from '../../types.js';
-import type { MembershipChange, MembershipOptions } from '../api.js';
-import type { LastCheck } from '../check/types.js';
+import type { LastCheck, MembershipChange, MembershipOptions } from '../api.js';
 
 /** A request that one member sends to another. */
 export type AdminRequest =

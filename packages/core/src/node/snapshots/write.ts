@@ -1,7 +1,7 @@
 import type { Storage } from '../../storage.js';
 import type { SnapshotMeta } from '../../types.js';
 
-/** Stores a whole snapshot without pacing, for a node that is not serving yet. */
+/** Stores a whole snapshot without pacing, for a node that is not serving. */
 export async function writeSnapshot(
   storage: Storage,
   meta: SnapshotMeta,

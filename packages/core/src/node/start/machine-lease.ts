@@ -4,8 +4,8 @@ import { isThenable, onRejection } from '../../util/callbacks.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { Applied, Codec, StateMachine } from '../../state-machine.js';
 import type { GroupId, LogIndex, NodeId } from '../../types.js';
-import { limitedSourceOf } from '../check/digest-source.js';
-import type { DigestSource, PauseLimit } from '../check/digest-source.js';
+import { limitedSourceOf } from '../snapshots/digest-source.js';
+import type { DigestSource, PauseLimit } from '../snapshots/digest-source.js';
 
 /**
  * A state machine whose state lives in a closure has a token under this key, so that a wrapper such as

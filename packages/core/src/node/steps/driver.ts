@@ -12,8 +12,8 @@ import type { CallOptions, NodeEvents, NodeStatus } from '../api.js';
 import type { VerifiedBackup } from '../backup/restore.js';
 import { notLeaderError } from '../calls/errors.js';
 import type { PendingCalls } from '../calls/pending-calls.js';
-import { budgetOf } from '../check/budget.js';
-import type { LimitedSource } from '../check/digest-source.js';
+import { budgetOf } from '../admin/checks/budget.js';
+import type { LimitedSource } from '../snapshots/digest-source.js';
 import { validateMemberVersion } from '../commands/command-versions.js';
 import { Applier } from '../commands/applier.js';
 import { LogStorage } from '../commands/log-storage.js';
@@ -379,7 +379,7 @@ export class Driver<Command, Result, Query, Answer> {
     if (tooOld !== undefined) return this.#host.failed('its application version is too old', tooOld);
     incidents.configurationChanged(configuration);
     // After a tie, the members that remain may agree.
-    if (this.admin.findings.last?.differing.length) this.admin.autoCheck.changed(this.appliedIndex);
+    if (this.admin.lastCheck?.differing.length) this.admin.autoCheck.changed(this.appliedIndex);
     this.control.updatePeers();
     events.emit('membership', status().membership);
   }

@@ -1,9 +1,9 @@
-import { membersOf } from '../../consensus/configuration.js';
-import type { Raft } from '../../consensus/raft.js';
-import { InvalidArgumentError } from '../../errors.js';
-import type { Logger } from '../../logger.js';
-import type { NodeId } from '../../types.js';
-import type { CheckResult, LastCheck } from './types.js';
+import { membersOf } from '../../../consensus/configuration.js';
+import type { Raft } from '../../../consensus/raft.js';
+import { InvalidArgumentError } from '../../../errors.js';
+import type { Logger } from '../../../logger.js';
+import type { NodeId } from '../../../types.js';
+import type { CheckResult, LastCheck } from '../../api.js';
 
 export const listNodes = (ids: readonly NodeId[]): string => `${ids.length === 1 ? 'node' : 'nodes'} ${ids.join(', ')}`;
 

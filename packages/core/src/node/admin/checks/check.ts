@@ -1,24 +1,23 @@
-import { membersOf } from '../../consensus/configuration.js';
-import type { Raft } from '../../consensus/raft.js';
+import { membersOf } from '../../../consensus/configuration.js';
+import type { Raft } from '../../../consensus/raft.js';
 import {
   AbortedError,
   OverloadedError,
   ProposalDroppedError,
   TimeoutError,
   UnknownOutcomeError,
-} from '../../errors.js';
-import { describeThrown } from '../../util/thrown.js';
-import type { NodeId } from '../../types.js';
-import type { CallOptions } from '../api.js';
-import type { PendingCalls } from '../calls/pending-calls.js';
-import { runTask } from '../calls/task.js';
-import type { Task } from '../calls/task.js';
-import type { ResolvedOptions } from '../options/resolve-options.js';
-import type { MemberCalls } from '../admin/member-calls.js';
-import type { CallOutcome } from '../admin/outgoing-calls.js';
-import type { Digest } from './digests.js';
+} from '../../../errors.js';
+import { describeThrown } from '../../../util/thrown.js';
+import type { NodeId } from '../../../types.js';
+import type { CallOptions, CheckResult, MemberCheck } from '../../api.js';
+import type { PendingCalls } from '../../calls/pending-calls.js';
+import { runTask } from '../../calls/task.js';
+import type { Task } from '../../calls/task.js';
+import type { ResolvedOptions } from '../../options/resolve-options.js';
+import type { MemberCalls } from '../member-calls.js';
+import type { CallOutcome } from '../outgoing-calls.js';
+import type { Digest } from '../../snapshots/digests.js';
 import type { Findings } from './findings.js';
-import type { CheckResult, MemberCheck } from './types.js';
 
 /** Hashing a large state takes longer than the default timeout of other calls. */
 const DEFAULT_TIMEOUT_MS = 60_000;

@@ -1,10 +1,10 @@
-import { systemClock } from '../../clock.js';
-import type { Raft } from '../../consensus/raft.js';
-import { describeThrown } from '../../util/thrown.js';
-import type { RaftNode } from '../api.js';
-import type { PendingCalls } from '../calls/pending-calls.js';
-import type { LeaderJobs } from '../jobs/leader-jobs.js';
-import type { ResolvedOptions } from '../options/resolve-options.js';
+import { systemClock } from '../clock.js';
+import type { Raft } from '../consensus/raft.js';
+import { describeThrown } from '../util/thrown.js';
+import type { RaftNode } from './api.js';
+import type { PendingCalls } from './calls/pending-calls.js';
+import type { LeaderJobs } from './jobs/leader-jobs.js';
+import type { ResolvedOptions } from './options/resolve-options.js';
 
 const POLL_MS = 2;
 

@@ -1,8 +1,8 @@
-import type { Timer } from '../../clock.js';
-import { membersOf } from '../../consensus/configuration.js';
-import { InvalidArgumentError } from '../../errors.js';
-import type { LogIndex, NodeId } from '../../types.js';
-import { describeThrown } from '../../util/thrown.js';
+import type { Timer } from '../../../clock.js';
+import { membersOf } from '../../../consensus/configuration.js';
+import { InvalidArgumentError } from '../../../errors.js';
+import type { LogIndex, NodeId } from '../../../types.js';
+import { describeThrown } from '../../../util/thrown.js';
 import type { CheckBudget } from './budget.js';
 import type { Checks, ChecksHost } from './check.js';
 

@@ -1,11 +1,10 @@
-import { AbortedError, InvalidArgumentError, TimeoutError } from '../../errors.js';
-import type { NodeId } from '../../types.js';
-import type { CallOptions } from '../api.js';
-import { runTask } from '../calls/task.js';
-import type { Task } from '../calls/task.js';
+import { AbortedError, InvalidArgumentError, TimeoutError } from '../../../errors.js';
+import type { NodeId } from '../../../types.js';
+import type { CallOptions, CheckResult } from '../../api.js';
+import { runTask } from '../../calls/task.js';
+import type { Task } from '../../calls/task.js';
 import type { Checks, ChecksHost } from './check.js';
 import { listNodes } from './findings.js';
-import type { CheckResult } from './types.js';
 
 /** Covers two checks, and a snapshot transfer for each member that differs. */
 const DEFAULT_TIMEOUT_MS = 300_000;

@@ -1,20 +1,31 @@
+import type { Clock } from '../../clock.js';
+import type { Raft } from '../../consensus/raft.js';
 import { TimeoutError } from '../../errors.js';
+import type { Logger } from '../../logger.js';
+import type { Storage } from '../../storage.js';
 import type { SnapshotMeta } from '../../types.js';
 import { describeThrown } from '../../util/thrown.js';
-import type { SnapshotsHost } from '../snapshots/snapshots.js';
-import type { BegunSnapshot } from '../snapshots/taker.js';
-import { writeSnapshot } from '../snapshots/write.js';
+import type { BegunSnapshot } from './taker.js';
+import { writeSnapshot } from './write.js';
 
 /** A third of the usual grace period of a container. `StallWatch` bounds the wait for a disk that hangs. */
 const MAX_WAIT_MS = 10_000;
 
-type Host = Pick<SnapshotsHost, 'clock' | 'logger' | 'raft' | 'storage'>;
+interface FinalHost {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly raft: Raft;
+  readonly storage: Storage;
+}
 
 /**
  * Stores the state of a node that has stopped applying, so that the next release of the application does not run the
  * same commands again with different code. Resolves with undefined on failure, which leaves the commands in the log.
  */
-export async function storeFinalSnapshot(host: Host, begin: () => BegunSnapshot): Promise<SnapshotMeta | undefined> {
+export async function storeFinalSnapshot(
+  host: FinalHost,
+  begin: () => BegunSnapshot,
+): Promise<SnapshotMeta | undefined> {
   const { clock, logger, storage } = host;
   let timeout: TimeoutError | undefined;
   let interrupt: (error: unknown) => void = () => {};
@@ -55,7 +66,7 @@ export async function storeFinalSnapshot(host: Host, begin: () => BegunSnapshot)
 }
 
 /** A node that always restarts before it reaches a snapshot threshold has no other chance to compact its log. */
-async function compact({ clock, logger, raft, storage }: Host, meta: SnapshotMeta): Promise<void> {
+async function compact({ clock, logger, raft, storage }: FinalHost, meta: SnapshotMeta): Promise<void> {
   raft.snapshotTaken(meta, clock.now());
   try {
     if (raft.firstIndex > 1) await storage.compact(raft.firstIndex - 1);

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../clock.js';
+import type { Clock, Timer } from '../../../clock.js';
 
 /** Automatic checks may use this fraction of a member's time. */
 const SHARE = 0.01;

@@ -1,12 +1,12 @@
-import { InvalidArgumentError, OverloadedError } from '../../errors.js';
-import type { LogIndex } from '../../types.js';
-import { describeThrown } from '../../util/thrown.js';
-import type { RemoteCaller } from '../admin/incoming-calls.js';
-import type { ResolvedOptions } from '../options/resolve-options.js';
+import { InvalidArgumentError, OverloadedError } from '../../../errors.js';
+import type { LogIndex } from '../../../types.js';
+import { describeThrown } from '../../../util/thrown.js';
+import type { RemoteCaller } from '../incoming-calls.js';
+import type { ResolvedOptions } from '../../options/resolve-options.js';
 import type { CheckBudget } from './budget.js';
-import { pauseLimit } from './digest-source.js';
-import type { DigestSource, LimitedSource } from './digest-source.js';
-import type { Digest, Digests } from './digests.js';
+import { pauseLimit } from '../../snapshots/digest-source.js';
+import type { DigestSource, LimitedSource } from '../../snapshots/digest-source.js';
+import type { Digest, Digests } from '../../snapshots/digests.js';
 
 /** The approximate CPU time of a check without its digest: the messages, one log entry, and waking an idle group. */
 const FIXED_COST_MS = 3;

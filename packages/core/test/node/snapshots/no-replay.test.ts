@@ -1,0 +1,124 @@
+import { memoryStorage } from '@raft/storage-memory';
+import { memoryNetwork } from '@raft/transport-memory';
+import { afterEach, describe, expect, test } from 'vitest';
+import { startNode } from '../../../src/index.js';
+import { type Shop, shops, startShop } from '../support/shop.js';
+import { tappedStorage } from '../support/tapped-storage.js';
+
+let shop: Shop;
+afterEach(() => shop?.cluster.end());
+
+describe.each(Object.entries(shops))('%s', (_, machine) => {
+  test('a clean restart runs no command again, and compacts the log', async () => {
+    shop = await startShop({ ids: ['1'], machine, retainedEntries: 0 });
+    await shop.order();
+    const { appliedIndex } = shop.node('1').status();
+    shop.fees[1] = 2;
+    await shop.restart('1');
+    expect(shop.node('1').status()).toMatchObject({ snapshotIndex: appliedIndex, firstIndex: appliedIndex + 1 });
+    expect(await shop.read('1')).toEqual([1]);
+    await shop.restart('1');
+    expect(shop.node('1').status().snapshotIndex).toBe(appliedIndex);
+  });
+
+  test.each([0, 10_000])(
+    'an empty member gets the current state each time (retainedEntries %i)',
+    async (retainedEntries) => {
+      shop = await startShop({ machine, retainedEntries });
+      for (const expected of [[1], [1, 1], [1, 1, 1]]) {
+        await shop.order();
+        shop.fees[3] = 2;
+        await shop.restart('3', 'wiped');
+        expect(await shop.read('3')).toEqual(expected);
+        await shop.clock.advance(3000);
+      }
+    },
+  );
+
+  test('an empty member gets the result of a command that it proposes immediately', async () => {
+    shop = await startShop({ machine });
+    await shop.order();
+    // Hold the snapshot back until the command could have been applied.
+    const until = shop.clock.now() + 2000;
+    shop.cluster.network.block(
+      ({ type, from }) => type === 'appendEntriesResponse' && from === '3' && shop.clock.now() < until,
+    );
+    await shop.restart('3', 'wiped');
+    expect(await shop.order('3')).toBe(2);
+  });
+
+  test('falls back to the log with a warning if the state cannot be encoded', async () => {
+    shop = await startShop({ machine });
+    shop.fees[1] = new Date(0);
+    await shop.order();
+    await shop.restart('3', 'wiped');
+    expect(await shop.read('3')).toEqual([1]);
+    await shop.node('1').stop();
+    expect(
+      shop
+        .logged('snapshot_failed')
+        .map(({ message }) => message)
+        .join(),
+    ).toMatch(/node 3 has to replay.*stopping without a final snapshot/);
+  });
+});
+
+test('stops after 10 s if the snapshot hangs', async () => {
+  const snapshot = () => ({ [Symbol.asyncIterator]: () => ({ next: () => new Promise(() => {}) }) });
+  shop = await startShop({ ids: ['1'], machine: (fee) => ({ ...shops.defineStateMachine(fee), snapshot }) });
+  await shop.order();
+  await shop.run(shop.node('1').stop());
+  expect(shop.logged('snapshot_failed')).toMatchObject([{ message: expect.stringContaining('longer than 10 s') }]);
+  await shop.restart('1');
+  expect(await shop.read('1')).toEqual([1]);
+  await shop.run(shop.node('1').stop());
+});
+
+test('does not store the state of an unfinished batch, which would be applied twice', async () => {
+  let hangs = false;
+  shop = await startShop({
+    ids: ['1'],
+    machine(fee) {
+      const inner = shops.defineStateMachine(fee);
+      return {
+        ...inner,
+        apply: (entries: never) => (hangs ? new Promise(() => void inner.apply(entries)) : inner.apply(entries)),
+      };
+    },
+  });
+  await shop.order();
+  hangs = true;
+  await expect(shop.order()).rejects.toMatchObject({ maybeDone: true });
+  hangs = false;
+  await shop.restart('1');
+  expect(await shop.read('1')).toEqual([1, 1]);
+});
+
+test('takes no final snapshot in memory', async () => {
+  shop = await startShop({ ids: ['1'], storage: memoryStorage() });
+  await shop.order();
+  await shop.node('1').stop();
+  expect(shop.node('1').status().snapshotIndex).toBe(0);
+});
+
+test('every final snapshot has the last command if the whole cluster stops right after it', async () => {
+  const { transport } = memoryNetwork();
+  const bootstrap = { 1: 'a', 2: 'b', 3: 'c' };
+  const nodes = await Promise.all(
+    ['1', '2', '3'].map((id) =>
+      startNode({
+        id,
+        bootstrap,
+        transport,
+        storage: tappedStorage(),
+        stateMachine: shops.defineStateMachine(() => 1),
+      }),
+    ),
+  );
+  await Promise.all(nodes.map((node) => node.barrier({ timeoutMs: 20_000 })));
+  const leader = nodes.find((node) => node.status().role === 'leader')!;
+  await leader.propose(['order']);
+  const { appliedIndex } = leader.status();
+  await Promise.all(nodes.map((node) => node.stop()));
+  for (const node of nodes) expect(node.status().snapshotIndex).toBeGreaterThanOrEqual(appliedIndex);
+});
