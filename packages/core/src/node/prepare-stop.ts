@@ -53,7 +53,10 @@ async function syncCommitIndex({ options, raft, calls, drain }: Stopping): Promi
   const deadline = clock.now() + maxMs;
   const barrier = drain();
   const isReplicating = (): boolean =>
-    [...raft.progress.values()].some(({ matchIndex }) => matchIndex < raft.lastIndex);
+    [...raft.progress.values()].some(
+      ({ matchIndex, contactAt }) =>
+        matchIndex < raft.lastIndex && clock.now() - contactAt < options.raft.electionTimeoutMs.min,
+    );
   try {
     while (isReplicating() && clock.now() < deadline) await calls.sleep({ timeoutMs: POLL_MS });
     // On the leader, this sends the commit index to all followers.

@@ -179,6 +179,7 @@ test('checks every group, within 1% of the time of the slowest member', async ()
         bootstrap: { 1: 'a', 2: 'b', 3: 'c' },
         clock,
         random,
+        priority: id === ids[group % 3] ? 2 : 1,
         quiesce: true,
         autoCheck: true,
         storage: memoryStorage(),

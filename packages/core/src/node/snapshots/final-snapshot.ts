@@ -5,15 +5,30 @@ import type { Logger } from '../../logger.js';
 import type { Storage } from '../../storage.js';
 import type { SnapshotMeta } from '../../types.js';
 import { describeThrown } from '../../util/thrown.js';
+import { Mutex } from './mutex.js';
 import type { BegunSnapshot } from './taker.js';
 import { writeSnapshot } from './write.js';
 
 /** A third of the usual grace period of a container. `StallWatch` bounds the wait for a disk that hangs. */
 const MAX_WAIT_MS = 10_000;
 
+/** If thousands of groups wrote at the same time, none would finish, and the disk would seem to hang. */
+const MAX_WRITERS = 8;
+
+const writers = new WeakMap<object, Mutex[]>();
+
+/** Waits for one of the member's locks, which are assigned round-robin. */
+function lockWriter(member: object): Promise<() => void> {
+  const locks = writers.get(member) ?? [];
+  const lock = locks.length < MAX_WRITERS ? new Mutex() : locks.shift()!;
+  writers.set(member, [...locks, lock]);
+  return lock.lock();
+}
+
 interface FinalHost {
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly member: object;
   readonly raft: Raft;
   readonly storage: Storage;
 }
@@ -39,7 +54,9 @@ export async function storeFinalSnapshot(
       if (timeout !== undefined) reject(timeout);
       result.then(resolve, reject);
     });
+  const locked = lockWriter(host.member);
   try {
+    await inTime(locked);
     const { meta, bytes } = begin();
     const limited: BegunSnapshot['bytes'] = {
       [Symbol.asyncIterator]: () => limited,
@@ -62,6 +79,7 @@ export async function storeFinalSnapshot(
     return undefined;
   } finally {
     timer.cancel();
+    void locked.then((unlock) => unlock());
   }
 }
 

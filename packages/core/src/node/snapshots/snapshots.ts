@@ -40,6 +40,8 @@ export interface SnapshotOptions extends ThresholdOptions, SenderOptions {
 
 export interface SnapshotsHost extends Restorable {
   readonly id: NodeId;
+  /** The same object for all groups of a member. */
+  readonly member: object;
   readonly logger: Logger;
   readonly storage: Storage;
   readonly raft: Raft;

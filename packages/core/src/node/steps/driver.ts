@@ -180,6 +180,7 @@ export class Driver<Command, Result, Query, Answer> {
         calls,
         failed,
         id: options.raft.id,
+        member: host.sharedTransport,
         raft: this.raft,
         applier: this.#applier,
         enqueue: (input) => this.steps.enqueue(input),

@@ -1,7 +1,7 @@
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { afterEach, describe, expect, test } from 'vitest';
-import { startNode } from '../../../src/index.js';
+import { createNode, startNode } from '../../../src/index.js';
 import { type Shop, shops, startShop } from '../support/shop.js';
 import { tappedStorage } from '../support/tapped-storage.js';
 
@@ -35,8 +35,8 @@ describe.each(Object.entries(shops))('%s', (_, machine) => {
     },
   );
 
-  test('an empty member gets the result of a command that it proposes immediately', async () => {
-    shop = await startShop({ machine });
+  test('an empty member gets the results of calls that it makes immediately', async () => {
+    shop = await startShop({ machine, quiesce: false });
     await shop.order();
     // Hold the snapshot back until the command could have been applied.
     const until = shop.clock.now() + 2000;
@@ -44,7 +44,8 @@ describe.each(Object.entries(shops))('%s', (_, machine) => {
       ({ type, from }) => type === 'appendEntriesResponse' && from === '3' && shop.clock.now() < until,
     );
     await shop.restart('3', 'wiped');
-    expect(await shop.order('3')).toBe(2);
+    const calls = Promise.all([shop.node('3').registerSession(), shop.node('3').propose(['order', 'key'] as never)]);
+    expect(await shop.run(calls)).toEqual([expect.any(Number), 2]);
   });
 
   test('falls back to the log with a warning if the state cannot be encoded', async () => {
@@ -92,6 +93,35 @@ test('does not store the state of an unfinished batch, which would be applied tw
   hangs = false;
   await shop.restart('1');
   expect(await shop.read('1')).toEqual([1, 1]);
+});
+
+test('many groups write a few final snapshots at a time, and all stop within the limit', async () => {
+  shop = await startShop({ ids: ['1'] });
+  const { clock, cluster } = shop;
+  // A disk that needs one second per snapshot.
+  let busyUntil = 0;
+  const nodes = Array.from({ length: 40 }, (_, group) => {
+    const inner = tappedStorage();
+    const createSnapshot: typeof inner.createSnapshot = async (meta) => {
+      busyUntil = Math.max(busyUntil, clock.now()) + 1000;
+      await new Promise<void>((resolve) => clock.setTimer(busyUntil, resolve));
+      return inner.createSnapshot(meta);
+    };
+    return createNode({
+      id: '1',
+      groupId: `g${group}`,
+      bootstrap: { 1: 'a' },
+      clock,
+      transport: cluster.transport('1'),
+      storage: { ...inner, createSnapshot },
+      stateMachine: shops.defineStateMachine(() => 1),
+    });
+  });
+  await shop.run(Promise.all(nodes.map((node) => node.start().then(() => node.propose(['order'])))));
+  const start = clock.now();
+  await shop.run(Promise.all(nodes.map((node) => node.stop())));
+  expect(clock.now() - start).toBeLessThanOrEqual(10_000 + 8 * 1000);
+  expect(nodes.filter((node) => node.status().snapshotIndex > 0)).toHaveLength(9);
 });
 
 test('takes no final snapshot in memory', async () => {
