@@ -43,6 +43,8 @@ export { escapeControls } from './util/escape-controls.js';
 export type { ServedReadOptions } from './node/reads/reads.js';
 export { OutOfOrderError } from './node/sessions/order.js';
 export type { OrderedPosition } from './node/sessions/order.js';
+export { ATTACHMENT, attachmentOf } from './node/snapshots/attachment.js';
+export type { Attachment } from './node/snapshots/attachment.js';
 export { checkedChunk } from './node/snapshots/framing.js';
 export { Changes, CHANGES, changesOf, scopeOf } from './node/reads/changes.js';
 export { limitedSourceOf, offerAutoCheck } from './node/snapshots/digest-source.js';

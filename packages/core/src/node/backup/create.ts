@@ -2,11 +2,14 @@ import { checkOptional, checkTimeout } from '../../util/check-arguments.js';
 import { callOptionNames, checkCallOptions, checkOptions } from '../../util/check-options.js';
 import type { Clock, Random } from '../../clock.js';
 import { AbortedError, StorageError } from '../../errors.js';
+import type { SnapshotReader } from '../../storage.js';
 import type { BackupOptions, RaftNode, SnapshotInfo } from '../api.js';
 import { resized } from '../snapshots/chunks.js';
+import { CHECKSUM_BYTES, frameSnapshot } from '../snapshots/framing.js';
 import { isCorrupt } from '../snapshots/restore.js';
 import type { Snapshots } from '../snapshots/snapshots.js';
 import { TimeSlice } from '../snapshots/time-slice.js';
+import { unframeSnapshot } from '../snapshots/unframing.js';
 import { BackupCheck, encodeHeader } from './format.js';
 
 const CHUNK_BYTES = 512 * 1024;
@@ -64,9 +67,10 @@ export async function* createBackup(
   try {
     const { index, configuration } = reader.meta;
     const id = 1 + Math.floor(random() * 2 ** 48);
-    yield encodeHeader({ id, index, commandVersion: configuration.commandVersion ?? 0, snapshotBytes: reader.size });
+    const source = snapshots.mayHaveAttachment ? await withoutSessions(reader) : reader;
+    yield encodeHeader({ id, index, commandVersion: configuration.commandVersion ?? 0, snapshotBytes: source.size });
     const slice = new TimeSlice(clock, CHUNK_BYTES);
-    for await (const chunk of resized(reader.chunks(), CHUNK_BYTES)) {
+    for await (const chunk of resized(source.chunks(), CHUNK_BYTES)) {
       // In-memory storage returns its own buffers, which the consumer must not be able to change.
       yield new Uint8Array(chunk);
       await slice.worked(chunk.length);
@@ -78,4 +82,13 @@ export async function* createBackup(
   } finally {
     await reader.close();
   }
+}
+
+/** Drops the session table, whose attachment may hold deleted values. Restoring a backup skips the table anyway. */
+async function withoutSessions(reader: SnapshotReader): Promise<{ size: number; chunks(): AsyncIterable<Uint8Array> }> {
+  let { size } = reader;
+  const state = await unframeSnapshot(reader.chunks(), (block) => {
+    size -= Uint32Array.BYTES_PER_ELEMENT + block.length + CHECKSUM_BYTES;
+  });
+  return { size, chunks: () => frameSnapshot([].values(), state) };
 }

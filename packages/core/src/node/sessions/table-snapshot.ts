@@ -10,19 +10,29 @@ import type { SessionTable, TableView } from './table.js';
 //     1, id, `lastUsedIndex`, `firstUnacknowledged`, number of applied commands, and for each of these sequence and
 //     index; then the cached results, in log order:
 //     2, index, length, and that many bytes, which may continue in later blocks. An empty table has no blocks.
+//
+// The state machine's `Attachment` is stored as the first result, with index 0, which no entry has. Earlier releases
+// reject unknown data anywhere else in a snapshot. They cache this result, never look it up, and evict it before any
+// other, so they keep the same real results as a replica without it.
 
 const VERSION = 2;
 const Kind = { session: 1, result: 2 } as const;
+const ATTACHMENT_INDEX = 0;
 
 /** Approximate block size in bytes. Encoding a block takes a few hundred microseconds. */
 export const BLOCK_BYTES: number = 64 * 1024;
 
 /** Encodes a point-in-time view of the table as blocks. The table may be modified while they are read. */
-export function encodeSessions(table: SessionTable): Iterator<Uint8Array, undefined> {
-  return table.size === 0 ? [].values() : blocksOf(table.view());
+export function encodeSessions(table: SessionTable, attachment?: Uint8Array): Iterator<Uint8Array, undefined> {
+  return table.size === 0 && attachment === undefined ? [].values() : blocksOf(table.view(), attachment);
 }
 
-function* blocksOf({ sessions, results }: TableView): Generator<Uint8Array, undefined> {
+function* withAttachment(results: TableView['results'], attachment: Uint8Array): TableView['results'] {
+  yield [ATTACHMENT_INDEX, attachment];
+  yield* results;
+}
+
+function* blocksOf({ sessions, results }: TableView, attachment?: Uint8Array): Generator<Uint8Array, undefined> {
   const newBlock = (): VarintWriter => new VarintWriter(BLOCK_BYTES + 1024);
   let block = newBlock().number(VERSION);
   for (const session of sessions) {
@@ -31,7 +41,7 @@ function* blocksOf({ sessions, results }: TableView): Generator<Uint8Array, unde
     yield block.finish();
     block = newBlock();
   }
-  for (const [index, result] of results) {
+  for (const [index, result] of attachment ? withAttachment(results, attachment) : results) {
     block.number(Kind.result).number(index).number(result.length);
     for (let at = 0; at < result.length || block.length >= BLOCK_BYTES;) {
       const part = result.subarray(at, at + Math.max(0, BLOCK_BYTES - block.length));
@@ -54,6 +64,7 @@ function writeSession(block: VarintWriter, session: SessionState): void {
 
 /** Decodes blocks in order. The target table is not modified until `finish` is called. */
 export class SessionsReader {
+  attachment: Uint8Array | undefined;
   readonly #table: SessionTable;
   readonly #fresh: SessionTable;
   #begun = false;
@@ -100,7 +111,8 @@ export class SessionsReader {
     bytes.set(part, filled);
     partial.filled += part.length;
     if (partial.filled < bytes.length) return;
-    this.#fresh.results.keep(index, bytes);
+    if (index === ATTACHMENT_INDEX) this.attachment = bytes;
+    else this.#fresh.results.keep(index, bytes);
     this.#partial = undefined;
   }
 }

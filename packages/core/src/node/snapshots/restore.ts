@@ -5,6 +5,7 @@ import type { Restored, Storage } from '../../storage.js';
 import type { LogIndex, SnapshotMeta } from '../../types.js';
 import { SessionsReader } from '../sessions/table-snapshot.js';
 import type { SessionTable } from '../sessions/table.js';
+import { attachmentOf } from './attachment.js';
 import { readStateIndex, StaleStateError } from './checkpoint.js';
 import { TimeSlice } from './time-slice.js';
 import { unframeSnapshot } from './unframing.js';
@@ -67,6 +68,7 @@ export async function restoreSnapshot(
       // Even a complete log is no substitute, because the state may have started with imported data.
       if (own.appliedIndex < stateIndex) throw new StaleStateError(own.appliedIndex, stateIndex);
     } else if (own?.isCurrent !== true) {
+      if (table.attachment !== undefined) attachmentOf(machine)?.offer(table.attachment);
       await machine.restore(body, reader.meta.index);
       // Drain the stream to verify the final checksum, because the state machine may have stopped reading early.
       for await (const chunk of body) void chunk;

@@ -16,6 +16,7 @@ import { Digests } from './digests.js';
 import type { Applier } from '../commands/applier.js';
 import { encodeSessions } from '../sessions/table-snapshot.js';
 import { storeFinalSnapshot } from './final-snapshot.js';
+import { attachmentOf } from './attachment.js';
 import { frameCheckpoint } from './checkpoint.js';
 import { frameSnapshot } from './framing.js';
 import { Mutex } from './mutex.js';
@@ -162,6 +163,10 @@ export class Snapshots {
       },
       options.idleMs,
     );
+  }
+
+  get mayHaveAttachment(): boolean {
+    return this.#options.avoidsReplay && attachmentOf(this.#host.machine) !== undefined;
   }
 
   get latestIndex(): LogIndex {
@@ -311,7 +316,8 @@ export class Snapshots {
   #begin(isCheckpoint: boolean): BegunSnapshot {
     const { raft, machine, sessions } = this.#host;
     const meta = raft.initialSnapshot ?? this.#appliedMeta();
-    if (!isCheckpoint) return { meta, bytes: frameSnapshot(encodeSessions(sessions), machine.snapshot()) };
+    const attachment = this.#options.avoidsReplay ? attachmentOf(machine)?.save() : undefined;
+    if (!isCheckpoint) return { meta, bytes: frameSnapshot(encodeSessions(sessions, attachment), machine.snapshot()) };
     const checkpoint = { stateIndex: this.#host.stateIndex(), synced: Promise.resolve(machine.sync?.()) };
     return { meta, checkpoint, bytes: frameCheckpoint(encodeSessions(sessions), checkpoint.stateIndex) };
   }

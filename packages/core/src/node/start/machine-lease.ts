@@ -6,6 +6,7 @@ import type { Applied, Codec, StateMachine } from '../../state-machine.js';
 import type { GroupId, LogIndex, NodeId } from '../../types.js';
 import { limitedSourceOf } from '../snapshots/digest-source.js';
 import type { DigestSource, PauseLimit } from '../snapshots/digest-source.js';
+import { ATTACHMENT, attachmentOf } from '../snapshots/attachment.js';
 
 /**
  * A state machine whose state lives in a closure has a token under this key, so that a wrapper such as
@@ -51,6 +52,7 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
   constructor(machine: StateMachine<Command, Result, Query, Answer>, id: NodeId, groupId: GroupId) {
     const key = (machine as { [STATE_TOKEN]?: object })[STATE_TOKEN] ?? machine;
     this.#machine = machine;
+    Object.assign(this, { [ATTACHMENT]: attachmentOf(machine) });
     this.#holder = { id };
     const byGroup = usages.get(key) ?? new Map<GroupId, Usage>();
     this.#usage = byGroup.get(groupId) ?? { holder: undefined, isChanged: false, pendingCalls: 0 };

@@ -1,0 +1,19 @@
+export const ATTACHMENT: unique symbol = Symbol.for('raft.snapshotAttachment');
+
+/**
+ * Data that a replay of the log would rebuild, but that is not replicated state, such as the watch history. A node that
+ * avoids replays stores it in its snapshots (see `table-snapshot.ts`). Digests and backups omit it.
+ */
+export interface Attachment {
+  /** Called together with `snapshot`. The result must not exceed `MAX_RESULT_BYTES`. */
+  save(): Uint8Array | undefined;
+  /**
+   * Called before `restore` if the snapshot has an attachment. The bytes may belong to an earlier state, because
+   * earlier releases copy them from the snapshot that they restored to those that they take.
+   */
+  offer(bytes: Uint8Array): void;
+}
+
+export function attachmentOf(machine: object): Attachment | undefined {
+  return (machine as { [ATTACHMENT]?: Attachment })[ATTACHMENT];
+}
