@@ -1,3 +1,4 @@
+import { cpSync, lstatSync } from 'node:fs';
 import { ChannelError, defineStateMachine } from '@raft/core';
 import type { Applied, AttachContext, Connector } from '@raft/core';
 import { connect } from '@raft/service';
@@ -63,6 +64,13 @@ async function startBank(options: Partial<JoinOptions>, stateMachine = bank) {
   const cluster = await joinCluster({ ...quiet, ...options, directory, stateMachine });
   onTestFinished(cluster.close);
   return cluster;
+}
+
+/** Copies the files of a running member, which lack the snapshot of a clean stop. */
+async function asAfterCrash(directory: string): Promise<string> {
+  const copy = await temporaryDirectory();
+  cpSync(directory, copy, { recursive: true, filter: (path) => !lstatSync(path).isSocket() });
+  return copy;
 }
 
 async function threeMembers() {
@@ -157,14 +165,16 @@ describe('joinCluster({ stateMachine })', () => {
     await expect(start({ commandVersions, stateMachine, thread: true })).rejects.toThrow('set it on the state machine');
   });
 
-  it('refuses to start without a command that is in the log', async () => {
+  it('refuses to start without a command that it has to replay', async () => {
     const member = { ...quiet, directory: await temporaryDirectory() };
     const cluster = await joinCluster({ ...member, stateMachine: bank });
     onTestFinished(cluster.close);
     await cluster.app.propose(['close', 'ada'], patient);
+    const directory = await asAfterCrash(member.directory);
     await cluster.close();
     const stateMachine = defineStateMachine({ initial: {}, commands: { deposit: () => 0 }, queries: {} });
-    await expect(start({ ...member, stateMachine })).rejects.toThrow('start a version that defines close');
+    await expect(start({ ...member, directory, stateMachine })).rejects.toThrow('start a version that defines close');
+    await start({ ...member, stateMachine });
   });
 
   it('rejects a persistent, incomplete or used state machine', async () => {
@@ -180,9 +190,12 @@ describe('joinCluster({ stateMachine })', () => {
     const used = bank();
     const first = await startBank({ directory }, () => used);
     await first.app.propose(['deposit', 'ada', 1]);
+    const crashed = await asAfterCrash(directory);
     await first.close();
     await expect(start({ stateMachine: used })).rejects.toThrow('already used');
-    await expect(start({ directory, stateMachine: used })).rejects.toThrow('already used');
+    await expect(start({ directory: crashed, stateMachine: used })).rejects.toThrow('already used');
+    // The snapshot of a clean stop replaces the used state.
+    expect(await (await startBank({ directory }, () => used)).app.read(['balance', 'ada'])).toBe(1);
   });
 
   it('is added in a rolling deploy, and then sent to a new member in a snapshot', async () => {
