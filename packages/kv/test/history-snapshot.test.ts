@@ -1,8 +1,11 @@
-import { expect, it } from 'vitest';
+import { attachmentOf } from '@raft/core/internal';
+import { describe, expect, it } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { encodeDelete, encodeSet, KvMemory, KvStateMachine, type KvStateMachineOptions } from '../src/index.js';
 import { encodeEtcd } from '../../etcd/src/kv/commands.js';
 import type { EtcdOperation } from '../src/internal.js';
+import { defaultHistoryLimits, History } from '../src/state-machine/history.js';
+import { decodeRecentHistory, encodeRecentHistory } from '../src/state-machine/recent-history.js';
 import type { KvQuery, StoredChange } from '../src/types.js';
 import { chunksOf, collect } from './support/machine.js';
 import { startCluster } from './support/restartable-cluster.js';
@@ -127,4 +130,47 @@ it('lets a watch resume after a restart, in a cluster whose history limits diffe
   await Promise.all(ids.map((id) => cluster.restart(id, revision)));
   const { changes } = await client.changes({ key: 'a' }, from);
   expect(changes.map(({ type }) => type)).toEqual(['put', 'delete']);
+});
+
+describe('the recent history before command version 2', () => {
+  const saved = (machine: KvStateMachine): Uint8Array => attachmentOf(machine)!.save()!;
+  const plain = (machine: KvStateMachine, from: number) => changesOf(machine, from, 'changes');
+
+  async function restarted(machine: KvStateMachine, bytes = saved(machine), options?: KvStateMachineOptions) {
+    const copy = new KvStateMachine(options);
+    attachmentOf(copy)!.offer(bytes);
+    await copy.restore(machine.snapshot());
+    return copy;
+  }
+
+  it.each([1, 2])('is restored together with later changes of version %i', async (version) => {
+    const machine = machineAt(1);
+    write(machine, 1, 20);
+    machine.upgraded(version);
+    write(machine, 21, 30);
+    const copy = await restarted(await restarted(machine));
+    expect(plain(copy, 1)).toEqual(plain(machine, 1));
+    expect(changesOf(copy, 1)).toBe(changesOf(machine, 1));
+    expect(plain(await restarted(machine, saved(machine), { maxHistoryChanges: 15 }), 1)).toBe(16);
+  });
+
+  it('keeps only the whole revisions that fit in 8 MiB, with their flags', () => {
+    const history = new History(0, defaultHistoryLimits);
+    const bytes = new Uint8Array(1024 * 1024);
+    for (const revision of [1, 1, 1, 3, 3, 3, 5, 5, 5])
+      history.add(revision, bytes, 0, 1, bytes, 0, bytes.length, revision === 5);
+    const copy = decodeRecentHistory(encodeRecentHistory(history)!, defaultHistoryLimits)!;
+    expect(copy.oldest).toBe(2);
+    expect([...copy.from(2, () => false)]).toEqual([...history.from(2, () => false)]);
+  });
+
+  it('is ignored if it is stale, truncated or of an unknown format', async () => {
+    const machine = machineAt(1);
+    write(machine, 1, 5);
+    const stale = saved(machine);
+    write(machine, 6, 6);
+    const current = saved(machine);
+    for (const bytes of [stale, current.subarray(0, -1), current.subarray(0, 20), current.with(0, 2)])
+      expect(plain(await restarted(machine, bytes), 1)).toBe(7);
+  });
 });

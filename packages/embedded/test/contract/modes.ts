@@ -33,6 +33,10 @@ export interface TestCluster {
   readonly c: Instance;
   /** Starts a stopped machine again, or adds `d` to the cluster. */
   readonly start: (id: 'a' | 'b' | 'c' | 'd') => Promise<Instance>;
+  /** Deletes the data of a stopped machine. */
+  readonly wipe: (id: 'a' | 'b' | 'c') => Promise<void>;
+  /** The options with which `connectCluster` reaches the cluster. */
+  readonly access: { readonly peers: Record<string, string>; readonly token: string };
   readonly lead: (instance: Instance) => Promise<void>;
   readonly close: () => Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
@@ -172,5 +176,6 @@ async function startCluster(setup: Setup, other: typeof current, options: JoinOp
 
   const [a, b, c] = await Promise.all([start('a'), start('b'), start('c')]);
   await lead(other === current ? b : c);
-  return { a, b, c, start, lead, close, [Symbol.asyncDispose]: close };
+  const wipe = (id: string): Promise<void> => remove(join(root, id));
+  return { a, b, c, start, wipe, access: { peers, token }, lead, close, [Symbol.asyncDispose]: close };
 }

@@ -27,6 +27,17 @@ export interface HistoryView {
   readonly start: number;
 }
 
+/** The `count` changes without details that follow the revision `after`. Their keys and values have `dataBytes`. */
+interface PlainTail {
+  readonly after: LogIndex;
+  readonly count: number;
+  readonly dataBytes: number;
+  copyData(out: Uint8Array, to: number): void;
+  each(
+    visit: (revision: LogIndex, keyBytes: number, dataBytes: number, isDeletion: boolean, isEphemeral: boolean) => void,
+  ): void;
+}
+
 /**
  * The fields of a change in the index. Its data starts at `startField` and ends where the next change starts. The data
  * is the key and the value, or the layout in change-record.ts for a detailed change.
@@ -213,6 +224,33 @@ export class History {
   view(): HistoryView {
     const after = this.oldestDetailed - 1;
     return { after, data: this.#data.view(), start: this.#startOf(this.#find(after + 1)) };
+  }
+
+  /**
+   * Returns the latest whole revisions without details that fit in `maxBytes`, if each change needs `headerBytes` besides
+   * its key and value. The result is valid until the history changes.
+   */
+  plainTail(maxBytes: number, headerBytes: number): PlainTail {
+    const end = this.#find(this.#detailedAfter + 1);
+    const bytesFrom = (nth: number): number => this.#startOf(end) - this.#startOf(nth) + (end - nth) * headerBytes;
+    let first = 0;
+    while (bytesFrom(first) > maxBytes) first++;
+    const after = first === 0 ? this.#droppedTo : this.#field(first - 1, revisionField);
+    first = this.#find(after + 1);
+    return {
+      after,
+      count: end - first,
+      dataBytes: this.#startOf(end) - this.#startOf(first),
+      copyData: (out, to) => this.#data.copy(this.#startOf(first), this.#startOf(end), out, to),
+      each: (visit) => {
+        for (let nth = first; nth < end; nth++) {
+          const revision = this.#field(nth, revisionField);
+          const kind = this.#field(nth, kindField);
+          const bytes = this.#startOf(nth + 1) - this.#startOf(nth);
+          visit(revision, this.#field(nth, keyLengthField), bytes, kind === deletion, kind === ephemeralPut);
+        }
+      },
+    };
   }
 
   #keyOf(nth: number): string {

@@ -194,15 +194,16 @@ function writeLifetime(out: BlockWriter, { tickIndex }: ExpirationsView, lifetim
 /**
  * Reads a snapshot of any format. After each block, calls `progress` and yields to the event loop. Throws
  * `StorageError` `RAFT_STORAGE_CORRUPT` if the stream is truncated, corrupt, has trailing data, or has an unknown
- * format.
+ * format. The history starts with `recent`, unless that would leave a gap.
  */
 export async function readSnapshot(
   chunks: AsyncIterable<Uint8Array>,
   progress: (partial: Contents) => void,
   historyLimits: HistoryLimits = defaultHistoryLimits,
+  recent?: History,
 ): Promise<Contents> {
   const blocks = new BlockReader();
-  const reader = new ContentsReader(historyLimits);
+  const reader = new ContentsReader(historyLimits, recent);
   for await (const chunk of chunks) {
     blocks.push(chunk);
     for (let body = blocks.next(); body !== undefined; body = blocks.next()) {
@@ -221,8 +222,10 @@ class ContentsReader {
   #previousKind: number | undefined;
   #lastLease: LogIndex = 0;
   readonly #historyLimits: HistoryLimits;
+  readonly #recent: History | undefined;
 
-  constructor(historyLimits: HistoryLimits) {
+  constructor(historyLimits: HistoryLimits, recent: History | undefined) {
+    this.#recent = recent;
     this.#historyLimits = historyLimits;
   }
 
@@ -266,8 +269,12 @@ class ContentsReader {
   }
 
   #readHistory(body: BodyReader): void {
-    this.contents.history = new History(body.uint64(), this.#historyLimits);
+    this.contents.history = this.#historyUpTo(body.uint64());
     this.contents.history.enableDetails();
+  }
+
+  #historyUpTo(revision: LogIndex): History {
+    return this.#recent?.latest === revision ? this.#recent : new History(revision, this.#historyLimits);
   }
 
   #readChange(body: BodyReader): void {
@@ -323,8 +330,8 @@ class ContentsReader {
     const { size } = this.contents.map;
     if (body.uint64() !== size) throw corrupt(`the end block does not match the ${size} records read`);
     const latest = body.uint64();
-    if ((this.contents.history?.latest ?? latest) !== latest)
-      throw corrupt('the history does not end at the latest change');
+    this.contents.history ??= this.#historyUpTo(latest);
+    if (this.contents.history.latest !== latest) throw corrupt('the history does not end at the latest change');
     this.contents.latest = latest;
   }
 }

@@ -8,7 +8,15 @@ import {
   type RecoveryContext,
   type StateMachine,
 } from '@raft/core';
-import { checkObject, checkType, fromDecimal, offerAutoCheck, wrongNumber } from '@raft/core/internal';
+import {
+  ATTACHMENT,
+  type Attachment,
+  checkObject,
+  checkType,
+  fromDecimal,
+  offerAutoCheck,
+  wrongNumber,
+} from '@raft/core/internal';
 import { attachExpiry } from '../expiry/attach.js';
 import { attachMonitoring } from '../monitoring/attach.js';
 import { nodeModule } from '../node-module.js';
@@ -20,6 +28,7 @@ import { defaultHistoryLimits } from './history.js';
 import { type KvMemory, trackedStores } from './memory.js';
 import { attachPurger } from './purger.js';
 import { runQuery } from './queries.js';
+import { decodeRecentHistory, encodeRecentHistory } from './recent-history.js';
 import { resultCodec } from './result-codec.js';
 import { type Contents, type ContentsView, emptyContents, readSnapshot, writeSnapshot } from './snapshot.js';
 import { KvStore } from './store.js';
@@ -52,6 +61,8 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
   readonly commandVersions: CommandVersions<Uint8Array> = commandVersions;
   readonly #store: KvStore;
   readonly #memory: KvMemory | undefined;
+  /** The attachment of the snapshot that is about to be restored. */
+  #offered: Uint8Array | undefined;
 
   constructor(options: KvStateMachineOptions = {}) {
     checkObject('options', options);
@@ -69,6 +80,11 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
     this.#memory = options.memory;
     if (options.memory) trackedStores.set(options.memory, this.#store);
     this.#store.onFreed = () => this.#reportFreed();
+    const attachment: Attachment = {
+      save: () => encodeRecentHistory(this.#store.history),
+      offer: (bytes) => void (this.#offered = bytes),
+    };
+    Object.assign(this, { [ATTACHMENT]: attachment });
     if (new.target === KvStateMachine) offerAutoCheck(this, () => this);
   }
 
@@ -132,14 +148,17 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
   }
 
   /**
-   * Replaces the state and the history. Before command version 2, snapshots have no history, so watches see only later
-   * changes. If the stream is truncated or
+   * Replaces the state and the history. Before command version 2, the stream has no history, so watches see only later
+   * changes, unless the node has stored the recent ones separately. If the stream is truncated or
    * corrupt, throws `StorageError` `RAFT_STORAGE_CORRUPT` and leaves the store empty.
    */
   async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
     // Release the old state first, since two may not fit in memory. The node does not read until the restore succeeds.
     this.#store.replaceWith(emptyContents());
-    this.#store.replaceWith(await readSnapshot(chunks, (partial) => this.#hold(partial), this.#store.historyLimits));
+    const { historyLimits } = this.#store;
+    const recent = this.#offered && decodeRecentHistory(this.#offered, historyLimits);
+    this.#offered = undefined;
+    this.#store.replaceWith(await readSnapshot(chunks, (partial) => this.#hold(partial), historyLimits, recent));
     this.#hold(this.#store);
   }
 

@@ -10,6 +10,8 @@ import type {
   StateMachine,
 } from '@raft/core';
 import {
+  ATTACHMENT,
+  attachmentOf,
   Changes,
   CHANGES,
   changesOf,
@@ -95,7 +97,7 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
       (query) => (query instanceof AppCall ? (scopeOf(app, query.value) ?? WHOLE_APP) : undefined),
       changesOf(app),
     );
-    Object.assign(this, { [STATE_TOKEN]: this.#token, [CHANGES]: this.#changes });
+    Object.assign(this, { [STATE_TOKEN]: this.#token, [CHANGES]: this.#changes, [ATTACHMENT]: attachmentOf(store) });
     this.formats = valueFormats(codecsOf(app));
     const names = commandNamesOf(app);
     if (names !== undefined) {

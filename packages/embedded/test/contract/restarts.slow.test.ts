@@ -1,0 +1,93 @@
+import { writeFile } from 'node:fs/promises';
+import { buffer } from 'node:stream/consumers';
+import * as current from '@raft/embedded';
+import type { JoinOptions } from '@raft/embedded';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { freeBasePort } from '../../../../tests/support/ports.js';
+import { temporaryDirectory } from '../../../../tests/support/cleanup.js';
+import { variants } from '../../../../tests/support/tier.js';
+import { modes, previous } from './modes.js';
+import { take, text } from './support.js';
+
+const stateMachine = new URL('counter-machine.mjs', import.meta.url);
+type Store = Pick<current.ClusterConnection, 'kv'>;
+
+/** Returns the revision of the first of three changes. */
+async function write({ kv }: Store): Promise<number> {
+  const { revision } = await kv.set('busy', 'a deleted value');
+  await kv.delete('busy');
+  await kv.set('quiet', 'on');
+  return revision;
+}
+
+async function expectChanges({ kv }: Store, from: number): Promise<void> {
+  expect(await take(kv.watch({ key: 'busy' }, { from }), 2)).toMatchObject([{ type: 'put' }, { type: 'delete' }]);
+  expect(await take(kv.watch({ key: 'quiet' }, { from }), 1)).toMatchObject([{ type: 'put' }]);
+}
+
+describe('a single instance with a state machine', () => {
+  async function join(options: JoinOptions, release = current): Promise<current.SharedCluster> {
+    const cluster = await release.joinCluster({ stateMachine, logger() {}, ...options });
+    onTestFinished(cluster.close);
+    return cluster;
+  }
+
+  it.each(variants([{}, { thread: true }]))(
+    "resumes a remote client's watches after a restart with %o",
+    async (mode) => {
+      const peers = { 1: `127.0.0.1:${await freeBasePort()}` };
+      const options = { id: '1', peers, directory: temporaryDirectory(), ...mode };
+      const first = await join(options);
+      await using client = await current.connectCluster({ peers, logger() {} });
+      const from = await write(client);
+      await first.close();
+      await join(options);
+      await expectChanges(client, from);
+    },
+  );
+
+  it('resumes watches after another worker has taken over', async () => {
+    const options = { directory: temporaryDirectory(), shared: true };
+    const [host, worker] = [await join(options), await join(options)];
+    const from = await write(worker);
+    await host.close();
+    await expectChanges(worker, from);
+  });
+
+  it('leaves the watch history out of a backup', async () => {
+    const cluster = await join({ directory: temporaryDirectory() });
+    await write(cluster);
+    const backup = await buffer(cluster.kv.backup());
+    expect(backup.includes('a deleted value')).toBe(false);
+    const restoreFrom = `${temporaryDirectory()}/backup`;
+    await writeFile(restoreFrom, backup);
+    const { kv } = await join({ directory: temporaryDirectory(), restoreFrom });
+    expect(text((await kv.get('quiet'))?.value)).toBe('on');
+  });
+
+  it('can be rolled back and upgraded again', async ({ skip }) => {
+    skip(previous === undefined, 'this clone does not have the previous release');
+    const options = { directory: temporaryDirectory() };
+    const first = await join(options);
+    const from = await write(first);
+    await first.close();
+    const old = await join(options, previous);
+    expect(text((await old.kv.get('quiet'))?.value)).toBe('on');
+    await write(old);
+    // This snapshot has a copy of the first one's history, which lacks the latest changes.
+    await old.kv.snapshot('1');
+    await old.close();
+    await expect(expectChanges(await join(options), from)).rejects.toMatchObject({ code: 'RAFT_HISTORY_GONE' });
+  });
+});
+
+describe.each(modes({ alone: 'plain' }))('$name', ({ start }) => {
+  it.concurrent('a watch resumes on an empty member with a state machine, and all members agree', async () => {
+    await using cluster = await start({ stateMachine });
+    await cluster.lead(cluster.b);
+    const from = await write(cluster.b);
+    const added = await cluster.start('d');
+    await expectChanges(added, from);
+    expect(await added.kv.check()).toMatchObject({ ok: true });
+  });
+});
