@@ -37,6 +37,9 @@ describe('raft-server', () => {
   const disk = `${one} --storage level`;
   /** Each command line with its expected options or error message. */
   const table: [typed: string, result: Record<string, unknown> | string | RegExp][] = [
+    [`${one} --auto-check`, { autoCheck: true }],
+    [`${one} --auto-check=false`, { autoCheck: false }],
+    [`RAFT_AUTO_CHECK=false ${one}`, { autoCheck: false }],
     [`${one} --lease-reads`, { leaseReads: true }],
     [`${one} --lease-reads=yes`, { leaseReads: true }],
     [`${one} --lease-reads=1`, { leaseReads: true }],

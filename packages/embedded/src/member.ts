@@ -75,7 +75,7 @@ export async function startLocalMember(
     scratch: options.ephemeral === true ? setAside : undefined,
     createTransport: (context) => createTransport(resolved, tokens, context),
     logger: members === undefined ? logger : warningOfNewCluster(logger),
-    tuning: { electionTimeoutMs, priority },
+    tuning: { electionTimeoutMs, priority, autoCheck: options.autoCheck },
     commandVersion: options.commandVersion,
     restoreFrom: options.restoreFrom,
     // Most of the memory belongs to the application.

@@ -104,6 +104,12 @@ export interface JoinOptions {
    * no other can. It does not affect which instances vote, hold locks or run cron jobs. Default 1.
    */
   readonly priority?: number | undefined;
+  /**
+   * Compares the members' states in the background, and logs a difference as `replicas_differ`. Use the same value on
+   * every instance. Default: true for the key-value store alone, and with a `stateMachine` from `defineStateMachine` or
+   * `defineObjects` that has no wrapper, custom codec or custom digest.
+   */
+  readonly autoCheck?: boolean | undefined;
   /** Milliseconds that `close` gives running jobs to finish. Default 5000. */
   readonly closeGraceMs?: number | undefined;
   /** Labels this process's leases, locks and runs for operators. Default: host name and pid, as in `web-1:4242`. */
@@ -168,6 +174,7 @@ const optionNames: Readonly<Record<keyof JoinOptions, true>> = {
   clientTokens: true,
   electionTimeoutMs: true,
   priority: true,
+  autoCheck: true,
   closeGraceMs: true,
   owner: true,
   maxMemoryBytes: true,
@@ -320,6 +327,7 @@ function checkShape(options: JoinOptions): void {
     throw wrongNumber('id', 'a string or an integer', id);
   // With `shared`, the node might not see an invalid value until this process takes over.
   checkOptional('restoreFrom', options.restoreFrom, 'string');
+  checkOptional('autoCheck', options.autoCheck, 'boolean');
   if (options.priority !== undefined) checkInteger('priority', options.priority, 0);
   checkInteger('closeGraceMs', closeGraceMs, 0, MAX_TIMER_MS);
   if (!Number.isSafeInteger(maxMemoryBytes) || maxMemoryBytes < minMemoryBytes) {

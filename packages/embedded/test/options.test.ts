@@ -45,6 +45,7 @@ it.each([
   ['invalid shared: must be a boolean', { directory: 'data', shared: 'true' }],
   ['shared processes find each other through it', { shared: true }],
   ['shared processes find each other through it', { shared: true, ephemeral: true }],
+  ['invalid autoCheck', { ephemeral: true, autoCheck: 'no', thread: true }],
   ['invalid priority', { ephemeral: true, priority: -1 }],
   ['invalid priority', { ephemeral: true, priority: 0.5 }],
   ['invalid priority', { ephemeral: true, priority: '0', thread: true }],

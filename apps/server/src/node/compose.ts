@@ -197,6 +197,7 @@ function tuningOf(options: ServerOptions): MemberOptions['tuning'] {
     ...(snapshotThresholdEntries === undefined ? {} : { snapshotThresholdEntries }),
     ...(snapshotThresholdBytes === undefined ? {} : { snapshotThresholdBytes }),
     retainedEntries: options.retainedEntries,
+    autoCheck: options.autoCheck,
     priority: options.priority,
     quiesce: options.quiesce,
     maxClockDrift: options.maxClockDrift,

@@ -111,6 +111,10 @@ const raft = {
 };
 
 const store = {
+  autoCheck: {
+    ...toggle('auto-check', 'Compare the state of all members in the background; on unless --auto-check=false'),
+    default: true,
+  },
   maxKeyBytes: size('max-key-bytes', 'Largest key', { min: 1, max: 65_536, default: 4096 }),
   maxValueBytes: size('max-value-bytes', 'Largest value', { min: 1, max: 2 ** 21, default: 2 ** 20 }),
   sessionTimeoutMs: duration('session-timeout', 'Time after which an unused client session expires', {
@@ -185,6 +189,7 @@ export interface ServerOptions extends AuthOptions {
   readonly snapshotThresholdEntries: number | undefined;
   readonly snapshotThresholdBytes: number | undefined;
   readonly retainedEntries: number;
+  readonly autoCheck: boolean;
   readonly quiesce: boolean;
   readonly leaseReads: boolean;
   /** A fraction: 0.1 for 10 percent. */
