@@ -1,3 +1,4 @@
+import { InvalidArgumentError } from '@raft/core';
 import type { CheckResult } from '@raft/core';
 import { expect, it } from 'vitest';
 import { check } from '../src/commands/check.js';
@@ -15,7 +16,7 @@ const checked: CheckResult = {
   ],
 };
 const run = (output: string): ReturnType<typeof check> =>
-  check({ check: async () => checked }, { output } as CommonOptions);
+  check(false, { check: async () => checked }, { output } as CommonOptions);
 
 it('names the members that differ or were not checked, and exits with 1', async () => {
   expect(await run('text')).toEqual({
@@ -26,7 +27,8 @@ it('names the members that differ or were not checked, and exits with 1', async 
       '2   differs      bbbbbbbbbbbbbbbb',
       '3   unreachable  it does not respond',
       '4   agrees       aaaaaaaaaaaaaaaa',
-      'state differs at index 42 on node 2; could not check node 3\n',
+      'state differs at index 42 on node 2; could not check node 3',
+      'fix the cause, then run "raft-client check --repair"; see docs/changing-state-machines.md\n',
     ].join('\n'),
   });
 });
@@ -35,4 +37,22 @@ it('prints full digests and the same fields for every member as JSON', async () 
   const { output, exitCode } = await run('json');
   const members = checked.members.map((member) => ({ digest: null, reason: null, ...member }));
   expect([exitCode, JSON.parse(output as string)]).toEqual([1, { ok: false, index: 42, members }]);
+});
+
+const asText = { output: 'text' } as CommonOptions;
+
+it.each([
+  [['2'], "node 2 loaded the leader's state"],
+  [[], 'no member was repaired'],
+])('reports a repair of %j', async (repaired, line) => {
+  const client = { check: async () => ({ ok: true, index: 7, members: [], repaired }) };
+  expect(await check(true, client, asText)).toEqual({
+    exitCode: 0,
+    output: expect.stringContaining(`${line}\nall members agree at index 7\n`),
+  });
+});
+
+it('exits with 1 if the cluster refuses a repair', async () => {
+  const client = { check: () => Promise.reject(new InvalidArgumentError('cannot repair')) };
+  await expect(check(true, client, asText)).rejects.toMatchObject({ exitCode: 1, message: 'cannot repair' });
 });

@@ -118,3 +118,17 @@ test('shows what automatic membership reports, even if the leader is unreachable
     / last contact 70 ms ago; joining: waiting for a vote; discovers ANOTHER CLUSTER: see its log$/,
   );
 });
+
+test('shows the newest check that any server knows, and the servers that checks skip', () => {
+  const responses = [
+    { address: 'a:1', status: { ...status, lastCheck: { index: 5, differing: ['1'] }, autoCheckError: 'too\nlarge' } },
+    { address: 'a:2', status: { ...status, id: '2' } },
+    { address: 'a:3', status: { ...status, id: '3', lastCheck: { index: 8, differing: ['2'] } } },
+  ];
+  expect(statusTable(responses).split('\n').slice(1)).toEqual([
+    expect.stringMatching(/1\.0\.0 +skipped by automatic checks: too.+large$/),
+    expect.stringMatching(/1\.0\.0 +STATE DIFFERS at index 8: see raft-client check$/),
+    expect.stringMatching(/1\.0\.0$/),
+  ]);
+  expect(statusJson(responses)).toMatchObject({ lastCheck: { index: 8, differing: ['2'] } });
+});

@@ -48,6 +48,10 @@ export interface ServerStatus {
   readonly etcdUrl?: string | undefined;
   /** True if the server runs an application's state machine next to the key-value store. */
   readonly hasApp?: boolean | undefined;
+  /** The latest comparison of the members' states. Absent if there has been none since the node started. */
+  readonly lastCheck?: NodeStatus['lastCheck'];
+  /** Why automatic checks skip this node, if they do. */
+  readonly autoCheckError?: string | undefined;
   /** The state of automatic membership. Absent unless the server was started with discovery. */
   readonly autopilot?: NodeStatus['autopilot'];
 }

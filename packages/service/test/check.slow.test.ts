@@ -1,4 +1,4 @@
-import { type Call, type CheckResult, startNode } from '@raft/core';
+import { type Call, type CheckResult, startNode, TimeoutError } from '@raft/core';
 import { encodeSet, KvClient, kvService, KvStateMachine } from '@raft/kv';
 import { kvV1 } from '@raft/proto';
 import { memoryStorage } from '@raft/storage-memory';
@@ -22,6 +22,71 @@ it('finds the replica of a custom state machine that has diverged', async () => 
   await machines[1]!.apply([{ index: 1, term: 1, command: ['deposit', 'ada', 1] }]);
   const result = await client.check();
   expect([result.ok, statuses(result)]).toEqual([false, ['1 agrees', '2 differs', '3 agrees']]);
+});
+
+it('repairs a replica, but not from a leader that the others disagree with', async () => {
+  const machines = new Map(['1', '2', '3'].map((id) => [id, bank()]));
+  const { reach, leader } = await startCluster((id) => machines.get(id)!);
+  const client = closedAfterTest(connect({ ...reach, stateMachine: bank }));
+  await client.propose(['deposit', 'ada', 1]);
+  const { id } = await leader();
+  expect(await client.status(id)).not.toHaveProperty('lastCheck');
+  expect(await client.check()).not.toHaveProperty('repaired');
+  expect(await client.check({ repair: true })).toMatchObject({ ok: true, repaired: [] });
+  await expect(client.check({ repair: 'no' as never })).rejects.toThrow('invalid repair');
+
+  await machines.get(id)!.apply([{ index: 1, term: 1, command: ['deposit', 'ada', 1] }]);
+  await expect(client.check({ repair: true })).rejects.toMatchObject({
+    code: 'RAFT_INVALID_ARGUMENT',
+    maybeDone: false,
+    message: expect.stringContaining('transfer-leader'),
+  });
+  expect((await client.status(id)).lastCheck?.differing).toEqual([id]);
+  await client.transferLeadership();
+  const { index, ...result } = await client.check({ repair: true });
+  expect(result).toMatchObject({ ok: true, repaired: [id] });
+  await expect.poll(async () => (await client.status(id)).lastCheck).toEqual({ index, differing: [] });
+});
+
+it('reports why automatic checks skip a server', async () => {
+  const { reach, nodes } = await startCluster(bank);
+  const status = { ...nodes[0]!.status(), autoCheckError: 'too large' };
+  vi.spyOn(nodes[0]!, 'status').mockReturnValue(status);
+  const client = closedAfterTest(connect({ ...reach, stateMachine: bank }));
+  expect((await client.status('1')).autoCheckError).toBe('too large');
+});
+
+async function clientWithCheck(check: NonNullable<ServedNode['check']>) {
+  const { reach, nodes } = await startCluster(bank);
+  for (const node of nodes) node.check = check;
+  return { nodes, client: closedAfterTest(connect({ ...reach, stateMachine: bank })) };
+}
+
+it('fails a repair if the server ignores the option', async () => {
+  const { client } = await clientWithCheck(async () => ({ ok: false, index: 1, members: [] }));
+  await expect(client.check({ repair: true })).rejects.toMatchObject({
+    code: 'RAFT_CHANNEL_REFUSED',
+    maybeDone: false,
+    message: expect.stringContaining('upgrade'),
+  });
+});
+
+it.each(['timeout', 'internal error', 'lost connection', 'abort'])('does not retry a repair (%s)', async (fault) => {
+  const timeouts: number[] = [];
+  const controller = new AbortController();
+  const { client, nodes } = await clientWithCheck(async (options) => {
+    timeouts.push(options!.timeoutMs!);
+    if (fault === 'timeout') throw new TimeoutError('too slow', { maybeDone: true });
+    if (fault === 'internal error' || timeouts.length > 1) throw new Error('a bug');
+    if (fault === 'abort') controller.abort();
+    else void nodes.find((node) => node.status().role === 'leader')!.stop();
+    return new Promise(() => {});
+  });
+  await expect(client.check({ repair: true, signal: controller.signal })).rejects.toMatchObject({
+    code: 'RAFT_UNKNOWN_OUTCOME',
+  });
+  expect(timeouts).toHaveLength(1);
+  expect(timeouts[0]).toBeGreaterThan(240_000);
 });
 
 /** Simulates a server version without checks, which fails the request as unknown. */

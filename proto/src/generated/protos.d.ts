@@ -8940,6 +8940,12 @@ export namespace kv {
             /** StatusResponse hasApp. */
             hasApp: boolean;
 
+            /** StatusResponse lastCheck. */
+            lastCheck?: (kv.v1.LastCheck.$Properties|null);
+
+            /** StatusResponse autoCheckError. */
+            autoCheckError: string;
+
             /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link kv.v1.StatusResponse.verify|verify} messages.
              * @param message StatusResponse message or plain object to encode
@@ -9042,12 +9048,81 @@ export namespace kv {
                 /** StatusResponse hasApp */
                 hasApp?: (boolean|null);
 
+                /** StatusResponse lastCheck */
+                lastCheck?: (kv.v1.LastCheck.$Properties|null);
+
+                /** StatusResponse autoCheckError */
+                autoCheckError?: (string|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StatusResponse. */
             type $Shape = kv.v1.StatusResponse.$Properties;
+        }
+
+        /**
+         * Properties of a LastCheck.
+         * @deprecated Use kv.v1.LastCheck.$Properties instead.
+         */
+        interface ILastCheck extends kv.v1.LastCheck.$Properties {
+        }
+
+        /** Represents a LastCheck. */
+        class LastCheck {
+
+            /**
+             * Constructs a new LastCheck.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.LastCheck.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LastCheck index. */
+            index: number;
+
+            /** LastCheck differing. */
+            differing: string[];
+
+            /**
+             * Encodes the specified LastCheck message. Does not implicitly {@link kv.v1.LastCheck.verify|verify} messages.
+             * @param message LastCheck message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.LastCheck.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LastCheck message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.LastCheck & kv.v1.LastCheck.$Shape} LastCheck
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.LastCheck & kv.v1.LastCheck.$Shape;
+        }
+
+        namespace LastCheck {
+
+            /** Properties of a LastCheck. */
+            interface $Properties {
+
+                /** LastCheck index */
+                index?: (number|null);
+
+                /** LastCheck differing */
+                differing?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LastCheck. */
+            type $Shape = kv.v1.LastCheck.$Properties;
         }
 
         /**
@@ -10733,6 +10808,9 @@ export namespace kv {
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
+            /** CheckRequest repair. */
+            repair: boolean;
+
             /**
              * Encodes the specified CheckRequest message. Does not implicitly {@link kv.v1.CheckRequest.verify|verify} messages.
              * @param message CheckRequest message or plain object to encode
@@ -10756,6 +10834,9 @@ export namespace kv {
 
             /** Properties of a CheckRequest. */
             interface $Properties {
+
+                /** CheckRequest repair */
+                repair?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -10793,6 +10874,9 @@ export namespace kv {
             /** CheckResponse members. */
             members: kv.v1.CheckResponse.Member.$Properties[];
 
+            /** CheckResponse repair. */
+            repair?: (kv.v1.CheckResponse.Repair.$Properties|null);
+
             /**
              * Encodes the specified CheckResponse message. Does not implicitly {@link kv.v1.CheckResponse.verify|verify} messages.
              * @param message CheckResponse message or plain object to encode
@@ -10825,6 +10909,9 @@ export namespace kv {
 
                 /** CheckResponse members */
                 members?: (kv.v1.CheckResponse.Member.$Properties[]|null);
+
+                /** CheckResponse repair */
+                repair?: (kv.v1.CheckResponse.Repair.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -10906,6 +10993,63 @@ export namespace kv {
 
                 /** Shape of a Member. */
                 type $Shape = kv.v1.CheckResponse.Member.$Properties;
+            }
+
+            /**
+             * Properties of a Repair.
+             * @deprecated Use kv.v1.CheckResponse.Repair.$Properties instead.
+             */
+            interface IRepair extends kv.v1.CheckResponse.Repair.$Properties {
+            }
+
+            /** Represents a Repair. */
+            class Repair {
+
+                /**
+                 * Constructs a new Repair.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kv.v1.CheckResponse.Repair.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Repair repaired. */
+                repaired: string[];
+
+                /**
+                 * Encodes the specified Repair message. Does not implicitly {@link kv.v1.CheckResponse.Repair.verify|verify} messages.
+                 * @param message Repair message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: kv.v1.CheckResponse.Repair.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Repair message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {kv.v1.CheckResponse.Repair & kv.v1.CheckResponse.Repair.$Shape} Repair
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.CheckResponse.Repair & kv.v1.CheckResponse.Repair.$Shape;
+            }
+
+            namespace Repair {
+
+                /** Properties of a Repair. */
+                interface $Properties {
+
+                    /** Repair repaired */
+                    repaired?: (string[]|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Repair. */
+                type $Shape = kv.v1.CheckResponse.Repair.$Properties;
             }
         }
 

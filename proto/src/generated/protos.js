@@ -11492,6 +11492,8 @@ export const kv = $root.kv = (() => {
             StatusResponse.prototype.autopilot = null;
             StatusResponse.prototype.etcdUrl = "";
             StatusResponse.prototype.hasApp = false;
+            StatusResponse.prototype.lastCheck = null;
+            StatusResponse.prototype.autoCheckError = "";
 
             StatusResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -11552,6 +11554,10 @@ export const kv = $root.kv = (() => {
                     writer.uint32(202).string(message.etcdUrl);
                 if (message.hasApp != null && $hasOwn.call(message, "hasApp") && message.hasApp !== false)
                     writer.uint32(208).bool(message.hasApp);
+                if (message.lastCheck != null && $hasOwn.call(message, "lastCheck"))
+                    $root.kv.v1.LastCheck.encode(message.lastCheck, writer.uint32(218).fork(), _depth + 1).ldelim();
+                if (message.autoCheckError != null && $hasOwn.call(message, "autoCheckError") && message.autoCheckError !== "")
+                    writer.uint32(226).string(message.autoCheckError);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -11804,6 +11810,21 @@ export const kv = $root.kv = (() => {
                                 delete message.hasApp;
                             continue;
                         }
+                    case 27: {
+                            if (wireType !== 2)
+                                break;
+                            message.lastCheck = $root.kv.v1.LastCheck.decode(reader, reader.size(), $undefined, _depth + 1, message.lastCheck);
+                            continue;
+                        }
+                    case 28: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.autoCheckError = value;
+                            else
+                                delete message.autoCheckError;
+                            continue;
+                        }
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
@@ -11812,6 +11833,82 @@ export const kv = $root.kv = (() => {
             };
 
             return StatusResponse;
+        })();
+
+        v1.LastCheck = (function() {
+
+            const LastCheck = function (properties) {
+                this.differing = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            LastCheck.prototype.index = 0;
+            LastCheck.prototype.differing = $util.emptyArray;
+
+            LastCheck.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                _depth = $checkDepth(_depth, $util);
+                if (message.index != null && $hasOwn.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                    writer.uint32(8).uint64(message.index);
+                if (message.differing != null && message.differing.length)
+                    for (let i = 0; i < message.differing.length; ++i)
+                        writer.uint32(18).string(message.differing[i]);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
+                return writer;
+            };
+
+            LastCheck.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                _depth = $checkDepth(_depth, $Reader);
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = $endOfMessage(reader, length);
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.kv.v1.LastCheck();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.index = value;
+                            else
+                                delete message.index;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.differing && message.differing.length))
+                                message.differing = [];
+                            message.differing.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
+                }
+                $leaveMessage(reader, length, end, _end);
+                return message;
+            };
+
+            return LastCheck;
         })();
 
         v1.AutopilotStatus = (function() {
@@ -13819,10 +13916,14 @@ export const kv = $root.kv = (() => {
                             this[keys[i]] = properties[keys[i]];
             };
 
+            CheckRequest.prototype.repair = false;
+
             CheckRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
+                if (message.repair != null && $hasOwn.call(message, "repair") && message.repair !== false)
+                    writer.uint32(8).bool(message.repair);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -13832,7 +13933,7 @@ export const kv = $root.kv = (() => {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
                 _depth = $checkDepth(_depth, $Reader);
-                let end, message;
+                let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -13848,7 +13949,19 @@ export const kv = $root.kv = (() => {
                         _end = $undefined;
                         break;
                     }
-                    $readUnknown(reader, message, start, tag, tag & 7, _depth);
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.repair = value;
+                            else
+                                delete message.repair;
+                            continue;
+                        }
+                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 $leaveMessage(reader, length, end, _end);
                 return message;
@@ -13870,6 +13983,7 @@ export const kv = $root.kv = (() => {
             CheckResponse.prototype.ok = false;
             CheckResponse.prototype.index = 0;
             CheckResponse.prototype.members = $util.emptyArray;
+            CheckResponse.prototype.repair = null;
 
             CheckResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -13882,6 +13996,8 @@ export const kv = $root.kv = (() => {
                 if (message.members != null && message.members.length)
                     for (let i = 0; i < message.members.length; ++i)
                         $root.kv.v1.CheckResponse.Member.encode(message.members[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.repair != null && $hasOwn.call(message, "repair"))
+                    $root.kv.v1.CheckResponse.Repair.encode(message.repair, writer.uint32(34).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -13933,6 +14049,12 @@ export const kv = $root.kv = (() => {
                             if (!(message.members && message.members.length))
                                 message.members = [];
                             message.members.push($root.kv.v1.CheckResponse.Member.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.repair = $root.kv.v1.CheckResponse.Repair.decode(reader, reader.size(), $undefined, _depth + 1, message.repair);
                             continue;
                         }
                     }
@@ -14039,6 +14161,70 @@ export const kv = $root.kv = (() => {
                 };
 
                 return Member;
+            })();
+
+            CheckResponse.Repair = (function() {
+
+                const Repair = function (properties) {
+                    this.repaired = [];
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                Repair.prototype.repaired = $util.emptyArray;
+
+                Repair.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    _depth = $checkDepth(_depth, $util);
+                    if (message.repaired != null && message.repaired.length)
+                        for (let i = 0; i < message.repaired.length; ++i)
+                            writer.uint32(10).string(message.repaired[i]);
+                    if (message.$unknowns != null)
+                        $writeUnknowns(writer, message);
+                    return writer;
+                };
+
+                Repair.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    _depth = $checkDepth(_depth, $Reader);
+                    let end, message;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = $endOfMessage(reader, length);
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.kv.v1.CheckResponse.Repair();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.repaired && message.repaired.length))
+                                    message.repaired = [];
+                                message.repaired.push(reader.stringVerify());
+                                continue;
+                            }
+                        }
+                        $readUnknown(reader, message, start, tag, wireType, _depth);
+                    }
+                    $leaveMessage(reader, length, end, _end);
+                    return message;
+                };
+
+                return Repair;
             })();
 
             return CheckResponse;

@@ -82,7 +82,7 @@ export async function execute(
     case 'snapshot':
       return snapshot(request.server, client, options);
     case 'check':
-      return check(client, options);
+      return check(request.repair, client, options);
     case 'configure':
       return configure(request, client, options);
     case 'bench':

@@ -74,7 +74,14 @@ export function statusTable(responses: readonly StatusResponse[]): string {
       'status' in response ? id === response.status.id : address === response.address,
     );
   const [first = '', ...rows] = table([head, ...responses.map((response) => row(response, memberOf(response), lags))]);
-  const remarks = responses.map((response) => remarksOn(response, memberOf(response)).join('; '));
+  const lastCheck = lastCheckOf(responses);
+  const remarks = responses.map((response) => {
+    const member = memberOf(response);
+    const id = 'status' in response ? response.status.id : member?.id;
+    const differs = id !== undefined && lastCheck !== undefined && lastCheck.differing.includes(id);
+    const alarm = differs ? [`STATE DIFFERS at index ${lastCheck.index}: see raft-client check`] : [];
+    return [...alarm, ...remarksOn(response, member)].join('; ');
+  });
   return [first, ...rows.map((line, at) => `${line}  ${remarks[at]}`.trimEnd())].join('\n');
 }
 
@@ -82,18 +89,26 @@ function remarksOn(response: StatusResponse, member: MemberReport | undefined): 
   const ms = member?.role === 'leader' ? null : (member?.lastContactMs ?? null);
   const contact = ms === null ? [] : [`last contact ${ms < 1000 ? `${ms} ms` : `${Math.round(ms / 1000)} s`} ago`];
   if ('error' in response) return [...(member === undefined ? [] : [member.role]), ...contact, oneLine(response.error)];
-  const { writeMs = 0, autopilot } = response.status;
+  const { writeMs = 0, autopilot, autoCheckError } = response.status;
   const { phase = 'member', waitingFor, otherClusters = 0 } = autopilot ?? {};
   return [
     ...contact,
     ...(phase === 'member' ? [] : [waitingFor === undefined ? phase : `${phase}: waiting for ${oneLine(waitingFor)}`]),
     ...(otherClusters === 0 ? [] : ['discovers ANOTHER CLUSTER: see its log']),
+    ...(autoCheckError === undefined ? [] : [`skipped by automatic checks: ${oneLine(autoCheckError)}`]),
     ...(writeMs < slowWriteMs ? [] : [`slow disk: a write takes ${Math.round(writeMs)} ms`]),
   ];
 }
 
 function statusesOf(responses: readonly StatusResponse[]): KvStatus[] {
   return responses.flatMap((response) => ('status' in response ? [response.status] : []));
+}
+
+/** Returns the newest check. A server that was unreachable during that check still reports an earlier one. */
+function lastCheckOf(responses: readonly StatusResponse[]): KvStatus['lastCheck'] {
+  return statusesOf(responses)
+    .flatMap(({ lastCheck }) => lastCheck ?? [])
+    .toSorted((a, b) => b.index - a.index)[0];
 }
 
 /** Returns the leader with the highest term. */
@@ -131,5 +146,6 @@ export function statusJson(responses: readonly StatusResponse[]): unknown {
       return { address: response.address, ...response.status, leaderId: response.status.leaderId ?? null };
     }),
     members: membersOf(responses),
+    lastCheck: lastCheckOf(responses),
   };
 }

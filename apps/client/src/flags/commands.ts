@@ -37,6 +37,7 @@ const file = text('file', 'The file to read, or - for stdin', { ...verbatim, def
 const backupFile = text('file', 'The file to write', verbatim);
 const server = custom('server', 'The node', unescapeId, verbatim);
 const all = toggle('all', 'Change the settings of every server');
+const repair = toggle('repair', "Replace the state of the members that differ with the leader's, and check again");
 const listLimit = integer('limit', 'Maximum number of keys', { min: 1, max: 1_000_000, default: 1000 });
 const jobPrefix = text('prefix', 'Select the jobs whose names start with this prefix', verbatim);
 const jobName = text('name', 'The cron job to run or remove', verbatim);
@@ -276,7 +277,8 @@ const commands: Readonly<Record<Request['command'], ClientCommand>> = {
   },
   check: {
     describe: 'Compare the state of all members; exit 1 unless all agree (default timeout: 10 minutes)',
-    read: () => ({ command: 'check' }),
+    flags: [repair],
+    read: (line) => ({ command: 'check', repair: line.get(repair) }),
   },
   configure: {
     usage: '[ID|ADDRESS] [NAME=VALUE …]',

@@ -51,7 +51,8 @@ export type Request =
       /** The first line to write, from 1. */
       readonly fromLine: number;
     }
-  | { readonly command: 'status' | 'check' | 'locks' }
+  | { readonly command: 'status' | 'locks' }
+  | { readonly command: 'check'; readonly repair: boolean }
   | { readonly command: 'jobs'; readonly prefix: Uint8Array; readonly limit: number }
   | { readonly command: 'jobs'; readonly remove: Uint8Array }
   | { readonly command: 'jobs'; readonly run: Uint8Array }

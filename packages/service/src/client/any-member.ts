@@ -1,8 +1,9 @@
-import { type CallOptions, ChannelError, RaftError, TimeoutError } from '@raft/core';
+import { type CallOptions, ChannelError, RaftError, TimeoutError, UnknownOutcomeError } from '@raft/core';
 import { calleeTimeoutMs, checkTimeout } from '@raft/core/internal';
 import type { ClusterResponse } from '../wire/response.js';
 import type { Dispatcher } from './dispatcher.js';
 import { type AnswerOf, type PreparedRequest, statusRequest } from './request.js';
+import { isMaybeDone, reasonOf } from './retry-policy.js';
 
 /** After these errors another server may succeed. A server that predates the request refuses it. */
 const serverErrors: ReadonlySet<string> = new Set([
@@ -16,6 +17,7 @@ const serverErrors: ReadonlySet<string> = new Set([
 /**
  * Asks one member to run a long operation. Each member gets one attempt, starting with the leader. The usual retry policy
  * would restart the operation halfway through its timeout, and retry servers that do not support it until the deadline.
+ * A `change` moves on to the next member only if it certainly had no effect.
  */
 export async function callAnyMember<Type extends ClusterResponse['type']>(
   dispatcher: Dispatcher<never>,
@@ -39,7 +41,11 @@ export async function callAnyMember<Type extends ClusterResponse['type']>(
   const members = await findMembers(dispatcher, statusOptions, skip);
   for (const address of members) {
     const options = { timeoutMs: Math.max(1, deadline - clock.now()), signal };
-    const answer = await dispatcher.callServer(address, request, options).catch((error) => skip(address, error));
+    const answer = await dispatcher.callServer(address, request, options).catch((error: unknown) => {
+      if (request.kind === 'change' && error instanceof RaftError && mayHaveRun(error))
+        throw new UnknownOutcomeError(`${address}: ${reasonOf(error)}`, { cause: error });
+      return skip(address, error);
+    });
     if (answer !== undefined) return { address, answer };
     if (clock.now() >= serverDeadline) break;
   }
@@ -51,6 +57,10 @@ export async function callAnyMember<Type extends ClusterResponse['type']>(
     `no server ran the ${request.type} (the servers may need an upgrade): ${details}`,
     'no',
   );
+}
+
+function mayHaveRun(error: RaftError): boolean {
+  return error instanceof ChannelError ? isMaybeDone(error, false) : error.maybeDone;
 }
 
 /** Returns the addresses of the members that respond, including those that the configured servers name. */

@@ -1,6 +1,8 @@
 import {
   type BackupOptions,
   type CallOptions,
+  ChannelError,
+  type CheckOptions,
   type CheckResult,
   type LogIndex,
   type Membership,
@@ -28,6 +30,7 @@ import { statusRequest } from './request.js';
 
 const endSessionTimeoutMs = 1000;
 const checkTimeoutMs = 60_000;
+const repairTimeoutMs = 300_000;
 
 /**
  * Methods shared by all clients, regardless of the state machine. A client discovers and follows the leader, and
@@ -152,12 +155,22 @@ export class ClusterClient {
    * Has every member compute a digest of its state at the same log index, and reports which members differ or could not
    * take part. Writes continue meanwhile. The default timeout is 60 seconds. Rejects also with `RAFT_OVERLOADED` during
    * another check, and with `RAFT_CHANNEL_REFUSED` if no server's version can run it.
+   *
+   * With `repair`, the default timeout is 5 minutes. A repair that may have started is never retried, and rejects with
+   * `RAFT_UNKNOWN_OUTCOME` if it is interrupted.
    */
-  async check(options: CallOptions = {}): Promise<CheckResult> {
-    options = this.#checkOptions('check', options);
-    const { timeoutMs = checkTimeoutMs, signal } = options;
-    const request = { type: 'check', encode: protoRequest({ check: {} }), kind: 'read' } as const;
-    return (await callAnyMember(this.#dispatcher, request, { timeoutMs, signal })).answer.result;
+  async check(options: CheckOptions = {}): Promise<CheckResult> {
+    options = checkCall('check', options, [...callOptionNames, 'repair'], this.#dispatcher.options.logger);
+    checkOptional('repair', options.repair, 'boolean');
+    const { repair = false, timeoutMs = repair ? repairTimeoutMs : checkTimeoutMs, signal } = options;
+    const encode = protoRequest({ check: repair ? { repair } : {} });
+    const request = { type: 'check', encode, kind: repair ? 'change' : 'read' } as const;
+    const { address, answer } = await callAnyMember(this.#dispatcher, request, { timeoutMs, signal });
+    if (repair && answer.result.repaired === undefined) {
+      const message = `cannot repair: the server at ${address} runs a version without repairs; upgrade all members`;
+      throw new ChannelError('RAFT_CHANNEL_REFUSED', message, 'no');
+    }
+    return answer.result;
   }
 
   /**

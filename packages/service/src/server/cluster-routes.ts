@@ -136,10 +136,17 @@ async function snapshot({ node }: ServiceContext, _: Uint8Array, options: CallOp
   return { snapshot: { index, term } };
 }
 
-async function check({ node }: ServiceContext, _: Uint8Array, options: CallOptions): Promise<ResponseBody> {
+async function check(context: ServiceContext, body: Uint8Array, options: CallOptions): Promise<ResponseBody> {
+  const { node } = context;
+  const { repair } = decodeMessage(kvV1.CheckRequest, body, 'check request');
   if (node.check === undefined)
     throw new InvalidArgumentError('this server does not support consistency checks: its node has no check() method');
-  return { check: checkToProto(await node.check(options)) };
+  try {
+    return { check: checkToProto(await node.check({ ...options, repair })) };
+  } catch (error) {
+    // An internal error in a read reaches the client as a refusal, which it retries on another server.
+    throw repair ? context.changeError(error) : error;
+  }
 }
 
 async function configure({ node }: ServiceContext, body: Uint8Array): Promise<ResponseBody> {

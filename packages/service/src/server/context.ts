@@ -222,6 +222,8 @@ export class ServiceContext {
       votedFor: rest.votedFor,
       terms: rest.terms,
       autopilot: rest.autopilot,
+      lastCheck: rest.lastCheck,
+      autoCheckError: rest.autoCheckError,
       etcdUrl: this.#callOption('etcdUrl', () => this.options.etcdUrl?.()),
       sent: this.#callOption('sent', () => this.options.sent?.()) ?? instruments?.sent(),
     };

@@ -3,15 +3,16 @@ import type { kvV1 } from '@raft/proto';
 
 const statuses: readonly MemberCheck['status'][] = ['agrees', 'differs', 'unreachable', 'unsupported'];
 
-export function checkToProto({ ok, index, members }: CheckResult): kvV1.CheckResponse.$Properties {
+export function checkToProto({ ok, index, members, repaired }: CheckResult): kvV1.CheckResponse.$Properties {
   return {
     ok,
     index,
     members: members.map(({ id, status, digest = '', reason = '' }) => ({ id, status, digest, reason })),
+    repair: repaired === undefined ? null : { repaired: [...repaired] },
   };
 }
 
-export function checkFrom({ ok, index, members }: kvV1.CheckResponse.$Properties): CheckResult {
+export function checkFrom({ ok, index, members, repair }: kvV1.CheckResponse.$Properties): CheckResult {
   return {
     ok: ok ?? false,
     index: index ?? 0,
@@ -22,5 +23,6 @@ export function checkFrom({ ok, index, members }: kvV1.CheckResponse.$Properties
       ...(digest ? { digest } : {}),
       ...(reason ? { reason } : {}),
     })),
+    ...(repair && { repaired: repair.repaired ?? [] }),
   };
 }

@@ -19,6 +19,8 @@ export function statusToProto(status: ServerStatus): kvV1.StatusResponse.$Proper
     autopilot,
     etcdUrl: status.etcdUrl ?? null,
     hasApp: status.hasApp === true ? true : null,
+    lastCheck: status.lastCheck ? { ...status.lastCheck, differing: [...status.lastCheck.differing] } : null,
+    autoCheckError: status.autoCheckError ?? null,
   };
 }
 
@@ -63,6 +65,10 @@ export function statusFrom(properties: kvV1.StatusResponse.$Properties): ServerS
     ...(status.memoryLimitBytes === 0 ? {} : { memoryLimitBytes: status.memoryLimitBytes }),
     ...(status.hasApp ? { hasApp: true } : {}),
     ...(status.etcdUrl === '' ? {} : { etcdUrl: status.etcdUrl }),
+    ...(status.lastCheck && {
+      lastCheck: { index: status.lastCheck.index ?? 0, differing: status.lastCheck.differing ?? [] },
+    }),
+    ...(status.autoCheckError === '' ? {} : { autoCheckError: status.autoCheckError }),
     ...(status.autopilot && { autopilot: autopilotFrom(new kvV1.AutopilotStatus(status.autopilot)) }),
   };
 }
