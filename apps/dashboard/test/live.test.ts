@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { follow } from '../src/live/flows.js';
 import { addSample } from '../src/live/history.js';
 import type { Sample } from '../src/live/history.js';
-import { changes, findProblems } from '../src/live/news.js';
+import { changes, findProblems, findSkippedChecks } from '../src/live/news.js';
 import type { Say } from '../src/live/news.js';
 import type { LiveNode, LiveReport } from '../src/live/report.js';
 import { nameOf } from '../src/live/names.js';
@@ -53,6 +53,11 @@ describe('the dashboard reports the problem:', () => {
   const joint = { ...membership, index: 5, voters: ['1'], outgoing: ['1', '2', '3'] };
   it.each<[string, LiveReport]>([
     ['', report()],
+    [
+      'The state of node 3 differs from other members at index 8,000. Fix the cause, then run raft-client check --repair.',
+      report({ 2: { lastCheck: { index: 8000, differing: ['3'] } } }),
+    ],
+    ['', report({ 2: { lastCheck: { index: 7, differing: ['3'] } }, 3: { lastCheck: { index: 8, differing: [] } } })],
     ['Node 3 is not responding.', report({ 3: 'silent' })],
     [
       '2 of 3 voters are unreachable. Writes cannot commit without a quorum. Node 2 is not responding. Node 3 is not responding.',
@@ -201,4 +206,10 @@ it('lists every member of a large cluster with its role and last contact, and dr
     ['3', 'voter', undefined],
     ['0-0', 'learner', 4000],
   ]);
+});
+
+it('reports that automatic checks skip a node, which is still healthy', () => {
+  const skipped = report({ 2: { autoCheckError: 'too large' } });
+  expect(say(findSkippedChecks(skipped))).toBe('Automatic checks skip node 2: too large.');
+  expect(findProblems(skipped)).toEqual([]);
 });

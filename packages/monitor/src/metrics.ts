@@ -93,6 +93,15 @@ export class Metrics {
         ({ healthy }) => Number(healthy),
       ),
       gauge('disk_full', '1 if the disk is full, otherwise 0', ({ diskFull }) => Number(diskFull)),
+      gauge(
+        'differing_members',
+        'Number of members whose state differs, as of the last check',
+        ({ lastCheck }) => lastCheck?.differing.length ?? 0,
+      ),
+      gauge('last_check_index', 'Log index of the last check, or 0', ({ lastCheck }) => lastCheck?.index ?? 0),
+      gauge('auto_check_skipped', '1 if automatic checks skip this node, otherwise 0', ({ autoCheckError }) =>
+        Number(autoCheckError !== undefined),
+      ),
       gauge('sync_seconds', 'Weighted moving average of synced write latency', ({ writeMs = 0 }) => writeMs / 1000),
       gauge(
         'other_clusters',

@@ -29,6 +29,10 @@ export interface StatusReport {
   }[];
   /** The state of automatic membership. Absent unless the node was started with discovery. */
   readonly autopilot?: Omit<AutopilotStatus, 'members'>;
+  /** The latest comparison of the members' states. Absent if there has been none since the node started. */
+  readonly lastCheck?: NodeStatus['lastCheck'];
+  /** Why automatic checks skip this node, if they do. */
+  readonly autoCheckError?: string | undefined;
   readonly diskFull: boolean;
   readonly healthy: boolean;
   /** Null before the first write. */
@@ -56,6 +60,8 @@ export function describe(status: NodeStatus, version: string): StatusReport {
     membership,
     peers: status.peers.map(({ id, matchIndex, nextIndex, state }) => ({ id, matchIndex, nextIndex, state })),
     ...(status.autopilot && { autopilot: withoutMembers(status.autopilot) }),
+    ...(status.lastCheck && { lastCheck: status.lastCheck }),
+    ...(status.autoCheckError !== undefined && { autoCheckError: status.autoCheckError }),
     diskFull,
     healthy,
     writeMs: status.writeMs ?? null,

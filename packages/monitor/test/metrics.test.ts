@@ -4,8 +4,10 @@ import { instrumentsOf } from '@raft/core/internal';
 import type { StateMachine } from '@raft/core';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { pick } from '../src/live/watch.js';
 import { loadPromClient, Metrics } from '../src/metrics.js';
+import { describe } from '../src/status.js';
 
 const stateMachine: StateMachine<Uint8Array, undefined, undefined, undefined> = {
   apply: (entries) => entries.map(() => undefined),
@@ -54,6 +56,18 @@ test("reports the node's activity and times one in 16 proposals", () => {
     ]),
   );
   expect(Number(/^raft_apply_seconds_count (\d+)$/m.exec(text)?.[1])).toBeGreaterThan(0);
+});
+
+test('reports the last check in the metrics, /status and /events', async () => {
+  expect(text).toContain('\nraft_differing_members 0\n');
+  const found = { lastCheck: { index: 7, differing: ['2', '3'] }, autoCheckError: 'too large' };
+  const status = { ...node.status(), ...found };
+  const spy = vi.spyOn(node, 'status').mockReturnValue(status);
+  onTestFinished(() => spy.mockRestore());
+  expect((await metrics.render([], { version: '1.2.3' })).split('\n')).toEqual(
+    expect.arrayContaining(['raft_differing_members 2', 'raft_last_check_index 7', 'raft_auto_check_skipped 1']),
+  );
+  expect([describe(status, ''), pick(status)]).toMatchObject([found, found]);
 });
 
 test('follows the Prometheus conventions', (context) => {

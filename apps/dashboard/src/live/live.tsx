@@ -15,7 +15,7 @@ import { addSample } from './history.js';
 import type { Sample } from './history.js';
 import { Marks, MarksLegend } from './marks.js';
 import { nameOf } from './names.js';
-import { changes, findProblems } from './news.js';
+import { changes, findProblems, findSkippedChecks } from './news.js';
 import type { Say } from './news.js';
 import type { LiveReport } from './report.js';
 import { findStoreProblems } from './store-problems.js';
@@ -142,8 +142,9 @@ interface ClusterHealth {
 function healthOf(report: LiveReport): ClusterHealth {
   const wrong = findProblems(report);
   const inStore = report.store === undefined ? [] : findStoreProblems(report.store);
-  if (wrong.length > 0) return { state: 'unwell', messages: [...wrong, ...inStore] };
-  if (inStore.length > 0) return { state: 'attention', messages: inStore };
+  const warnings = [...inStore, ...findSkippedChecks(report)];
+  if (wrong.length > 0) return { state: 'unwell', messages: [...wrong, ...warnings] };
+  if (warnings.length > 0) return { state: 'attention', messages: warnings };
   return { state: 'well', messages: [(say) => say.healthy(report.nodes.length)] };
 }
 

@@ -112,7 +112,25 @@ export function findProblems(report: LiveReport): Say[] {
   if (isKnown && voters.length === 0) all.push((say) => say.noCluster(report.waitingFor));
   else if (stuck !== undefined) all.push((say) => say.noMajority(downIn(stuck), stuck.length));
   else if (isKnown && !hasLeader(report)) all.push((say) => say.noLeader());
-  return [...all, ...report.nodes.flatMap((node) => problemsOf(node, report, isDown(node), leader))];
+  return [
+    ...all,
+    ...differences(report),
+    ...report.nodes.flatMap((node) => problemsOf(node, report, isDown(node), leader)),
+  ];
+}
+
+/** Uses the newest check, because a node that was unreachable during that check still reports an earlier one. */
+function differences(report: LiveReport): Say[] {
+  const [last] = report.nodes.flatMap(({ status }) => status?.lastCheck ?? []).toSorted((a, b) => b.index - a.index);
+  return last?.differing.map((id) => (say) => say.differs(nameOf(id, report), last.index)) ?? [];
+}
+
+/** Lists the nodes that automatic checks skip. They need attention, but work normally. */
+export function findSkippedChecks(report: LiveReport): Say[] {
+  return report.nodes.flatMap(({ id, status }): Say[] => {
+    const reason = status?.autoCheckError;
+    return reason === undefined ? [] : [(say) => say.checkSkipped(nameOf(id, report), reason)];
+  });
 }
 
 function problemsOf(node: LiveNode, report: LiveReport, isDown: boolean, leader: LiveNode | undefined): Say[] {

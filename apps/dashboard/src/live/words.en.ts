@@ -128,6 +128,9 @@ export const words = {
   isBehind: (id: string, entries: number, getsSnapshot: boolean) =>
     `Node ${id} is ${count(entries)} entries behind${getsSnapshot ? ' and is receiving a snapshot' : ''}.`,
   isRemoved: (id: string) => `Node ${id} was removed from the cluster and can be stopped.`,
+  differs: (id: string, index: number) =>
+    `The state of node ${id} differs from other members at index ${count(index)}. Fix the cause, then run raft-client check --repair.`,
+  checkSkipped: (id: string, reason: string) => `Automatic checks skip node ${id}: ${reason}.`,
   diskFull: (id: string) => `Node ${id} cannot append entries because its disk is full.`,
   slowDisk: (id: string, ms: number) => `Node ${id} has a slow disk: writes take ${count(ms)} ms.`,
   unhealthy: (id: string) => `Node ${id} should not be leader because its disk or CPU is too slow.`,
@@ -137,7 +140,7 @@ export const words = {
   isOverdue: (job: string) => `Job ${job} is overdue.`,
   hasFailed: (job: string) => `The last run of job ${job} failed.`,
   lowMemory: (percent: number) => `The store uses ${percent}% of its memory limit.`,
-  nodesAreUp: 'No node reports a problem.',
+  nodesAreUp: 'All nodes are up.',
 };
 
 export type LiveWords = typeof words;

@@ -115,6 +115,9 @@ export const words: LiveWords = {
   isBehind: (id, entries, getsSnapshot) =>
     `${id} 落后 ${count(entries)} 个条目${getsSnapshot ? '；快照正在发送' : ''}。`,
   isRemoved: (id) => `${id} 已被移出集群，可以停止。`,
+  differs: (id, index) =>
+    `节点 ${id} 在索引 ${count(index)} 处的状态与其他成员不一致。请先排除原因，再运行 raft-client check --repair。`,
+  checkSkipped: (id, reason) => `自动检查跳过了节点 ${id}：${reason}。`,
   diskFull: (id) => `节点 ${id} 的磁盘已满，无法追加条目。`,
   slowDisk: (id, ms) => `${id} 的磁盘很慢：写入一次需要 ${count(ms)} 毫秒。`,
   unhealthy: (id) => `节点 ${id} 的磁盘或 CPU 太慢，不适合担任领导者。`,
@@ -124,5 +127,5 @@ export const words: LiveWords = {
   isOverdue: (job) => `任务 ${job} 已逾期。`,
   hasFailed: (job) => `任务 ${job} 上次运行失败。`,
   lowMemory: (percent) => `存储已使用内存上限的 ${percent}%。`,
-  nodesAreUp: '所有节点均未报告问题。',
+  nodesAreUp: '所有节点都在运行。',
 };

@@ -351,3 +351,21 @@ tests:
         exp_samples:
           - { labels: '{alertname="RaftCertificateExpired", job="raft", instance="a"}', value: 1 }
       - { expr: *firing, eval_time: 14m, exp_samples: [] }
+  - name: replicas differ, the leader restarts, and a follower misses the check after the repair
+    interval: 15s
+    input_series:
+      - { series: 'up{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x60' }
+      - { series: 'raft_leader{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_last_check_index{job="raft", instance="a"}', values: '0x9 50x9 0x19 90x20' }
+      - { series: 'raft_differing_members{job="raft", instance="a"}', values: '0x9 1x9 0x40' }
+      - { series: 'raft_last_check_index{job="raft", instance="b"}', values: '0x9 50x50' }
+      - { series: 'raft_differing_members{job="raft", instance="b"}', values: '0x9 1x50' }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 2m, exp_samples: [] }
+      - expr: *firing
+        eval_time: 3m
+        exp_samples: &differ
+          - { labels: '{alertname="RaftReplicasDiffer", job="raft"}', value: 1 }
+      - { expr: *firing, eval_time: 8m, exp_samples: *differ }
+      - { expr: *firing, eval_time: 11m, exp_samples: [] }

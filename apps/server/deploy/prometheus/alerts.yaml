@@ -81,6 +81,16 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The leader changed {{ $value | humanize }} times in 15 minutes. Check for a slow node or network link.'
+      # A node that missed a check still reports the previous result, so only the newest check is used.
+      - alert: RaftReplicasDiffer
+        expr: |
+          max by (job) (
+            raft_differing_members
+            and raft_last_check_index == on (job) group_left () max by (job) (raft_last_check_index)
+          ) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: 'The members of {{ $labels.job }} have different states. Fix the cause, then run raft-client check --repair. See docs/changing-state-machines.md.'
       - alert: RaftSnapshotsFail
         expr: increase(raft_snapshot_failures_total[15m]) > 0
         labels: { severity: warning }

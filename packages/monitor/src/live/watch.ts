@@ -81,6 +81,8 @@ export function pick(status: Omit<LiveStatus, 'writeMs'> & { readonly writeMs?: 
       state,
       lastContactMs,
     })),
+    lastCheck: status.lastCheck,
+    autoCheckError: status.autoCheckError,
     diskFull,
     healthy,
     writeMs,
