@@ -20,6 +20,8 @@ const node = await startNode({
   transport: tcpTransport,
   storage: fileStorage({ directory: `${directory}/log` }),
   stateMachine: database,
+  // A custom state machine has to opt in. Its digest must be equal for equal states, and must not block for long.
+  autoCheck: true,
   service: nodeService,
   logger: (_, message) => console.log(message),
 });

@@ -2,12 +2,16 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { connect } from '@raft/service';
 import { stateMachineSuite } from '@raft/testkit';
 import { testSuite } from '@raft/testkit/vitest';
-import { afterAll, expect, test } from 'vitest';
+import { tcpConnector } from '@raft/transport-tcp';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { run as runProgram } from '../../tests/process/support/programs.js';
+import { detectAndRepair, writeDuring } from '../../tests/process/support/repair.js';
 import { prepareExample } from '../../tests/support/examples.js';
 import type { Database } from './database.ts';
+import { Codecs } from './protocol.ts';
 import type { Command, Statement } from './protocol.ts';
 
 if (isBuiltin('node:sqlite')) {
@@ -204,6 +208,60 @@ if (isBuiltin('node:sqlite')) {
     await database.restore(create().snapshot(), 9);
     await expect(stream.next()).rejects.toThrow('replaced');
     expect(() => database.query({ sql: 'SELECT * FROM t' })).toThrow('no such table');
+  });
+
+  // The node abandons the digest of an automatic check whenever it needs the state machine for something else.
+  test('overlapping digests each see their own state', async () => {
+    const [control, database] = [create(), create()];
+    const expected = [];
+    const pending = [];
+    for (let round = 0; round < 2; round++) {
+      apply(control, large);
+      expected.push(await control.digest());
+    }
+    for (let round = 0; round < 2; round++) {
+      apply(database, large);
+      pending.push(database.digest());
+    }
+    expect(await Promise.all(pending)).toEqual(expected);
+  });
+
+  test.each(['restore', 'close'])('%s aborts an unfinished digest', async (action) => {
+    const [empty, database] = [create(), create()];
+    apply(database, `CREATE TABLE t AS SELECT 1 AS a; ${'INSERT INTO t SELECT a FROM t;'.repeat(21)}`);
+    const outcome = database.digest().catch(String);
+    if (action === 'close') database.close();
+    else await database.restore(empty.snapshot(), 9);
+    expect(await outcome).toContain('closed or replaced');
+    if (action === 'restore') expect(await database.digest()).toBe(await empty.digest());
+  });
+
+  test('processes detect and repair an edited file under writes', { timeout: 300_000 }, async () => {
+    const { launch, port } = await prepareExample('sqlite/server.ts');
+    const ids = ['1', '2', '3'];
+    const peers = ids.map((id) => `127.0.0.1:${port + Number(id)}`);
+    const open = (id: string) => new DatabaseSync(join(directory, 'edited', id, 'database.sqlite'), { timeout: 5000 });
+    const total = (id: string) => {
+      const file = open(id);
+      try {
+        return file.prepare('SELECT sum(a) AS total FROM t').get()!['total'];
+      } finally {
+        file.close();
+      }
+    };
+    const servers = ids.map((id) => launch('server', [id], { DATA: join(directory, 'edited') }));
+    await Promise.all(servers.map(({ says }) => says(/is ready/, 60_000)));
+    const client = connect({ peers, connector: tcpConnector(), stateMachine: new Codecs(), timeoutMs: 60_000 });
+    onTestFinished(() => client.close());
+    await client.propose({ sql: 'CREATE TABLE t (a); INSERT INTO t VALUES (0)' });
+    await expect.poll(() => total('3')).toBe(0);
+    const edited = open('3');
+    edited.exec('UPDATE t SET a = 0.5');
+    edited.close();
+
+    const write = () => client.propose({ sql: 'INSERT INTO t VALUES (1)' });
+    const written = await writeDuring([write, write], () => detectAndRepair(peers, peers[2]!));
+    await expect.poll(() => ids.map(total)).toEqual([written, written, written]);
   });
 
   test('processes import a file, add a member, restart and restore a backup', { timeout: 300_000 }, async () => {
