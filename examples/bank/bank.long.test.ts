@@ -64,6 +64,7 @@ test('a custom state machine is operated with raft-client and the monitor', { ti
   expect(await example.launch('client', ['interest']).ended).toMatchObject({ code: 0 });
   const check = await cli('check');
   expect(check).toMatchObject({ code: 1, stdout: expect.stringMatching(/^state differs at index \d+ on node 5$/m) });
-  await succeeds('transfer-leader', '1');
+  // Node 5 must not lead the repair. The transfer fails harmlessly if node 1 already leads.
+  await cli('transfer-leader', '1');
   expect(await succeeds('check', '--repair')).toContain("node 5 loaded the leader's state");
 });
