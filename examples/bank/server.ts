@@ -18,8 +18,6 @@ const node = await startNode({
   transport: tcpTransport,
   storage: fileStorage({ directory: `.data/${id}` }),
   stateMachine: bank(),
-  // Automatic checks are off by default for a state machine with a `codec`.
-  autoCheck: true,
   service: nodeService,
   logger: (_, message) => console.log(message),
 });

@@ -105,6 +105,7 @@ export class Observer {
       compact: (through) => storage.compact(through),
       createSnapshot: (meta) => storage.createSnapshot(meta),
       openSnapshot: () => storage.openSnapshot(),
+      volatile: storage.volatile,
       ...(storage.markAsCopy && { markAsCopy: storage.markAsCopy.bind(storage) }),
       close: () => storage.close(),
     };

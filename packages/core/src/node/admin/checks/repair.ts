@@ -1,5 +1,6 @@
 import { AbortedError, InvalidArgumentError, TimeoutError } from '../../../errors.js';
 import type { NodeId } from '../../../types.js';
+import { describeThrown } from '../../../util/thrown.js';
 import type { CallOptions, CheckResult } from '../../api.js';
 import { runTask } from '../../calls/task.js';
 import type { Task } from '../../calls/task.js';
@@ -40,7 +41,11 @@ export function repair(
         outcome.kind === 'error' && !(outcome.error instanceof TimeoutError) ? AbortedError : TimeoutError;
       throw new Failure(`cannot repair node ${id}: ${reason}`, { maybeDone });
     }
-    return { ...(await check()), repaired };
+    const after = await check().catch((cause: unknown) => {
+      const message = `repaired ${listNodes(repaired)}, but the check afterward failed: ${describeThrown(cause)}`;
+      throw new AbortedError(message, { cause, maybeDone });
+    });
+    return { ...after, repaired };
   };
   const expired = (why: string): AbortedError | TimeoutError =>
     why === 'abort'
