@@ -32,6 +32,7 @@ interface Incoming {
   readonly leader: NodeId;
   readonly term: Term;
   readonly streamId: number;
+  readonly index: LogIndex;
   readonly writer: SnapshotWriter;
   readonly release: () => void;
   readonly check: FrameCheck;
@@ -86,6 +87,14 @@ export class SnapshotReceiver {
     if (current === undefined || current.term === term) return;
     this.#waiting = [];
     this.#abandon();
+  }
+
+  /**
+   * Abandons a partial snapshot that the committed log covers, as after an aborted repair. The Raft core passes on no more
+   * of its chunks, so it would block checks and snapshots until the idle timeout.
+   */
+  abandonThrough(commitIndex: LogIndex): void {
+    if (this.#incoming !== undefined && this.#incoming.index <= commitIndex) this.#abandon();
   }
 
   /** Resolves once all storage writes have finished. */
@@ -165,8 +174,17 @@ export class SnapshotReceiver {
       if (writer === undefined) release();
     }
     if (writer === undefined) return;
-    const { from: leader, term, streamId } = chunk;
-    this.#incoming = { leader, term, streamId, writer, release, check: new FrameCheck(), written: 0 };
+    const { from: leader, term, streamId, snapshot } = chunk;
+    this.#incoming = {
+      leader,
+      term,
+      streamId,
+      index: snapshot.index,
+      writer,
+      release,
+      check: new FrameCheck(),
+      written: 0,
+    };
     this.#host.logger('info', `receiving a snapshot from ${leader}`, { index: chunk.snapshot.index });
   }
 

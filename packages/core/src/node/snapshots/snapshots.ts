@@ -189,6 +189,7 @@ export class Snapshots {
     this.#sender.retain(raft.role === 'leader' ? raft.term : undefined, raft.progress);
     this.#receiver.termIs(raft.term);
     this.reload.checkLeader();
+    if (this.reload.index === 0 && !this.#isInconsistent) this.#receiver.abandonThrough(raft.commitIndex);
     for (const { from, outcome, streamId, index } of snapshotAcks)
       if (outcome === 'refused' && streamId === NO_STREAM) this.#wanted.set(from, index);
     if (this.#wanted.size > 0 && raft.role === 'leader') this.#forgetServed();
