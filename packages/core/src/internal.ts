@@ -48,6 +48,7 @@ export type { Attachment } from './node/snapshots/attachment.js';
 export { checkedChunk } from './node/snapshots/framing.js';
 export { Changes, CHANGES, changesOf, scopeOf } from './node/reads/changes.js';
 export { limitedSourceOf, offerAutoCheck } from './node/snapshots/digest-source.js';
+export { simulatedChecks } from './node/snapshots/simulated-checks.js';
 export { COMMAND_NAMES, commandNamesOf } from './node/commands/command-names.js';
 export { STATE_TOKEN } from './node/start/machine-lease.js';
 export { countTypos } from './util/typos.js';

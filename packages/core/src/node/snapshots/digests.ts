@@ -17,6 +17,7 @@ import { TimeSlice } from './time-slice.js';
 import type { DigestSource } from './digest-source.js';
 import { createHash } from './hash.js';
 import type { Hash } from './hash.js';
+import { simulatedChecks } from './simulated-checks.js';
 
 /** Bytes to hash before yielding to the event loop. */
 const SLICE_BYTES = 256 * 1024;
@@ -69,7 +70,7 @@ export class Digests {
     this.#isAutomatic = limiter !== undefined;
     let waitsFor = 'a snapshot to finish';
     const work = async ({ signal, reject }: Task): Promise<Digest> => {
-      const hash = createHash();
+      const hash = simulatedChecks.get(this.#host.clock)?.createHash() ?? createHash();
       this.#fail = reject;
       onAbort(signal, () => (this.#fail = undefined));
       const unlock = await this.#lock.lock();

@@ -5,6 +5,7 @@ import type { LogIndex, NodeId } from '../../../types.js';
 import { describeThrown } from '../../../util/thrown.js';
 import type { CheckBudget } from './budget.js';
 import type { Checks, ChecksHost } from './check.js';
+import { scaled } from '../../snapshots/simulated-checks.js';
 
 const MIN_INTERVAL_MS = 10_000;
 const MAX_INTERVAL_MS = 3_600_000;
@@ -79,7 +80,8 @@ export class AutoCheck {
     if (!this.#isEnabled || this.#changedIndex === 0) return;
     const now = options.clock.now();
     this.#firstChangeAt ??= now;
-    const at = Math.max(now + MIN_INTERVAL_MS, this.#notBefore) + (raft.role === 'leader' ? 0 : FOLLOWER_DELAY_MS);
+    const delayMs = raft.role === 'leader' ? 0 : scaled(options.clock, FOLLOWER_DELAY_MS);
+    const at = Math.max(now + scaled(options.clock, MIN_INTERVAL_MS), this.#notBefore) + delayMs;
     this.#timer = options.clock.setTimer(at, () => budget.add(this.#run));
   }
 

@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '../../../clock.js';
+import { scaled } from '../../snapshots/simulated-checks.js';
 
 /** Automatic checks may use this fraction of a member's time. */
 const SHARE = 0.01;
@@ -43,7 +44,7 @@ export class CheckBudget {
   }
 
   spend(ms: number): void {
-    this.#restedAt = Math.max(this.#restedAt, this.#clock.now()) + ms / SHARE;
+    this.#restedAt = Math.max(this.#restedAt, this.#clock.now()) + scaled(this.#clock, ms / SHARE);
   }
 
   /** Jobs run one at a time, in order. Adding a job that is already waiting has no effect. */
