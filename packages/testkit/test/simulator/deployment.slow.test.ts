@@ -44,6 +44,17 @@ test('a permanent instance does not form a second cluster while the founders of 
   expect(await failureOf('competingFormations', 2, { instances: 3, voters: 3, storage: 'directory' })).toBeUndefined();
 });
 
+test('members with named commands run automatic checks, and stop with a snapshot', async () => {
+  const plan = { family: 'scripts', opening: 'simultaneousStarts', scenarios: ['rollingRestarts'] } as const;
+  const { failure, counts } = await simulateDeployment(
+    { seed: 1, nodes: 3 },
+    { ...plan, voters: 3, storage: 'directory', app: 'plain', hasNamedCommands: true },
+  );
+  expect(failure).toBeUndefined();
+  expect(counts['autoChecks']).toBeGreaterThan(0);
+  expect(counts['finalSnapshots']).toBeGreaterThan(0);
+});
+
 test('a seed repeats its run exactly', async () => {
   const options = { seed: 1, nodes: 2, onlyFaults: [] };
   expect((await simulateDeployment(options)).hash).toBe((await simulateDeployment(options)).hash);

@@ -90,7 +90,10 @@ export async function runBatch(options: Batch, print: (line: string) => void): P
     checkOptions(optionsOf(options, options.from), levels[level].drawProfile);
   }
   const start = performance.now();
-  const coverage = levels[level].coverage(stateMachine === undefined);
+  const coverage = levels[level].coverage({
+    isKvStore: stateMachine === undefined,
+    isOnDisk: options.checkpoints === true,
+  });
   const totals: Totals = { seeds: 0, steps: 0, virtualMs: 0, operations: 0 };
   const failed = await runAll(options, (result) => {
     coverage.add(result);

@@ -4,7 +4,7 @@ import { simulateCore } from '../core/simulation.js';
 import { drawDeployment } from '../deployment/draw.js';
 import type { Choices } from '../deployment/draw.js';
 import { deploymentCoverage, simulateDeployment } from '../deployment/simulation.js';
-import { Coverage } from '../node/coverage.js';
+import { Coverage, type MachineKind } from '../node/coverage.js';
 import { faultNames } from '../node/faults/faults.js';
 import type { SimulationOptions } from '../node/options.js';
 import { drawProfile } from '../node/profile.js';
@@ -20,8 +20,7 @@ export interface Run extends SimulationOptions {
 interface Level {
   readonly simulate: (options: SimulationOptions) => RunResult | Promise<RunResult>;
   readonly drawProfile: DrawProfile;
-  /** `isKvStore`: whether the cluster replicates the key-value store. */
-  readonly coverage: (isKvStore: boolean) => SituationCounter;
+  readonly coverage: (machine: MachineKind) => SituationCounter;
 }
 
 const deployment = (fixed: Choices): Level => ({
@@ -31,7 +30,7 @@ const deployment = (fixed: Choices): Level => ({
 });
 
 export const levels: Readonly<Record<Run['level'], Level>> = {
-  node: { simulate, drawProfile, coverage: (isKvStore) => new Coverage(faultNames, { isKvStore }) },
+  node: { simulate, drawProfile, coverage: (machine) => new Coverage(faultNames, machine) },
   core: { simulate: simulateCore, drawProfile: drawCoreProfile, coverage: () => new CoreCoverage() },
   membership: deployment({}),
   recovery: deployment({ family: 'outages' }),

@@ -1,4 +1,5 @@
 import type { Codec, LogIndex, StateMachine } from '@raft/core';
+import { offerAutoCheck } from '@raft/core/internal';
 import type { Client } from '@raft/service';
 
 export interface KeyList extends StateMachine<string, LogIndex, undefined, string[]> {
@@ -10,7 +11,7 @@ export type AppClient = Client<string, LogIndex, undefined, string[]>;
 /** An application's asynchronous state machine. A command appends a key to a list, and returns its log index. */
 export function appMachine(canSnapshot: () => boolean = () => true): KeyList {
   let keys: string[] = [];
-  return {
+  const machine: KeyList = {
     codec: json(),
     resultCodec: json(),
     answerCodec: json(),
@@ -29,6 +30,8 @@ export function appMachine(canSnapshot: () => boolean = () => true): KeyList {
       keys = json<string[]>().decode(Buffer.concat(parts));
     },
   };
+  offerAutoCheck(machine, () => machine);
+  return machine;
 }
 
 function json<Value>(): Codec<Value> {

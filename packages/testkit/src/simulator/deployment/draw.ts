@@ -44,7 +44,7 @@ export function drawDeployment(rng: Rng, nodes: number | undefined, fixed: Choic
       rng.pick(Object.keys(families[family])),
     ),
   } = fixed;
-  const drawn: Omit<DeploymentProfile, 'completeDiscovery'> = {
+  const drawn: Omit<DeploymentProfile, 'completeDiscovery' | 'hasNamedCommands'> = {
     family,
     platform,
     cacheMs: platform === 'cached' ? rng.pick([5000, 30_000]) : 0,
@@ -66,5 +66,6 @@ export function drawDeployment(rng: Rng, nodes: number | undefined, fixed: Choic
   const completeDiscovery = mayBeComplete
     ? new Rng(drawn.faults[0]?.seed ?? 0).pick(['none', 'some', 'all'] as const)
     : 'none';
-  return { ...drawn, completeDiscovery, ...fixed };
+  const hasNamedCommands = new Rng(drawn.faults[0]?.seed ?? 0).fork().chance(0.6);
+  return { ...drawn, completeDiscovery, hasNamedCommands, ...fixed };
 }

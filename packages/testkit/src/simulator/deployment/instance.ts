@@ -6,6 +6,7 @@ import type { Member, MemberOptions } from '@raft/member/internal';
 import { checkIdentity } from '@raft/storage-common/internal';
 import type { NodeDisk } from '../node/cluster/disk.js';
 import { SimulatedStorage } from '../node/cluster/storage.js';
+import { namedCommands } from '../shared/named-commands.js';
 import type { Process } from '../shared/process.js';
 import type { Rng } from '../shared/rng.js';
 import { appMachine, type KeyList } from './app-machine.js';
@@ -72,6 +73,7 @@ export class Instance {
     this.options = options;
     this.process = scene.createProcess();
     this.#scene = scene;
+    if (scene.profile.hasNamedCommands) Object.assign(this.app, namedCommands);
     this.#member = startMember(this.#memberOptions(rng));
     this.#run(rng.fork()).catch((error: unknown) => this.state === 'starting' && scene.violated(error));
   }
@@ -93,7 +95,9 @@ export class Instance {
     await Promise.all([this.client?.kv[Symbol.asyncDispose](), this.client?.app?.[Symbol.asyncDispose]()]);
     const { handover, node } = await this.#member;
     await handover.finish({ leave });
+    const { snapshotIndex } = node.status();
     await node.stop();
+    if (node.status().snapshotIndex > snapshotIndex) this.#scene.count('finalSnapshots');
     this.crash();
   }
 
@@ -128,7 +132,7 @@ export class Instance {
       clusterId: 'app',
       members: this.#members(),
       label: this.address,
-      storage,
+      storage: Object.assign(storage, { volatile: kind === 'memory' }),
       directory: kind === 'memory' ? undefined : 'data',
       scratch: kind === 'scratch' ? { discard: async () => void (this.isDiscarded = true) } : undefined,
       createTransport: (context) => (this.transport = new SimulatedTransport(context, this, scene.network)),

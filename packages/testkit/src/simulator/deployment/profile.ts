@@ -14,6 +14,8 @@ export interface DeploymentProfile {
   readonly storage: 'memory' | 'scratch' | 'directory';
   /** The application's own state machine. */
   readonly app: 'none' | 'plain' | 'unsnapshottable';
+  /** Whether that state machine has `namedCommands`. */
+  readonly hasNamedCommands: boolean;
   readonly instances: number;
   readonly voters: number;
   readonly removeAfterMs: number;

@@ -29,7 +29,8 @@ export function deploymentCoverage({ family, storage }: Choices): SituationCount
   ];
   const tables = family === undefined ? drawn : [families[family]];
   const others = family === undefined ? [...discoveryFaults, 'formationsAbandoned', 'healingsLogged'] : [];
-  return new SituationCounter([...tables.flatMap(Object.keys), ...others, 'writes', 'locksAcquired', 'jobsRun'], []);
+  const always = ['writes', 'locksAcquired', 'jobsRun', 'autoChecks', 'autoChecksInFaults'];
+  return new SituationCounter([...tables.flatMap(Object.keys), ...others, ...always], []);
 }
 
 /**
@@ -44,7 +45,10 @@ export async function simulateDeployment(options: RunOptions, fixed?: Choices, s
   const profile = drawDeployment(rng, options.nodes, fixed);
   const world = new World(profile, rng.fork(), new Trace({ log: options.log ?? false }));
   world.note(`profile ${JSON.stringify(profile)}`);
-  await runUntil(world, Promise.race([keepCalling(world), script?.(world, rng) ?? play(world, rng, options)]));
+  await runUntil(
+    world,
+    Promise.race([keepCalling(world), countChecks(world), script?.(world, rng) ?? play(world, rng, options)]),
+  );
   if (world.violation !== undefined) world.note(`FAILED: ${world.violation.message}`);
   const checks = world.allClients.map(({ progress }) => progress);
   return {
@@ -90,6 +94,16 @@ async function keepCalling(world: World): Promise<never> {
   }
 }
 
+async function countChecks(world: World): Promise<never> {
+  for (let counted = 0; ; await world.sleep(500)) {
+    const index = world.leader?.status?.lastCheck?.index ?? 0;
+    if (index <= counted) continue;
+    counted = index;
+    world.count('autoChecks');
+    if (world.isInFault) world.count('autoChecksInFaults');
+  }
+}
+
 async function play(world: World, rng: Rng, { onlyFaults }: RunOptions): Promise<void> {
   const { bounds, profile } = world;
   // An outage tells the checks exactly whom it affects. Other scenarios have their own time limits.
@@ -105,7 +119,9 @@ async function play(world: World, rng: Rng, { onlyFaults }: RunOptions): Promise
     world.note(`** fault ${number}: ${name}`);
     world.count(name);
     if (!isOutage) world.excuse(Infinity);
+    world.isInFault = true;
     await families[profile.family][name]!(world, new Rng(seed));
+    world.isInFault = false;
     world.note(`** end of fault ${number}: ${name}`);
     await (isOutage ? world.demandProgress() : recover(world));
   }

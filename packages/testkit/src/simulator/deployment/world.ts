@@ -54,6 +54,8 @@ export class World {
   deadBeforePlan: readonly NodeId[] = [];
   /** Whether a node was elected right after a restart, without the roster of an earlier leader. */
   hasLostRoster = false;
+  /** Whether one of the profile's faults is in progress. */
+  isInFault = false;
   onLogged: ((event: unknown, instance: Instance) => void) | undefined;
   readonly #rng: Rng;
   #addresses = 0;
@@ -119,6 +121,7 @@ export class World {
     const isExpected =
       (!this.isPlanned || isAboutEarlierCrash || isAboutSettings) && event !== 'autopilot_failed' && !isHasty;
     this.check(level === 'info' || isExpected, () => `${instance.id} logged: ${message}`);
+    this.check(event !== 'replicas_differ', () => `${instance.id} reports a difference: ${message}`);
     if (event === 'cluster_healed') this.count('healingsLogged');
     if (event === 'formation_abandoned') this.count('formationsAbandoned');
     if (event === 'cluster_forming') this.data.recordCopies(instance);

@@ -55,6 +55,20 @@ const coordinationSituations = [
   'clientsKilled',
 ] as const;
 
+/** Situations in checks and repairs, and the snapshots that avoid a replay. */
+const replicaSituations = [
+  'autoChecks',
+  'autoChecksInFaults',
+  'differencesPlanted',
+  'differencesReported',
+  'repairsInFaultPhase',
+  'repairsInterrupted',
+  'repairsRefused',
+  'repairsVerified',
+  'finalSnapshots',
+  'replaysAvoided',
+] as const;
+
 /** Coverage counters specific to the node-level simulator. */
 const situations = [
   // Raft core.
@@ -124,25 +138,44 @@ const situations = [
 ] as const;
 
 /** @useDeclaredType */
-export type Situation = SharedSituation | (typeof situations)[number] | (typeof coordinationSituations)[number];
+export type Situation =
+  | SharedSituation
+  | (typeof situations)[number]
+  | (typeof coordinationSituations)[number]
+  | (typeof replicaSituations)[number];
 
 /** Situations that only the key-value store can produce. */
-const kvStoreOnly: ReadonlySet<string> = new Set(['swaps', 'swapsRefused', 'deletions', ...coordinationSituations]);
+const kvStoreOnly: ReadonlySet<string> = new Set([
+  'swaps',
+  'swapsRefused',
+  'deletions',
+  ...coordinationSituations,
+  ...replicaSituations,
+]);
+
+const inMemoryOnly: ReadonlySet<string> = new Set(['finalSnapshots', 'replaysAvoided']);
 
 export type Counts = Record<Situation, number>;
 
 /** How often each fault was injected while each feature was in use: by fault, then by feature. */
 export type Strikes = Record<string, Record<string, number>>;
 
+/** Whether the cluster replicates the key-value store, and whether the state machine persists its own state. */
+export interface MachineKind {
+  readonly isKvStore?: boolean;
+  readonly isOnDisk?: boolean;
+}
+
 export class Coverage extends SituationCounter<Situation> {
   readonly strikes: Strikes;
 
   readonly #isKvStore: boolean;
+  readonly #isOnDisk: boolean;
 
-  /** `isKvStore` is true if the cluster replicates the key-value store. */
-  constructor(faults: readonly string[], { isKvStore = true }: { readonly isKvStore?: boolean } = {}) {
-    super([...situations, ...coordinationSituations]);
+  constructor(faults: readonly string[], { isKvStore = true, isOnDisk = false }: MachineKind = {}) {
+    super([...situations, ...replicaSituations, ...coordinationSituations]);
     this.#isKvStore = isKvStore;
+    this.#isOnDisk = isOnDisk;
     this.strikes = Object.fromEntries(
       faults.map((fault) => [fault, Object.fromEntries(featureNames.map((feature) => [feature, 0]))]),
     );
@@ -166,7 +199,8 @@ export class Coverage extends SituationCounter<Situation> {
         .filter(([feature]) => this.#isKvStore || feature !== 'coordination')
         .map(([feature]) => `${fault} with ${feature}`),
     );
-    return [...super.missing.filter((name) => this.#isKvStore || !kvStoreOnly.has(name)), ...pairs];
+    const possible = super.missing.filter((name) => !this.#isOnDisk || !inMemoryOnly.has(name));
+    return [...possible.filter((name) => this.#isKvStore || !kvStoreOnly.has(name)), ...pairs];
   }
 
   /** Prepends a table of how often each fault (rows) was injected while each feature (columns) was in use. */

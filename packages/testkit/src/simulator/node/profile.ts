@@ -1,5 +1,5 @@
 import type { NodeId } from '@raft/core';
-import type { Rng, Range } from '../shared/rng.js';
+import { Rng, type Range } from '../shared/rng.js';
 import { drawFaults } from '../shared/fault-schedule.js';
 import type { PlannedFault } from '../shared/fault-schedule.js';
 import { drawLimits, drawLinks, drawTiming, nodeIds } from '../shared/profile.js';
@@ -61,6 +61,12 @@ export interface Profile {
   readonly load: LoadProfile;
   readonly faults: readonly PlannedFault[];
   readonly stormMs: number;
+  readonly autoCheck: boolean;
+  /** Shortens the 10 s before the first automatic check to a few election timeouts. */
+  readonly checkTimeScale: number;
+  readonly plantsDifferences: boolean;
+  /** See `namedCommands`. */
+  readonly hasNamedCommands: boolean;
 }
 
 /** Draws the parameters of a simulation. Without `nodes`, it has from 1 to 9 initial voters. */
@@ -72,6 +78,8 @@ export function drawProfile(rng: Rng, nodes: number | undefined): Profile {
   const clockDrift = rng.pick([0, 0.01, 0.1]);
   const spares = features.membership ? rng.whole(0, Math.min(3, 9 - count)) : 0;
   const all = nodeIds(count + spares);
+  // A separate generator leaves the rest of a seed's profile unchanged.
+  const extra = new Rng(Math.floor(stormMs * 1001));
   return {
     ids: all,
     voters: nodeIds(count),
@@ -121,6 +129,10 @@ export function drawProfile(rng: Rng, nodes: number | undefined): Profile {
     },
     faults: drawNodeFaults(rng, timing, features),
     stormMs,
+    autoCheck: true,
+    checkTimeScale: (extra.between(0.5, 4) * electionTimeoutMs.max) / 10_000,
+    plantsDifferences: extra.chance(0.3),
+    hasNamedCommands: extra.chance(0.4),
   };
 }
 

@@ -18,6 +18,7 @@ import { FaultSchedule } from '../shared/fault-schedule.js';
 import { faultNames, faultTable } from './faults/faults.js';
 import type { NodeScene, NodeVictim } from './faults/scene.js';
 import { Backup } from './faults/restore.js';
+import { Differences } from './checks/differences.js';
 import { Invariants } from './checks/invariants.js';
 import { LeaderJobChecks } from './checks/leader-jobs.js';
 import { kvApplication } from './clients/kv.js';
@@ -60,6 +61,7 @@ class Simulation implements World, NodeScene, LoadScene {
   readonly trace: Trace;
   readonly profile: Profile;
   readonly invariants: Invariants;
+  readonly differences: Differences;
   readonly diskLosses: DiskLosses;
   readonly leaderJobs: LeaderJobChecks;
   readonly network: Network;
@@ -101,7 +103,9 @@ class Simulation implements World, NodeScene, LoadScene {
     const profile = drawProfile(rng, options.nodes);
     const sessions = profile.features.sessions && this.application.keepsResults;
     const coordination = profile.features.coordination && options.stateMachine === undefined;
-    this.profile = { ...profile, features: { ...profile.features, sessions, coordination } };
+    // The snapshots of a user's state machine may be unequal for equal states.
+    const own = options.stateMachine && { autoCheck: false, plantsDifferences: false, hasNamedCommands: false };
+    this.profile = { ...profile, ...own, features: { ...profile.features, sessions, coordination } };
     this.coordination = coordination ? new Coordination(this) : undefined;
     this.electionTimeoutMs = this.profile.node.electionTimeoutMs;
     this.#rng = rng.fork();
@@ -114,6 +118,7 @@ class Simulation implements World, NodeScene, LoadScene {
       for (const [id, disk] of disks) disk.mirror = new Mirror(id, options.storage, (error) => this.violated(error));
     this.invariants = new Invariants(disks, (result) => this.application.describe(result));
     this.leaderJobs = new LeaderJobChecks(this, options.seed);
+    this.differences = new Differences(this, options.seed);
     this.members = [...disks].map(([id, disk]) => new NodeMember(id, disk, rng.fork(), this));
     const initial = { ...noMembers, voters: profile.voters };
     this.diskLosses = new DiskLosses(this.invariants.ledger, initial, () => this.members.map(({ replica }) => replica));
@@ -161,6 +166,7 @@ class Simulation implements World, NodeScene, LoadScene {
         this.application.createClient(`c${position + 1}`, this.#rng.fork(), this),
       ),
     ];
+    if (this.profile.plantsDifferences) this.#track(this.differences.run(() => !this.#isFaultPhase));
     for (const caller of callers) this.#track(caller.run(() => !this.#isFaultPhase));
     if (this.coordination !== undefined)
       this.#track(this.coordination.run(this.#rng.fork(), () => !this.#isFaultPhase));
@@ -170,7 +176,7 @@ class Simulation implements World, NodeScene, LoadScene {
     const { counts } = this.coverage;
     if (await this.#convergeUnlessQuorumIsLost()) await this.#checkRecovery();
     else await this.#checkWithoutQuorum();
-    await this.#restoreBackup();
+    if (this.#backup) await this.#complete(this.#backup.restore(), 'the restored cluster does not start serving');
     await turn();
     this.#throwViolation();
     counts.splitVotes += this.invariants.ledger.termsWithoutLeader;
@@ -198,6 +204,7 @@ class Simulation implements World, NodeScene, LoadScene {
   async #checkRecovery(): Promise<void> {
     await this.#awaitCalls();
     await this.coordination?.finish((time) => this.#runUntil(time));
+    if (this.profile.plantsDifferences) await this.#complete(this.differences.finish(), 'the last repair does not end');
     await this.#serve();
     await this.#awaitLeaderJob();
     const difference = await this.#awaitAgreement();
@@ -216,13 +223,12 @@ class Simulation implements World, NodeScene, LoadScene {
     must(!this.leaderJobs.isMissing, () => 'no node runs the whileLeader job after the faults ended');
   }
 
-  async #restoreBackup(): Promise<void> {
-    if (this.#backup === undefined) return;
-    this.#track(this.#backup.restore());
+  async #complete(work: Promise<void>, failure: string): Promise<void> {
+    this.#track(work);
     const latest = this.agenda.now + 1000 * this.electionTimeoutMs.max;
     while (this.#pending > 0 && this.agenda.now < latest)
       await this.#runUntil(this.agenda.now + this.electionTimeoutMs.max);
-    must(this.#pending === 0, () => 'the restored cluster does not start serving');
+    must(this.#pending === 0, () => failure);
   }
 
   /** Tracks calls that must finish before the simulation ends. */
@@ -342,6 +348,7 @@ class Simulation implements World, NodeScene, LoadScene {
       appliedIndex,
     );
     this.invariants.stepped(member.id, status);
+    this.differences.stepped(status, this.#faults.isActive);
     if (role === 'leader' && membership.outgoing.length > 0 && membership.index !== this.#lastJoint) {
       this.#lastJoint = membership.index;
       this.coverage.counts.jointPhases++;

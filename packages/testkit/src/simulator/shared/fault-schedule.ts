@@ -67,6 +67,10 @@ export class FaultSchedule<Scene extends FaultScene> {
     });
   }
 
+  get isActive(): boolean {
+    return this.#active.size > 0;
+  }
+
   endAll(): void {
     for (const number of this.#active.keys()) this.#end(number);
   }

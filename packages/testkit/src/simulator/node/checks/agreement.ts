@@ -7,7 +7,7 @@ import type { NodeMember } from '../cluster/member.js';
 import { must } from '../../shared/violation.js';
 
 /** The voters and learners in the leader's configuration. */
-function participants(members: readonly NodeMember[], { membership }: NodeStatus): NodeMember[] {
+export function participants(members: readonly NodeMember[], { membership }: NodeStatus): NodeMember[] {
   return members.filter(({ id }) => membership.voters.includes(id) || membership.learners.includes(id));
 }
 

@@ -27,6 +27,7 @@ export class Traffic implements NetworkWatcher {
     for (const message of messages) {
       countRejection(counts, message);
       if (message.type === 'installSnapshot') counts.snapshotPieces++;
+      if (message.type === 'installSnapshot' && message.done && this.#avoidsReplay(message)) counts.replaysAvoided++;
       if (message.type === 'appendEntries') this.#heartbeat(from, message);
     }
   }
@@ -52,6 +53,12 @@ export class Traffic implements NetworkWatcher {
     if (last?.term !== term || !last.quiesce) return false;
     const { agenda, profile } = this.#world;
     return agenda.now - last.at > SILENT_HEARTBEATS * profile.node.heartbeatIntervalMs;
+  }
+
+  /** Whether an empty member gets a snapshot, although the leader still has the whole log. */
+  #avoidsReplay({ from, to }: Message): boolean {
+    const log = (id: NodeId) => this.#world.members.find((member) => member.id === id)?.disk.written;
+    return this.#world.profile.hasNamedCommands && log(from)?.base.index === 0 && log(to)?.lastIndex === 0;
   }
 
   #heartbeat(id: NodeId, { term, quiesce }: AppendEntries): void {

@@ -3,7 +3,7 @@ import type { MembershipChange, NodeId } from '@raft/core';
 import type { EntryPosition } from '../checks/denials.js';
 import type { Rng } from '../../shared/rng.js';
 import type { LoadScene } from './caller.js';
-import { LostCallError } from '../cluster/member.js';
+import { LostCallError } from '../cluster/lost-call.js';
 import type { NodeMember, SimulatedNode } from '../cluster/member.js';
 
 /** Maximum pause between operator requests, in election timeouts. */

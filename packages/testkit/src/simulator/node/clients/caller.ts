@@ -6,7 +6,7 @@ import type { Coverage } from '../coverage.js';
 import type { EntryPosition } from '../checks/denials.js';
 import type { Invariants } from '../checks/invariants.js';
 import type { Rng } from '../../shared/rng.js';
-import { LostCallError } from '../cluster/member.js';
+import { LostCallError } from '../cluster/lost-call.js';
 import type { NodeMember, SimulatedNode } from '../cluster/member.js';
 import type { Profile } from '../profile.js';
 import { messageOf } from '../../shared/violation.js';

@@ -1,5 +1,5 @@
 import { decodeMessage, kvV1 } from '@raft/proto';
-import { encodeCompareAndSet, encodeDelete, encodeSet, KvStateMachine } from '@raft/kv';
+import { encodeCompareAndSet, encodeDelete, encodeSet } from '@raft/kv';
 import type { KvAnswer, KvPage, KvResult } from '@raft/kv';
 import { checkExactlyOnce } from '../../../checker/exactly-once.js';
 import type { Operation } from '../../../checker/history.js';
@@ -10,6 +10,7 @@ import type { Application } from './application.js';
 import { SimulatedClient } from './caller.js';
 import type { LoadScene, Outcome } from './caller.js';
 import type { AppliedCommand } from '../checks/invariants.js';
+import { MarkedStore } from '../cluster/marked-store.js';
 import type { NodeMember } from '../cluster/member.js';
 import { canonical, textOf } from '../coordination/model.js';
 import { isCoordination } from '../coordination/timeline.js';
@@ -19,7 +20,7 @@ import { must } from '../../shared/violation.js';
 export function kvApplication(): Application {
   return {
     // The history is short, so that a watch that falls behind loses its position.
-    createMachine: () => new KvStateMachine({ maxHistoryChanges: 12 }),
+    createMachine: () => new MarkedStore({ maxHistoryChanges: 12 }),
     keepsResults: true,
     createClient: (name, rng, scene) => new KvClient(name, rng, scene),
     describe: (value) => JSON.stringify(value) ?? '',

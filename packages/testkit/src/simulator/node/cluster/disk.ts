@@ -177,3 +177,7 @@ export class NodeDisk {
     if (this.mirror !== undefined) mirror?.(this.mirror);
   }
 }
+
+/** The name of the coverage counter for failures of this operation. */
+export const errorsAt = (operation: DiskOperation): `errorsAt${Capitalize<DiskOperation>}` =>
+  `errorsAt${operation[0]?.toUpperCase()}${operation.slice(1)}` as `errorsAt${Capitalize<DiskOperation>}`;

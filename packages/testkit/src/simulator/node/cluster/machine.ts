@@ -13,7 +13,7 @@ export interface VersionedCommand extends Applied<Uint8Array> {
   readonly commandVersion: number;
 }
 
-type OptionalMember = 'resultCodec' | 'commandVersions' | 'upgraded' | 'recovered' | 'attach';
+type OptionalMember = 'resultCodec' | 'commandVersions' | 'upgraded' | 'recovered' | 'attach' | 'digest';
 
 /** The members that a wrapper must have exactly if the wrapped machine has them, because the node checks for them. */
 export function optionalMembers<Result, Query, Answer>(
@@ -25,6 +25,7 @@ export function optionalMembers<Result, Query, Answer>(
     ...(commandVersions && { commandVersions }),
     ...(machine.upgraded && { upgraded: machine.upgraded.bind(machine) }),
     ...(machine.recovered && { recovered: machine.recovered.bind(machine) }),
+    ...(machine.digest && { digest: machine.digest.bind(machine) }),
     ...(machine.attach && { attach: machine.attach.bind(machine) }),
   };
 }

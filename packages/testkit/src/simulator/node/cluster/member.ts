@@ -5,7 +5,9 @@ import { membersOf } from '../../shared/ledger.js';
 import type { EventQueue } from '../../shared/event-queue.js';
 import type { Coverage } from '../coverage.js';
 import type { Rng } from '../../shared/rng.js';
-import type { NodeDisk, DiskOperation } from './disk.js';
+import { errorsAt, type NodeDisk } from './disk.js';
+import { LostCallError } from './lost-call.js';
+import { namedCommands } from '../../shared/named-commands.js';
 import type { NodeVictim } from '../faults/scene.js';
 import { HealthChecks } from '../checks/health.js';
 import type { Invariants } from '../checks/invariants.js';
@@ -43,6 +45,7 @@ export interface World {
   readonly agenda: EventQueue;
   readonly coordination: CoordinationChecks | undefined;
   readonly coverage: Coverage;
+  readonly differences: { attach(id: NodeId, machine: Machine, process: Process): void };
   readonly diskLosses: DiskLosses;
   readonly invariants: Invariants;
   readonly leaderJobs: LeaderJobChecks;
@@ -57,18 +60,6 @@ export interface World {
   ran(member: NodeMember): void;
   /** Reports a violated invariant from a place that cannot throw. */
   violated(error: unknown): void;
-}
-
-/** The connection of a call ended before the response arrived. */
-export class LostCallError extends Error {
-  override readonly name = 'LostCallError';
-  /** False if the call never reached the node. */
-  readonly maybeDone: boolean;
-
-  constructor(maybeDone: boolean) {
-    super(maybeDone ? 'the connection was lost' : 'the node is unreachable');
-    this.maybeDone = maybeDone;
-  }
 }
 
 const addressOf = (id: NodeId, port: number): Address => `node-${id}:${port}`;
@@ -169,6 +160,7 @@ export class NodeMember implements NodeVictim {
     this.#mustRestart = false;
     const process = this.#process;
     const machine = this.#world.application.createMachine(() => process.wallTime());
+    this.#world.differences.attach(this.id, machine, process);
     this.stateDisk?.restart(this.disk.storeId);
     if (this.#world.checkpoints && kind !== 'first') this.#maybeLoseState();
     const syncClock = this.#world.checkpoints ? process : undefined;
@@ -194,7 +186,8 @@ export class NodeMember implements NodeVictim {
       id: this.id,
       storage: new SimulatedStorage(this.disk, process, agenda, this.#watchStorage()),
       transport,
-      stateMachine: this.#hangs.attach(watched, process),
+      stateMachine: { ...this.#hangs.attach(watched, process), ...(profile.hasNamedCommands && namedCommands) },
+      autoCheck: profile.autoCheck,
       ...(bootstrap === undefined ? {} : { bootstrap }),
       ...options,
       priority: profile.priorities[this.id] ?? 1,
@@ -356,16 +349,20 @@ export class NodeMember implements NodeVictim {
     this.#state = 'stopping';
     this.#note(() => 'is asked to stop');
     const process = this.#process;
+    const { snapshotIndex } = node.status();
     const ended = (): void => {
       if (process === this.#process && this.#state === 'stopping')
-        this.#world.agenda.after(0, () => this.#stopped(process));
+        this.#world.agenda.after(0, () => this.#stopped(process, snapshotIndex));
     };
     process.run('arrival', () => void node.stop().then(ended, ended));
   }
 
-  #stopped(process: Process): void {
+  #stopped(process: Process, snapshotIndex: number): void {
     if (process !== this.#process || this.#state !== 'stopping') return;
     must(this.#calls.size === 0, () => `${this.id} stopped with ${this.#calls.size} calls still pending`);
+    if (this.#world.profile.hasNamedCommands && this.status!.snapshotIndex > snapshotIndex)
+      this.#world.coverage.counts.finalSnapshots++;
+    this.#world.invariants.snapshotted(this.id);
     this.#note(() => 'has stopped');
     this.#kill();
   }
@@ -493,6 +490,3 @@ export class NodeMember implements NodeVictim {
     this.#world.trace.note(this.#world.agenda.now, () => `${this.id}  ${text()}`);
   }
 }
-
-const errorsAt = (operation: DiskOperation): `errorsAt${Capitalize<DiskOperation>}` =>
-  `errorsAt${operation[0]?.toUpperCase()}${operation.slice(1)}` as `errorsAt${Capitalize<DiskOperation>}`;

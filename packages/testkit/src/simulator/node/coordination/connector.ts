@@ -3,7 +3,7 @@ import type { Address, Channel, Connector, RequestOptions } from '@raft/core';
 import { decodeMessage, kvV1 } from '@raft/proto';
 import type { Process } from '../../shared/process.js';
 import type { Rng } from '../../shared/rng.js';
-import { LostCallError } from '../cluster/member.js';
+import { LostCallError } from '../cluster/lost-call.js';
 import type { NodeMember, SimulatedNode } from '../cluster/member.js';
 import type { CoordinationScene } from './scene.js';
 import { SimulatedServer } from './server.js';

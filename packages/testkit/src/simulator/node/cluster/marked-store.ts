@@ -1,0 +1,56 @@
+import type { Applied, LogIndex } from '@raft/core';
+import { KvStateMachine } from '@raft/kv';
+import { concat } from '../../../values.js';
+import { digest } from '../../shared/trace.js';
+
+/**
+ * A key-value store with one more byte of state, which snapshots and digests cover but clients never see. Members can
+ * therefore differ while all checks of results and histories stay in force.
+ */
+export class MarkedStore extends KvStateMachine {
+  mark = 0;
+  /** Returns the mark that the command at this index sets, if any. */
+  markAt: ((index: LogIndex) => number | undefined) | undefined;
+
+  override apply(entries: readonly Applied<Uint8Array>[]): ReturnType<KvStateMachine['apply']> {
+    for (const { index } of entries) this.mark = this.markAt?.(index) ?? this.mark;
+    return super.apply(entries);
+  }
+
+  /** The store's own digest needs `node:crypto`, and this simulator also runs in browsers. */
+  override get digest(): () => Promise<string> {
+    return async () => {
+      const hash = createHash();
+      for await (const chunk of this.snapshot()) hash.update(chunk);
+      return hash.digest();
+    };
+  }
+
+  override snapshot(): AsyncGenerator<Uint8Array> {
+    return withMark(this.mark, super.snapshot());
+  }
+
+  override restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    return super.restore(this.#takeMark(chunks));
+  }
+
+  async *#takeMark(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    let mark: number | undefined;
+    for await (const chunk of chunks) {
+      const start = mark === undefined ? 1 : 0;
+      mark ??= chunk[0];
+      this.mark = mark ?? 0;
+      yield chunk.subarray(start);
+    }
+  }
+}
+
+async function* withMark(mark: number, chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const prefix = [Uint8Array.of(mark)];
+  for await (const chunk of chunks) yield concat([...prefix.splice(0), chunk]);
+}
+
+export function createHash(): { update(bytes: Uint8Array): void; digest(): string } {
+  const all: Uint8Array[] = [];
+  return { update: (bytes) => void all.push(bytes.slice()), digest: () => digest(concat(all)).toString(16) };
+}
