@@ -70,6 +70,7 @@ describe(`servers and clients of ${lastOfVersion0}`, () => {
       const rolledBack = await cluster.start('3', old).ended;
       expect(rolledBack.code).not.toBe(0);
       expect(rolledBack.stdout + rolledBack.stderr).toMatch(/version 1/);
+      expect(cluster.differences()).toEqual([]);
     } finally {
       client.close();
       await cluster.killAll();

@@ -43,6 +43,7 @@ export class ServerCluster {
   readonly peers: Readonly<Record<string, string>>;
   readonly #options: ClusterOptions;
   readonly #running = new Map<string, RunningProgram>();
+  readonly #started: RunningProgram[] = [];
 
   constructor(options: ClusterOptions) {
     this.#options = options;
@@ -70,7 +71,13 @@ export class ServerCluster {
     const args = [...place, '--storage', storage, ...data, '--stop-on-stdin-end', ...flags, ...ownFlags];
     const program = start('server', args, root === undefined ? {} : { root });
     this.#running.set(id, program);
+    this.#started.push(program);
     return program;
+  }
+
+  /** The `replicas_differ` log lines of all processes, including those that have exited. */
+  differences(): string[] {
+    return this.#started.flatMap((program) => program.output().match(/^.*replicas_differ.*/gm) ?? []);
   }
 
   startAll(): void {

@@ -122,6 +122,7 @@ export function describeRollingUpgrade({ commit, commandVersion }: Release, buil
           await cluster.converged();
           await verifyLedger(client, ledger, valueBytes);
           if (commandVersion > 0) expect(await client.increment('counter')).toMatchObject({ value: rounds + 1 });
+          expect(cluster.differences()).toEqual([]);
           console.log(
             `${commit}, ${transport}, ${storage}: ${ledger.acknowledged.size} writes acknowledged, none lost; longest gap ${gapMs} ms`,
           );
