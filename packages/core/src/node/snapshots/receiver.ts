@@ -195,6 +195,8 @@ export class SnapshotReceiver {
     this.#incoming = undefined;
     const complete = { chunk, size: incoming.written, isInstalled: false };
     this.#complete = complete;
+    // A queued chunk must not start a second restore, during which the step that ends this one would resume queries.
+    this.receive(this.#waiting.splice(0));
     try {
       complete.isInstalled = await this.#host.install(chunk.snapshot);
     } finally {

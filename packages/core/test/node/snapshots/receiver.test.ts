@@ -1,0 +1,38 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { systemClock } from '../../../src/clock.js';
+import type { InstallSnapshot } from '../../../src/messages.js';
+import { joined } from '../../../src/node/snapshots/chunks.js';
+import { crc32 } from '../../../src/node/snapshots/crc32.js';
+import { frameSnapshot } from '../../../src/node/snapshots/framing.js';
+import { SnapshotReceiver } from '../../../src/node/snapshots/receiver.js';
+
+async function* state(): AsyncGenerator<Uint8Array> {
+  yield Uint8Array.of(1, 2, 3);
+}
+
+it('installs a snapshot once if its only chunk is duplicated while it is written', async () => {
+  const install = vi.fn<() => Promise<boolean>>().mockResolvedValue(true);
+  let responses = 0;
+  const receiver = new SnapshotReceiver(
+    {
+      clock: systemClock(),
+      logger() {},
+      neededIndex: () => 0,
+      reserve: async () => () => {},
+      createSnapshot: async () => ({ async write() {}, async commit() {}, async abort() {} }),
+      respond: () => void responses++,
+      install,
+      broken: (error) => expect.unreachable(String(error)),
+    },
+    60_000,
+  );
+  onTestFinished(() => receiver.stop());
+  const parts: Uint8Array[] = [];
+  for await (const part of frameSnapshot([new Uint8Array(1)].values(), state())) parts.push(part);
+  const data = joined(parts);
+  const stream = { from: '1', term: 1, streamId: 1, snapshot: { index: 5 } };
+  const chunk = { ...stream, offset: 0, data, checksum: crc32(data), done: true } as InstallSnapshot;
+  receiver.receive([chunk, chunk]);
+  await expect.poll(() => responses).toBe(2);
+  expect(install).toHaveBeenCalledOnce();
+});
