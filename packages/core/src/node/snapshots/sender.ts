@@ -44,7 +44,11 @@ export interface SenderHost {
 interface Job {
   readonly peer: NodeId;
   readonly term: Term;
-  streamId: number;
+  /**
+   * Unset until the first chunk is sent, as in the Raft core. A late response to an earlier transfer of the same snapshot
+   * would otherwise end this job, and the core would wait for it forever.
+   */
+  streamId: number | undefined;
   meta: SnapshotMeta | undefined;
   stream: SnapshotStream | undefined;
   isCancelled: boolean;
@@ -91,7 +95,7 @@ export class SnapshotSender {
       return;
     }
     if (current !== undefined) this.#cancel(current);
-    const none = { streamId: 0, meta: undefined, stream: undefined };
+    const none = { streamId: undefined, meta: undefined, stream: undefined };
     this.#jobs.set(peer, { peer, term, ...none, isCancelled: false, isRequestedAgain: false });
     this.#next();
   }
@@ -221,7 +225,8 @@ export class SnapshotSender {
     const { clock, send } = this.#host;
     const { chunkBytes, silenceMs } = this.#options;
     job.meta = reader.meta;
-    job.streamId = this.#streamIdOf(reader.meta);
+    job.streamId = undefined;
+    const streamId = this.#streamIdOf(reader.meta);
     job.stream = new SnapshotStream({
       clock,
       reader,
@@ -229,7 +234,7 @@ export class SnapshotSender {
       silenceMs,
       rateLimit: this.#rateLimit,
       send: (chunk) => {
-        const { streamId } = job;
+        job.streamId = streamId;
         const isWanted = send(job.peer, job.term, {
           ...chunk,
           snapshot: reader.meta,
