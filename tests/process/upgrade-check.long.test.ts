@@ -11,7 +11,6 @@ import { freeBasePort } from '../support/ports.js';
 import { builtRelease } from '../support/releases.js';
 
 type Library = typeof Core & typeof Kv & typeof Memory & typeof Tcp;
-type Machine = Core.StateMachine<unknown, unknown, unknown, unknown>;
 
 async function load(checkout: string): Promise<Library> {
   const modules = ['core', 'kv', 'storage-memory', 'transport-tcp'].map(
@@ -55,19 +54,19 @@ describe.concurrent.for([
       const starting = Object.entries(bootstrap).map(async ([id, listen]) => {
         const library = upgraded.includes(id) ? current : old;
         const transport = library.tcpTransport({ nodeId: id, clusterId: 'mixed', listen, advertise: listen });
-        const node = library.createNode({
+        const node = library.createNode<unknown, unknown, unknown, unknown>({
           id,
           clusterId: 'mixed',
           bootstrap,
           transport,
           storage: library.memoryStorage(),
-          stateMachine: application.create(library) as Machine,
+          stateMachine: application.create(library),
           // Only an upgraded leader runs automatic checks.
           priority: id === '1' ? 2 : 1,
           electionTimeoutMs: { min: 3000, max: 4000 },
           logger: (_level, _message, fields) => void events.push(fields?.['event']),
         });
-        onTestFinished(() => node.stop().finally(() => transport.close()));
+        onTestFinished(() => node.stop().then(() => transport.close()));
         await transport.start();
         await node.start();
         return node;

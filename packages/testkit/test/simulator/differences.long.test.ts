@@ -37,7 +37,8 @@ it('a run fails if the repair does nothing', async () => {
 
 it('a run fails if equal states are reported as differing', async () => {
   let calls = 0;
-  const spy = vi.spyOn(MarkedStore.prototype, 'digest', 'get').mockReturnValue(async () => String(calls++));
+  const prototype: { digest: object } = MarkedStore.prototype;
+  const spy = vi.spyOn(prototype, 'digest', 'get').mockReturnValue(async () => String(calls++));
   onTestFinished(() => spy.mockRestore());
   await expect(cover({ level: 'node' }, ['autoChecks'])).rejects.toThrow(
     /is correct|after a repair|repair does not|equal members/,
