@@ -37,7 +37,8 @@ export function offerAutoCheck(machine: object, source: LimitedSource): void {
 }
 
 export function limitedSourceOf(machine: object | undefined): LimitedSource | undefined {
-  return (machine as { [AUTO_CHECK]?(): LimitedSource | undefined } | undefined)?.[AUTO_CHECK]?.();
+  const offer = Reflect.get(Object(machine), AUTO_CHECK) as (() => LimitedSource | undefined) | undefined;
+  return offer?.call(machine);
 }
 
 export function pauseLimit(clock: Clock, maxMs: number): PauseLimit {

@@ -124,7 +124,9 @@ export class Differences {
     const [common = []] = groups;
     const isOutvoted = groups.some((group) => group.includes(leader) && group.length < common.length);
     const timeoutMs = this.#timeouts(1000);
-    const outcome = await this.#repair(scene.profile.node.forward ? this.#rng.pick(groups.flat()) : leader, timeoutMs);
+    // A forwarded command that was lost counts toward `maxInflightBytes` until its deadline, and can fill a tiny limit.
+    const canForward = scene.profile.node.forward && scene.profile.node.maxInflightBytes >= 1000;
+    const outcome = await this.#repair(canForward ? this.#rng.pick(groups.flat()) : leader, timeoutMs);
     // Election priorities can move the leadership even without faults.
     if (leader.status?.term === term) {
       if (!isOutvoted) {
