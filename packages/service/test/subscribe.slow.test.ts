@@ -195,7 +195,8 @@ it('keeps idle subscriptions cheap with and without a leader', async () => {
   const { client, set, cost, network, clock } = await setUp();
   let calls = 0;
   for (let offset = 0; offset < 50; offset++) client.subscribe(['plus', offset], () => calls++);
-  await clock.advance(1000);
+  // The cluster is idle after its automatic check.
+  await clock.advance(21_000);
   expect(await cost(() => clock.advance(10_000))).toEqual({ requests: 50, queries: 0 });
   for (const id of peers) network.isolate(id);
   await clock.advance(5000);

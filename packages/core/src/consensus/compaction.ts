@@ -93,13 +93,18 @@ function release(state: RaftState, id: NodeId, progress: Progress, why: Laggard[
 
 /**
  * The first entry that a follower can get without a snapshot. Founders write entry 1 themselves, so a follower that lacks
- * it has started empty, without the data that the founders may have imported, and perhaps with newer code.
+ * it has started empty, without the data that the founders may have imported. With `avoidsReplay`, a follower
+ * also gets no entries from before the leader's start, which may have been applied by older code.
  */
-export function firstSendableIndex({ configuration, log, options }: RaftState, progress: Progress): LogIndex {
+export function firstSendableIndex(
+  { configuration, log, options, startIndex }: RaftState,
+  progress: Progress,
+): LogIndex {
   // A new cluster has nothing to take a snapshot of, and may need a late founder for its first commit.
   const isForming = log.commitIndex === 0 && configuration.learners.length + configuration.returning.length === 0;
-  const needsState = options.mayHaveImportedState === true || (options.avoidsReplay === true && !progress.mayReplay);
-  return needsState && !isForming ? Math.max(log.firstIndex, 2) : log.firstIndex;
+  if (isForming) return log.firstIndex;
+  if (options.avoidsReplay === true && !progress.mayReplay) return Math.max(log.firstIndex, 2, startIndex + 1);
+  return options.mayHaveImportedState === true ? Math.max(log.firstIndex, 2) : log.firstIndex;
 }
 
 /** Asks the host to send a snapshot to a reachable follower, unless one is already being sent. */

@@ -64,6 +64,8 @@ export class RaftState {
   snapshot: SnapshotMeta | undefined;
   /** See {@link InitialState}. */
   needsSnapshot: boolean;
+  /** The index of the snapshot that this node started with, or 0. */
+  readonly startIndex: LogIndex;
   /** For a repair, this follower requests a snapshot that covers `index` from the leader of `term`. */
   wantedSnapshot: { readonly term: Term; readonly index: LogIndex } | undefined;
 
@@ -142,6 +144,7 @@ export class RaftState {
     this.writtenCommit = this.log.commitIndex;
     this.follower = newFollowerState(this.log.commitIndex);
     this.snapshot = initial.snapshot;
+    this.startIndex = initial.snapshot?.index ?? 0;
     this.needsSnapshot = initial.needsSnapshot === true;
     this.disk = {
       writeTimes: new WriteTimes(this.options),

@@ -29,12 +29,26 @@ export function checkFunctions(definition: {
 }
 
 /** Results and thrown values are copied, so that a caller cannot change the state through them. */
-export function runCommand(format: Format, name: string, command: () => unknown): unknown {
+export function runCommand(
+  format: Format,
+  name: string,
+  command: () => unknown,
+  missingField: () => string | undefined,
+): unknown {
   try {
     return format.copy(requireSync(command(), name), `the result of ${name}`);
   } catch (error) {
-    return Object.assign(new CommandRejectedError(error), { cause: copyThrown(error) });
+    const rejection = Object.assign(new CommandRejectedError(error), { cause: copyThrown(error) });
+    const field = error instanceof TypeError ? missingField() : undefined;
+    if (field !== undefined)
+      rejection.message += `; the state lacks the field ${field} (adding a field to initial does not change a stored state); see docs/changing-state-machines.md`;
+    return rejection;
   }
+}
+
+/** Returns a field of `initial` that the state lacks. */
+export function missingFieldOf(initial: unknown, state: unknown): string | undefined {
+  return Array.isArray(initial) ? undefined : Object.keys(Object(initial)).find((key) => !(key in Object(state)));
 }
 
 export function runQuery<State>(format: Format, name: string, state: State, query: (state: State) => unknown): unknown {

@@ -3,7 +3,7 @@ import { InvalidArgumentError } from '../errors.js';
 import { offerAutoCheck } from '../node/snapshots/digest-source.js';
 import type { PauseLimit } from '../node/snapshots/digest-source.js';
 import { joined } from '../node/snapshots/chunks.js';
-import { checkFunctions, digestOf, dispatchCalls, runCommand, runQuery } from './calls.js';
+import { checkFunctions, digestOf, dispatchCalls, missingFieldOf, runCommand, runQuery } from './calls.js';
 import { formatOf } from './format.js';
 import { isObjectsSnapshot } from './keyed/snapshot.js';
 import type { FunctionsStateMachine, StateFunctions, StateMachineDefinition } from './types.js';
@@ -27,6 +27,7 @@ export function defineStateMachine<
   const { commands, queries, digest, commandVersions } = definition;
   return () => {
     let state = format.decode(initial) as State;
+    const missingField = (): string | undefined => missingFieldOf(definition.initial, state);
     let snapshotBytes = 0;
     async function* encodeWithin(limit: PauseLimit): AsyncGenerator<Uint8Array> {
       // Do not start if the state is known to be large, because listing the keys of one object can exceed the limit.
@@ -38,7 +39,8 @@ export function defineStateMachine<
         commands,
         queries,
         commandVersions,
-        execute: (name, args) => runCommand(format, name, () => commands[name]!.call(undefined, state, ...args)),
+        execute: (name, args) =>
+          runCommand(format, name, () => commands[name]!.call(undefined, state, ...args), missingField),
         query: (name, args) => runQuery(format, name, state, (view) => queries[name]!.call(undefined, view, ...args)),
       }),
       async *snapshot() {

@@ -104,7 +104,6 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
 
   #state: 'new' | 'starting' | 'running' | 'stopped' = 'new';
   #isManaged = false;
-  #isDraining = false;
   /** The fatal error that stopped the node, if any. */
   #failure: RaftError | undefined;
   /** Settles when startup is no longer using the storage. */
@@ -283,7 +282,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   async stop(): Promise<void> {
     if (this.#state === 'running' && this.#driver !== undefined && this.#handover === undefined) {
       const parts = { options: this.#options, raft: this.#driver.raft, calls: this.#calls, jobs: this.#jobs };
-      this.#handover = prepareStop({ ...parts, node: this, drain: () => this.#drain() });
+      this.#handover = prepareStop({ ...parts, node: this, freezeLog: () => void (this.#driver!.isLogFrozen = true) });
       if (this.#handover !== undefined) this.#jobs.close(new NodeStoppedError(`node ${this.id} is stopping`));
     }
     if (this.#handover !== undefined) await this.#handover;
@@ -292,16 +291,6 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     } finally {
       await this.#closeTransport?.();
     }
-  }
-
-  #drain(): (timeoutMs: number) => Promise<unknown> {
-    const { reads, steps } = this.#driver!;
-    this.#isDraining = true;
-    return (timeoutMs) =>
-      new Promise((resolve, reject) => {
-        reads.add(NO_QUERY as Query, 'linearizable', { timeoutMs }, { resolve, reject });
-        steps.schedule();
-      });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -556,7 +545,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
 
   /** Throws if the node cannot take a call now. */
   #accept(options: CallOptions): Driver<Command, Result, Query, Answer> {
-    if (this.#state !== 'running' || this.#driver === undefined || this.#isDraining) throw this.#stoppedError(false);
+    if (this.#state !== 'running' || this.#driver === undefined || this.#driver.isLogFrozen)
+      throw this.#stoppedError(false);
     if (options.signal?.aborted === true) {
       throw new AbortedError('the signal was already aborted', { cause: options.signal.reason });
     }

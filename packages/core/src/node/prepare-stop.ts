@@ -14,14 +14,14 @@ interface Stopping {
   readonly raft: Raft;
   readonly calls: PendingCalls;
   readonly jobs: LeaderJobs;
-  /** Makes the node reject further calls, and returns a barrier that it still accepts. */
-  drain(): (timeoutMs: number) => Promise<unknown>;
+  /** Makes the node reject calls and ignore new entries. */
+  freezeLog(): void;
 }
 
 /** Does the part of a clean stop that needs the other members. Returns undefined if the node can stop immediately. */
 export function prepareStop(stopping: Stopping): Promise<void> | undefined {
-  const sync = (): Promise<void> | undefined => (needsSync(stopping) ? syncCommitIndex(stopping) : undefined);
-  return stopping.jobs.needsHandover(stopping.raft) ? handOver(stopping).then(sync) : sync();
+  if (!stopping.jobs.needsHandover(stopping.raft)) return drain(stopping);
+  return handOver(stopping).then(() => drain(stopping));
 }
 
 /** The node keeps running until its jobs have returned, so that its lease keeps a successor out in the meantime. */
@@ -37,31 +37,29 @@ async function handOver({ node, options: { logger, raft }, jobs }: Stopping): Pr
   }
 }
 
-function needsSync({ options, raft }: Stopping): boolean {
-  const hasPeers = raft.role === 'leader' ? raft.progress.size > 0 : raft.leaderId !== undefined;
+/**
+ * Lets the final snapshot cover the whole log. Otherwise, if all members stop one after another, this one would run its
+ * last commands with the next release's code, although others have already run them. Commands that it has not received
+ * reach it in a snapshot (`firstSendableIndex`).
+ */
+function drain(stopping: Stopping): Promise<void> | undefined {
+  const { options, raft } = stopping;
   // A test that awaits `stop` cannot advance its clock meanwhile.
-  return options.snapshots.isTakenAtStop && hasPeers && !raft.isQuiescent && options.clock === systemClock();
+  const canWait = options.clock === systemClock() && raft.leaderId !== undefined;
+  if (!options.snapshots.isTakenAtStop || !canWait || isDrained(stopping)) return undefined;
+  stopping.freezeLog();
+  return untilDrained(stopping).catch(() => undefined); // the node has failed, and has reported why
 }
 
-/**
- * Followers learn of a commit slightly after the leader. If a whole cluster stopped in between, only the leader's final
- * snapshot would include the last command, and the followers would run that command with the next release's code.
- */
-async function syncCommitIndex({ options, raft, calls, drain }: Stopping): Promise<void> {
-  const { clock, logger } = options;
-  const maxMs = options.raft.electionTimeoutMs.min / 4;
-  const deadline = clock.now() + maxMs;
-  const barrier = drain();
-  const isReplicating = (): boolean =>
-    [...raft.progress.values()].some(
-      ({ matchIndex, contactAt }) =>
-        matchIndex < raft.lastIndex && clock.now() - contactAt < options.raft.electionTimeoutMs.min,
-    );
-  try {
-    while (isReplicating() && clock.now() < deadline) await calls.sleep({ timeoutMs: POLL_MS });
-    // On the leader, this sends the commit index to all followers.
-    await barrier(maxMs);
-  } catch (error) {
-    logger('debug', `stopping without the latest commit index: ${describeThrown(error)}`);
-  }
+async function untilDrained(stopping: Stopping): Promise<void> {
+  const { clock, raft } = stopping.options;
+  const deadline = clock.now() + raft.electionTimeoutMs.min / 2;
+  while (!isDrained(stopping) && clock.now() < deadline) await stopping.calls.sleep({ timeoutMs: POLL_MS });
+}
+
+function isDrained({ node, raft }: Stopping): boolean {
+  const followers = [...raft.progress.values()].filter(({ state }) => state === 'replicate');
+  return (
+    node.status().appliedIndex >= raft.lastIndex && followers.every(({ sentCommit }) => sentCommit >= raft.commitIndex)
+  );
 }

@@ -139,14 +139,19 @@ test.each(Object.entries(shops))(
   },
 );
 
-test('gives up on a slow encoding before it causes an election', async () => {
+test('gives up on a slow encoding before it causes an election, and retries it', async () => {
   shop = await startShop();
-  const slow = () => new Proxy({}, { ownKeys: () => (shop.clock.stall(0.2), []) });
+  let costMs = 0.2;
+  const slow = () => new Proxy({}, { ownKeys: () => (shop.clock.stall(costMs), []) });
   shop.fees[1] = Array.from({ length: 10_000 }, slow);
   await shop.order();
   const { term } = shop.node('1').status();
   await shop.clock.advance(30_000);
   expect(shop.node('1').status()).toMatchObject({ term, autoCheckError: expect.stringContaining('within 167 ms') });
+  costMs = 0;
+  await shop.clock.advance(100_000);
+  expect(shop.node('1').status().autoCheckError).toBeUndefined();
+  expect(shop.differing()[0]).toEqual(['1']);
 });
 
 test.each([

@@ -25,6 +25,7 @@ test.each(Object.entries(shops))(
     const { storeId, votedFor, term, firstIndex, membership } = shop.node('3').status();
     expect(await repair('3')).toMatchObject({ ok: true, repaired: ['3'] });
     expect(shop.node('3').status()).toMatchObject({ storeId, votedFor, term, firstIndex, membership });
+    expect(shop.logged('apply_stalled')).toEqual([]);
     expect(seen).toEqual([[2], [1]]);
     expect(shop.differing()).toEqual([[], [], []]);
     shop.fees[3] = 2;
@@ -45,6 +46,7 @@ test.each([[[5, 6]], [[5, 6, 7]], [[5, 5, 6, 6, 7]]])('repairs the tie %j withou
   }
   expect(outcome).toMatchObject({ value: { ok: true } });
   await shop.run(Promise.all(writes));
+  expect(shop.logged('apply_stalled')).toEqual([]);
   expect(await shop.read(String(fees.length))).toEqual([5, ...writes.map(() => 1)]);
   shop.cluster.network.setFaults(undefined);
   await shop.clock.advance(100);

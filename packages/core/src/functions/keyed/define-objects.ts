@@ -5,7 +5,7 @@ import type { Scope } from '../../node/reads/changes.js';
 import { offerAutoCheck } from '../../node/snapshots/digest-source.js';
 import type { PauseLimit } from '../../node/snapshots/digest-source.js';
 import { createHash } from '../../node/snapshots/hash.js';
-import { checkFunctions, digestOf, dispatchCalls, runCommand, runQuery } from '../calls.js';
+import { checkFunctions, digestOf, dispatchCalls, missingFieldOf, runCommand, runQuery } from '../calls.js';
 import type { FunctionsStateMachine, StateFunctions } from '../types.js';
 import { formatOf } from '../format.js';
 import type { Format } from '../format.js';
@@ -64,7 +64,12 @@ function makeObjects<State, Commands extends StateFunctions<State>, Queries exte
     }
     const row = table.getForUpdate(key);
     const state = stateOf(row);
-    const result = runCommand(format, name, () => commands[name]!.call(undefined, state, ...args));
+    const result = runCommand(
+      format,
+      name,
+      () => commands[name]!.call(undefined, state, ...args),
+      () => missingFieldOf(stateOf(undefined), state),
+    );
     if (row === undefined && !(result instanceof CommandRejectedError)) {
       table.add(key, state);
       changes.report(KEY_LIST);

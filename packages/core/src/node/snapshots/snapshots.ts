@@ -269,7 +269,8 @@ export class Snapshots {
   /** Opens a snapshot for a follower. One that may be empty gets a current snapshot, so that it replays no command. */
   #openFor(peer: NodeId): Promise<SnapshotReader | undefined | 'unavailable'> {
     const { logger, raft } = this.#host;
-    const mayBeEmpty = this.#options.avoidsReplay && raft.progress.get(peer)?.matchIndex === 0;
+    const { matchIndex, nextIndex = 0 } = raft.progress.get(peer) ?? {};
+    const mayBeEmpty = this.#options.avoidsReplay && matchIndex === 0 && nextIndex <= raft.firstIndex;
     if (mayBeEmpty && !this.#wanted.has(peer)) this.#wanted.set(peer, Math.max(1, this.commandIndex));
     const isStale = (): boolean => this.latestIndex < (this.#wanted.get(peer) ?? 0);
     return this.#taker.withoutCheckpoints(async () => {

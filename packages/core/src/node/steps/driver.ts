@@ -75,6 +75,8 @@ export class Driver<Command, Result, Query, Answer> {
   readonly snapshots: Snapshots;
   readonly admin: Admin;
   readonly control: MembershipControl;
+  /** See `prepare-stop.ts`. */
+  isLogFrozen = false;
   readonly #host: DriverHost<Command, Result, Query, Answer>;
   readonly #log: LogStorage;
   readonly #applier: Applier<Command, Result>;
@@ -250,6 +252,7 @@ export class Driver<Command, Result, Query, Answer> {
 
   #receive(messages: readonly Message[]): void {
     const { clock } = this.#host.options;
+    if (this.isLogFrozen) return this.steps.receive(messages.flatMap(withoutEntries));
     if (messages.length === 1 && this.#withoutStep(() => this.raft.tryReceive(messages[0]!, clock.now()))) return;
     this.steps.receive(messages);
   }
@@ -487,4 +490,10 @@ export class Driver<Command, Result, Query, Answer> {
     this.reads.stop();
     await Promise.all(stopped);
   }
+}
+
+/** An AppendEntries without its entries is a valid heartbeat, which still delivers the commit index. */
+function withoutEntries(message: Message): Message[] {
+  if (message.type === 'propose') return [];
+  return [message.type === 'appendEntries' ? { ...message, entries: [] } : message];
 }

@@ -1,8 +1,8 @@
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { afterEach, describe, expect, test } from 'vitest';
-import { createNode, startNode } from '../../../src/index.js';
-import { type Shop, shops, startShop } from '../support/shop.js';
+import { createNode, defineObjects, defineStateMachine, startNode } from '../../../src/index.js';
+import { type Shop, shopDefinition, shops, startShop } from '../support/shop.js';
 import { tappedStorage } from '../support/tapped-storage.js';
 
 let shop: Shop;
@@ -48,6 +48,19 @@ describe.each(Object.entries(shops))('%s', (_, machine) => {
     expect(await shop.run(calls)).toEqual([expect.any(Number), 2]);
   });
 
+  test('a member that stopped before the others does not run the commands that it missed', async () => {
+    shop = await startShop({ machine });
+    await shop.order();
+    await shop.node('3').stop();
+    await shop.order();
+    Object.assign(shop.fees, { 1: 2, 2: 2, 3: 2 });
+    await Promise.all(['1', '2'].map((id) => shop.node(id).stop()));
+    for (const id of ['1', '2', '3']) await shop.restart(id);
+    await shop.clock.advance(3000);
+    expect(await shop.order('3')).toBe(3);
+    expect(await shop.read('3')).toEqual([1, 1, 2]);
+  });
+
   test('falls back to the log with a warning if the state cannot be encoded', async () => {
     shop = await startShop({ machine });
     shop.fees[1] = new Date(0);
@@ -62,6 +75,15 @@ describe.each(Object.entries(shops))('%s', (_, machine) => {
         .join(),
     ).toMatch(/node 3 has to replay.*stopping without a final snapshot/);
   });
+});
+
+test.each([defineStateMachine, defineObjects])('$name names a field that was added to initial', async (define) => {
+  let definition: object = { initial: {}, commands: { order() {} }, queries: {} };
+  shop = await startShop({ ids: ['1'], machine: () => (define as (given: object) => () => object)(definition)() });
+  await shop.order();
+  definition = shopDefinition(() => 1);
+  await shop.restart('1');
+  await expect(shop.order()).rejects.toThrow(/reading 'push'.*lacks the field fees/);
 });
 
 test('stops after 10 s if the snapshot hangs', async () => {
@@ -131,7 +153,7 @@ test('takes no final snapshot in memory', async () => {
   expect(shop.node('1').status().snapshotIndex).toBe(0);
 });
 
-test('every final snapshot has the last command if the whole cluster stops right after it', async () => {
+test('members apply the last command in their logs if the whole cluster stops right after it', async () => {
   const { transport } = memoryNetwork();
   const bootstrap = { 1: 'a', 2: 'b', 3: 'c' };
   const nodes = await Promise.all(
@@ -150,5 +172,6 @@ test('every final snapshot has the last command if the whole cluster stops right
   await leader.propose(['order']);
   const { appliedIndex } = leader.status();
   await Promise.all(nodes.map((node) => node.stop()));
-  for (const node of nodes) expect(node.status().snapshotIndex).toBeGreaterThanOrEqual(appliedIndex);
+  for (const { snapshotIndex, lastIndex } of nodes.map((node) => node.status()))
+    if (lastIndex >= appliedIndex) expect(snapshotIndex).toBeGreaterThanOrEqual(appliedIndex);
 });

@@ -12,6 +12,8 @@ import type { Digest, Digests } from '../../snapshots/digests.js';
 const FIXED_COST_MS = 3;
 /** If a check ends while a digest has been running for this long, the digest is the cause. */
 const MAX_DIGEST_MS = 45_000;
+/** A busy CPU can make a state look too large, so the member gives up on a state only after this many attempts. */
+const MAX_ATTEMPTS = 3;
 
 export interface AutoDigestsHost {
   readonly options: ResolvedOptions;
@@ -28,6 +30,7 @@ export class AutoDigests {
   error: string | undefined;
   readonly #host: AutoDigestsHost;
   #hasWarned = false;
+  #failures = 0;
   /** The total of the latest consecutive long pauses. A single one may be due to garbage collection. */
   #longPausesMs = 0;
 
@@ -42,6 +45,7 @@ export class AutoDigests {
     let started: { readonly index: LogIndex; readonly at: number } | undefined;
     const resolve = (digest: Digest): void => {
       this.error = undefined;
+      this.#failures = 0;
       caller.resolve({ ...digest, restMs: budget.restMs });
     };
     const reject = (error: unknown): void => {
@@ -81,7 +85,7 @@ export class AutoDigests {
   #skip(index: LogIndex, reason: string): void {
     const { options, skipped } = this.#host;
     this.error = reason;
-    skipped(index);
+    if (++this.#failures >= MAX_ATTEMPTS) skipped(index);
     if (this.#hasWarned) return;
     this.#hasWarned = true;
     options.logger('warn', `automatic checks skip this node, so it could differ unnoticed: ${reason}`, {
