@@ -1,6 +1,6 @@
 import type { InstallSnapshot, InstallSnapshotResponse } from '../messages.js';
 import type { LogIndex, NodeId, SnapshotMeta, Term } from '../types.js';
-import { caughtUp, compact } from './compaction.js';
+import { caughtUp, compact, requestSnapshot } from './compaction.js';
 import { stepDown, recognizeLeader } from './election.js';
 import { wakeGroup } from './extensions/quiescence.js';
 import { recordContact } from './extensions/store-identity.js';
@@ -150,14 +150,15 @@ export function receiveInstallSnapshotResponse(state: RaftState, message: Instal
     // A snapshot contains only committed entries, which are all in this leader's log.
     updateMatchIndex(state, progress, message.index);
     // The log may have been compacted further in the meantime. A response to an earlier stream must not end this one.
-    if (progress.state === 'snapshot' && message.streamId === progress.streamId) {
+    if (message.streamId === progress.streamId) {
       progress.isStreaming = false;
       // The follower lost only its snapshot and still has its log.
       if (progress.matchIndex >= state.log.firstIndex - 1) caughtUp(state, progress);
     }
   } else if (message.outcome === 'refused' && message.streamId === NO_STREAM && progress.state !== 'snapshot') {
-    progress.needSnapshot();
+    // The follower's log is intact, so replication continues during the transfer.
     wakeGroup(state);
+    requestSnapshot(state, message.from, progress);
   }
   (state.rareEffects.snapshotAcks ??= []).push(message);
   completeReads(state);

@@ -39,10 +39,19 @@ export function runCommand(
     return format.copy(requireSync(command(), name), `the result of ${name}`);
   } catch (error) {
     const rejection = Object.assign(new CommandRejectedError(error), { cause: copyThrown(error) });
-    const field = error instanceof TypeError ? missingField() : undefined;
+    const field = fieldToBlame(error, missingField);
     if (field !== undefined)
       rejection.message += `; the state lacks the field ${field} (adding a field to initial does not change a stored state); see docs/changing-state-machines.md`;
     return rejection;
+  }
+}
+
+function fieldToBlame(error: unknown, missingField: () => string | undefined): string | undefined {
+  try {
+    return error instanceof TypeError ? missingField() : undefined;
+  } catch {
+    // Inspecting a proxy can throw, which must not stop the node.
+    return undefined;
   }
 }
 

@@ -52,6 +52,24 @@ test.each([[[5, 6]], [[5, 6, 7]], [[5, 5, 6, 6, 7]]])('repairs the tie %j withou
   await shop.clock.advance(100);
 });
 
+test('acknowledgments of earlier entries do not cancel the transfer', async () => {
+  await startWithFees([1, 1, 2]);
+  const { storage } = shop.cluster.member('3');
+  const { append } = storage;
+  const sleep = (ms: number) => new Promise<void>((resolve) => shop.clock.setTimer(shop.clock.now() + ms, resolve));
+  storage.append = (batch) => append(batch).then(() => sleep(8));
+  const { storage: leaders } = shop.cluster.member('1');
+  const { openSnapshot } = leaders;
+  leaders.openSnapshot = () => sleep(30).then(openSnapshot);
+  const outcome = watch(shop.node('1').check({ repair: true, timeoutMs: 900 }));
+  while (outcome.end === 'hanging') {
+    watch(shop.node('1').propose(['order'] as never));
+    await shop.clock.advance(2);
+  }
+  await shop.clock.advance(1000);
+  expect(outcome).toMatchObject({ value: { ok: true } });
+});
+
 test('refuses to overwrite the majority, until one of its members leads', async () => {
   await startWithFees([2, 1, 1]);
   await expect(repair()).rejects.toThrow(/nodes 2, 3 agree with each other.*transfer-leader/);

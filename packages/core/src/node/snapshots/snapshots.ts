@@ -291,8 +291,8 @@ export class Snapshots {
 
   #forgetServed(): void {
     for (const peer of this.#wanted.keys()) {
-      const state = this.#host.raft.progress.get(peer)?.state;
-      if (state === undefined || state === 'replicate') this.#wanted.delete(peer);
+      const { state, isStreaming } = this.#host.raft.progress.get(peer) ?? {};
+      if (state === undefined || (state === 'replicate' && !isStreaming)) this.#wanted.delete(peer);
     }
   }
 
