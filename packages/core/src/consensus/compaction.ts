@@ -117,7 +117,7 @@ export function requestSnapshot(state: Leader, peer: NodeId, progress: Progress)
   progress.isStreaming = true;
   progress.streamId = 0;
   progress.snapshotBytes = 0;
-  progress.keepsAfter = state.snapshot?.index ?? state.log.firstIndex - 1;
+  if (progress.state === 'snapshot') progress.keepsAfter = state.snapshot?.index ?? state.log.firstIndex - 1;
   (state.rareEffects.snapshotsToSend ??= []).push({ peer, term: state.currentTerm });
 }
 
