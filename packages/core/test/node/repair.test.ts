@@ -104,3 +104,10 @@ test.each(['is aborted', 'loses its leader'])('a member serves its own state aga
   await shop.order('2');
   expect(await shop.read('2')).toEqual([2, 1]);
 });
+
+test('a check on a node that has not joined reports no members, and leaves no unhandled rejection', async () => {
+  await startWithFees([1]);
+  await shop.cluster.join('4');
+  expect(await repair('4')).toEqual({ ok: false, index: 0, members: [], repaired: [] });
+  await shop.clock.advance(1000);
+});

@@ -89,6 +89,7 @@ export class Checks {
     const hashingEnded = after(leftMs * 0.95, 'it did not compute a digest in time');
 
     const ids = [...membersOf(raft.configuration)];
+    if (ids.length === 0) return [];
     const armed = await Promise.all(ids.map((id) => this.#arm(id, { marker, isAutomatic }, task, armingEnded)));
     if (isAutomatic && armed.filter(({ isReady }) => isReady).length < 2) return [];
     const ended = Promise.race([hashingEnded, this.#mark(marker, task).then((failure) => failure ?? hashingEnded)]);
