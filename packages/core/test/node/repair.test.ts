@@ -107,7 +107,7 @@ test.each(['is aborted', 'loses its leader'])('a member serves its own state aga
 
 test('a check on a node that has not joined reports no members, and leaves no unhandled rejection', async () => {
   await startWithFees([1]);
-  await shop.cluster.join('4');
+  await shop.cluster.join('4', { maxPending: 1 });
   expect(await repair('4')).toEqual({ ok: false, index: 0, members: [], repaired: [] });
   await shop.clock.advance(1000);
 });

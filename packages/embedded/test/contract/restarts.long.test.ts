@@ -13,12 +13,13 @@ const patient = { timeoutMs: 60_000 };
 const restarts: Record<string, (cluster: TestCluster) => Promise<Instance>> = {
   async 'a rolling restart'(cluster) {
     await cluster.a.stopHost();
-    for (const id of ['c', 'b'] as const) {
+    const instances: Instance[] = [];
+    for (const id of ['c', 'b', 'a'] as const) {
       await cluster[id].stopMachine();
-      await cluster.start(id);
+      instances.push(await cluster.start(id));
     }
-    await cluster.a.stopMachine();
-    return cluster.start('a');
+    // In a mixed cluster with `shared`, `a` has been rolled back to a release that ignores the history in its snapshot.
+    return instances[1]!;
   },
   async 'a full restart'({ a, b, c, start }) {
     await Promise.all([a, b, c].map(({ stopMachine }) => stopMachine()));
