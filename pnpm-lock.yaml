@@ -149,6 +149,9 @@ importers:
       '@raft/kv':
         specifier: workspace:^
         version: link:../../packages/kv
+      '@raft/storage-common':
+        specifier: workspace:^
+        version: link:../../packages/storage-common
       '@raft/transport-grpc':
         specifier: workspace:^
         version: link:../../packages/transport-grpc

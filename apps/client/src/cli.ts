@@ -12,7 +12,7 @@ import type { Connection } from './connection/connections.js';
 import { outputFlag, readCommon } from './flags/options.js';
 import type { GivenOptions } from './flags/options.js';
 import { noSession, program, readRequest, warningsOf } from './flags/commands.js';
-import type { Request } from './flags/request.js';
+import type { Request, ServerRequest } from './flags/request.js';
 import { readToken } from './flags/token.js';
 import type { Result } from './output/result.js';
 import { explainNoLeader } from './commands/status.js';
@@ -107,6 +107,8 @@ async function run(
   for (const warning of warningsOf(line)) warn(warning);
   const unknown = describeUnknownVariables(context.env);
   if (unknown !== undefined) note(unknown);
+  if (request.command === 'inspect-backup')
+    return (await import('./backup/inspect.js')).inspectBackup(request.file, given);
   const token = readToken(given.tokenFile, context.env);
   const { directory } = context;
   const stopShowing = context.progress && showWait(request.command, context.progress);
@@ -128,11 +130,11 @@ async function run(
 
 function readsStdin(request: Request): boolean {
   const source = 'value' in request ? request.value : request;
-  return 'file' in source && source.file === '-';
+  return request.command !== 'backup' && 'file' in source && source.file === '-';
 }
 
 async function perform(
-  request: Request,
+  request: ServerRequest,
   given: GivenOptions,
   { client, cluster, attempts }: Connection,
   context: CommandContext,

@@ -24,7 +24,9 @@ export type { FunctionsNode, FunctionsSession, StartNodeOptions, TransportOption
 export { createNode } from './node/start/create-node.js';
 export type {
   AutopilotStatus,
+  BackupInfo,
   BackupOptions,
+  BackupOrigin,
   CallOptions,
   CheckOptions,
   CheckResult,

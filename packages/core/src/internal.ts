@@ -54,6 +54,7 @@ export { STATE_TOKEN } from './node/start/machine-lease.js';
 export { countTypos } from './util/typos.js';
 export { describeThrown } from './util/thrown.js';
 export { firstVersion, MAX_SECOND_VERSION, secondVersion, versionPair } from './consensus/extensions/version-pairs.js';
+export { BackupCheck, fileKindOf } from './node/backup/format.js';
 export { streamBackup } from './node/backup/create.js';
 export { commonVersion } from './consensus/extensions/version-pairs.js';
 export { warnOfBlock } from './util/blocked-loop.js';

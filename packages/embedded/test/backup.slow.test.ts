@@ -1,10 +1,12 @@
-import { writeFile } from 'node:fs/promises';
+import { execFileSync } from 'node:child_process';
+import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { defineStateMachine } from '@raft/core';
 import { expect, it, onTestFinished } from 'vitest';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
-import { joinCluster } from '../src/index.js';
+import { joinCluster, saveBackup } from '../src/index.js';
 
 const counter = defineStateMachine({ initial: { count: 0 }, commands: { add: (state) => ++state.count }, queries: {} });
 const common = { ephemeral: true, stateMachine: counter, logger() {} };
@@ -36,12 +38,36 @@ it('restores the store and the application with discovery, once all instances ha
   expect((await a.kv.check()).ok).toBe(true);
 });
 
-it('limits the backups in progress, and frees one that its consumer abandons', async () => {
+it('replaces the longest idle of four backups, and frees one that its consumer ends', async () => {
   await using cluster = await joinCluster(common);
-  const open = () => cluster.kv.backup()[Symbol.asyncIterator]();
-  const streams = Array.from({ length: 4 }, open);
-  await Promise.all(streams.map((stream) => stream.next()));
-  await expect(open().next()).rejects.toMatchObject({ code: 'RAFT_OVERLOADED' });
-  await streams[0]!.return!();
-  expect((await open().next()).done).toBe(false);
+  async function open() {
+    const stream = cluster.kv.backup()[Symbol.asyncIterator]();
+    await stream.next();
+    return stream;
+  }
+  const [dead, slow, ended] = [await open(), await open(), await open(), await open()];
+  await open();
+  await expect(dead.next()).rejects.toThrow('the backup has ended');
+  await ended.return!();
+  await open();
+  expect((await slow.next()).done).toBe(false);
+});
+
+it('saves a private file, and keeps it if the next backup fails or is incomplete', async () => {
+  const directory = temporaryDirectory();
+  const file = join(directory, 'backup');
+  await using cluster = await joinCluster(common);
+  const info = await saveBackup(cluster.kv, file);
+  const bytes = await readFile(file);
+  expect(info).toMatchObject({ bytes: bytes.length, commands: ['add'], stale: false });
+  expect((await stat(file)).mode & 0o777).toBe(0o600);
+  await expect(saveBackup(cluster.kv, file, { signal: AbortSignal.abort() })).rejects.toThrow('aborted');
+  await expect(saveBackup({ backup: () => Readable.from([bytes.subarray(0, -1)]) }, file)).rejects.toThrow('truncated');
+  expect([await readdir(directory), await readFile(file)]).toEqual([['backup'], bytes]);
+});
+
+it('says that it cannot restore from a pipe', async () => {
+  const restoreFrom = join(temporaryDirectory(), 'pipe');
+  execFileSync('mkfifo', [restoreFrom]);
+  await expect(joinCluster({ ...common, restoreFrom })).rejects.toThrow('save a pipe to a file first');
 });

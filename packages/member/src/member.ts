@@ -1,4 +1,4 @@
-import { createReadStream } from 'node:fs';
+import { createReadStream, statSync } from 'node:fs';
 import { createNode, RaftError } from '@raft/core';
 import type { CallHandler, CommandVersions, Logger } from '@raft/core';
 import { describeThrown, firstVersion, internalsOf, secondVersion, versionPair } from '@raft/core/internal';
@@ -137,6 +137,8 @@ async function identify(options: MemberOptions): Promise<Partial<Discovery> & { 
 
 async function* readBackup(path: string): AsyncGenerator<Uint8Array> {
   try {
+    if (path === '-' || !statSync(path).isFile())
+      throw new Error('not a regular file; a restore reads the backup twice, so save a pipe to a file first');
     yield* createReadStream(path);
   } catch (cause) {
     throw new RaftError('RAFT_INVALID_ARGUMENT', `cannot read the backup ${path}: ${describeThrown(cause)}`, { cause });

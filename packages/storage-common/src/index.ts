@@ -7,3 +7,4 @@ export type { DirectoryWatch, DirectoryWatchOptions, RequiredFiles } from './dir
 export { restoreAdvice } from './advice.js';
 export { FailStop } from './fail-stop.js';
 export { LogBounds } from './log-bounds.js';
+export { saveBackup } from './save-backup.js';

@@ -5393,6 +5393,9 @@ export namespace kv {
             /** BackupRequest cancel. */
             cancel: boolean;
 
+            /** BackupRequest stale. */
+            stale: boolean;
+
             /**
              * Encodes the specified BackupRequest message. Does not implicitly {@link kv.v1.BackupRequest.verify|verify} messages.
              * @param message BackupRequest message or plain object to encode
@@ -5422,6 +5425,9 @@ export namespace kv {
 
                 /** BackupRequest cancel */
                 cancel?: (boolean|null);
+
+                /** BackupRequest stale */
+                stale?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -7137,6 +7137,7 @@ export const kv = $root.kv = (() => {
 
             BackupRequest.prototype.id = 0;
             BackupRequest.prototype.cancel = false;
+            BackupRequest.prototype.stale = false;
 
             BackupRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -7146,6 +7147,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(8).uint64(message.id);
                 if (message.cancel != null && $hasOwn.call(message, "cancel") && message.cancel !== false)
                     writer.uint32(16).bool(message.cancel);
+                if (message.stale != null && $hasOwn.call(message, "stale") && message.stale !== false)
+                    writer.uint32(24).bool(message.stale);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -7189,6 +7192,15 @@ export const kv = $root.kv = (() => {
                                 message.cancel = value;
                             else
                                 delete message.cancel;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.stale = value;
+                            else
+                                delete message.stale;
                             continue;
                         }
                     }

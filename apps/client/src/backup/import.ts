@@ -1,5 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { RaftError, TimeoutError } from '@raft/core';
+import { fileKindOf } from '@raft/core/internal';
 import type { KvClient } from '@raft/kv';
 import { UsageError } from '@raft/cli';
 import type { CommonOptions } from '../flags/options.js';
@@ -127,6 +128,7 @@ async function openInput(file: string, signal: AbortSignal | undefined): Promise
   let read = 0;
   async function* chunks(): AsyncGenerator<Uint8Array, void, void> {
     for await (const chunk of chunksOf(file, isStdin ? 'stdin' : file, { signal })) {
+      if (read === 0) rejectOtherFormats(chunk);
       read += chunk.length;
       yield chunk;
     }
@@ -136,4 +138,14 @@ async function openInput(file: string, signal: AbortSignal | undefined): Promise
     isFile: stats?.isFile() === true,
     share: () => (size === 0 ? '' : `, ${Math.floor((100 * read) / size)} % of the file`),
   };
+}
+
+function rejectOtherFormats(start: Uint8Array): void {
+  const kind = fileKindOf(start);
+  if (kind === undefined || kind === 'JSON') return;
+  throw new UsageError(
+    kind === 'backup'
+      ? 'cannot import a backup; start a new cluster from it with raft-server --restore-from'
+      : `the input is compressed with ${kind}; decompress it first`,
+  );
 }

@@ -1,63 +1,67 @@
-import { type FileHandle, open, rename, rm, stat } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { stat } from 'node:fs/promises';
 import { UsageError } from '@raft/cli';
-import { RaftError } from '@raft/core';
+import { type BackupOptions, RaftError, TimeoutError } from '@raft/core';
 import type { KvClient } from '@raft/kv';
+import { saveBackup } from '@raft/storage-common';
 import type { CommonOptions } from '../flags/options.js';
+import type { Request } from '../flags/request.js';
 import { exitCodes, NotDoneError } from '../output/exit-codes.js';
 import { result } from '../output/result.js';
 import type { Result } from '../output/result.js';
 
 interface SaveContext {
   interrupted?(): AbortSignal;
+  stdout(output: Uint8Array): void | Promise<void>;
+  note(text: string): void;
   progress?(line: string): void;
 }
 
-/** Saves a backup under a temporary name first, so that a failure leaves an earlier backup at `file` intact. */
-export async function saveBackup(
-  file: string,
+/** Writes a backup to a file, or to stdout if the file is `-`. */
+export async function writeBackup(
+  { file, stale }: Extract<Request, { command: 'backup' }>,
   client: KvClient,
   options: CommonOptions,
-  { interrupted, progress }: SaveContext,
+  { interrupted, progress, stdout, note }: SaveContext,
 ): Promise<Result> {
-  const existing = await stat(file).catch(() => undefined);
-  if (file === '-' || existing?.isFile() === false)
-    throw new UsageError(`cannot write a backup to ${file}: not a regular file`);
-  const partial = `${file}.${process.pid}.partial`;
+  await checkTarget(file);
   let [bytes, totalBytes] = [0, 0];
-  const chunks = client.backup({
+  const backupOptions: BackupOptions = {
+    stale,
     timeoutMs: options.isTimeoutGiven ? options.timeoutMs : undefined,
-    signal: interrupted?.(),
+    // A pipe has no partial file to remove, and a write to it can block, so Ctrl-C keeps its default there.
+    signal: file === '-' ? undefined : interrupted?.(),
     onProgress: (latest) => void ({ bytes, totalBytes } = latest),
-  });
+  };
   const mib = (count: number): string => (count / 2 ** 20).toFixed(1);
   const ticker = setInterval(
     () => progress?.(bytes === 0 ? 'taking a snapshot' : `${mib(bytes)} of ${mib(totalBytes)} MiB`),
     1000,
   );
   try {
-    await synced(await open(partial, 'wx', 0o600), async (handle) => {
-      for await (const chunk of chunks) await handle.appendFile(chunk);
-    });
-    await rename(partial, file);
-    // Windows cannot open a directory.
-    if (process.platform !== 'win32') await synced(await open(dirname(file)));
+    if (file !== '-') {
+      await saveBackup(client, file, backupOptions);
+      return result(options, `saved ${bytes} bytes to ${file}\n`, { file, bytes });
+    }
+    for await (const chunk of client.backup(backupOptions)) await stdout(chunk);
+    return { output: '', exitCode: exitCodes.done };
   } catch (error) {
-    await rm(partial, { force: true }).catch(() => 'the first error is the cause');
+    if (error instanceof TimeoutError && bytes === 0 && !stale)
+      note("if the cluster has lost its quorum, --stale saves one member's state");
     if (error instanceof RaftError) throw error;
-    throw new NotDoneError(`cannot write ${file}: ${(error as Error).message}`, exitCodes.output);
+    // This includes a pipe whose reader has exited, which is not a failure for other commands.
+    throw new NotDoneError(
+      `cannot write ${file === '-' ? 'the backup' : file}: ${(error as Error).message}`,
+      exitCodes.output,
+    );
   } finally {
     clearInterval(ticker);
     progress?.('');
   }
-  return result(options, `saved ${bytes} bytes to ${file}\n`, { file, bytes });
 }
 
-async function synced(handle: FileHandle, write?: (handle: FileHandle) => Promise<void>): Promise<void> {
-  try {
-    await write?.(handle);
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+async function checkTarget(file: string): Promise<void> {
+  if (file === '-' && process.stdout.isTTY)
+    throw new UsageError('cannot write a backup to a terminal; redirect the output, or name a file');
+  if (file !== '-' && (await stat(file).catch(() => undefined))?.isFile() === false)
+    throw new UsageError(`cannot write a backup to ${file}: not a regular file; use - to write to a pipe`);
 }

@@ -10,13 +10,14 @@ import { lock } from './lock.js';
 import type { LockContext } from './lock.js';
 import { locks } from './locks.js';
 import type { CommonOptions } from '../flags/options.js';
-import type { Request } from '../flags/request.js';
+import type { ServerRequest } from '../flags/request.js';
 import type { Result } from '../output/result.js';
 import { transaction } from './transaction.js';
 import { watch } from './watch.js';
 import type { StreamContext } from './watch.js';
 
 export interface CommandContext extends StreamContext, LockContext {
+  readonly stdout: (output: string | Uint8Array) => void | Promise<void>;
   /** Prints a human-readable notice to stderr. */
   note(text: string): void;
   /** Like `note`, but also reported with JSON output. */
@@ -26,7 +27,7 @@ export interface CommandContext extends StreamContext, LockContext {
 
 /** Runs the request. Rejects with errors that `exitCodeOf` knows. */
 export async function execute(
-  request: Request,
+  request: ServerRequest,
   client: KvClient,
   options: CommonOptions,
   context: CommandContext,
@@ -64,7 +65,7 @@ export async function execute(
     case 'watch':
       return watch(request, client, options, context);
     case 'backup':
-      return (await import('../backup/save.js')).saveBackup(request.file, client, options, context);
+      return (await import('../backup/save.js')).writeBackup(request, client, options, context);
     case 'export': {
       const { exportStore, warnOfOmittedState } = await import('../backup/export.js');
       const exported = await exportStore(request, client, options, context);

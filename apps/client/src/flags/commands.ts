@@ -34,7 +34,9 @@ const valueFile = text('value-file', 'Read the value from this file, or from std
 const prefix = text('prefix', 'Select the keys that start with this prefix', verbatim);
 const after = text('after', 'Start after this key', verbatim);
 const file = text('file', 'The file to read, or - for stdin', { ...verbatim, default: '-' });
-const backupFile = text('file', 'The file to write', verbatim);
+const backupFile = text('file', 'The file to write, or - for stdout', verbatim);
+const inspected = text('backup', 'The file to inspect, or - for stdin', verbatim);
+const stale = toggle('stale', 'Save the newest state among --peers without a quorum; it may lack acknowledged writes');
 const server = custom('server', 'The node', unescapeId, verbatim);
 const all = toggle('all', 'Change the settings of every server');
 const repair = toggle('repair', "Replace the state of the members that differ with the leader's, and check again");
@@ -96,7 +98,7 @@ interface ClientCommand extends Subcommand {
   read(line: CommandLine, bytes: Decode, encoding: Encoding): Request;
 }
 
-const commands: Readonly<Record<Request['command'], ClientCommand>> = {
+const commands: Readonly<Record<Exclude<Request['command'], 'inspect-backup'>, ClientCommand>> = {
   get: {
     usage: 'KEY',
     describe: 'Print the value of a key',
@@ -231,13 +233,18 @@ const commands: Readonly<Record<Request['command'], ClientCommand>> = {
     read: (line) => ({ command: 'lease', ...readLease(line.words) }),
   },
   backup: {
-    usage: 'FILE',
+    usage: 'FILE | inspect BACKUP',
     describe: 'Save the whole state of any cluster, for --restore-from or restoreFrom',
-    operands: [backupFile],
+    details: '"inspect" verifies a backup without a server, and prints where and when it was taken.',
+    operands: [backupFile, inspected],
+    flags: [stale],
     read(line) {
       const path = line.get(backupFile);
       if (!path) throw new UsageError(`backup needs a file: ${startCommand('raft-client')} backup FILE`);
-      return { command: 'backup', file: path };
+      const source = line.get(inspected);
+      if (source === undefined) return { command: 'backup', file: path, stale: line.get(stale) };
+      if (path === 'inspect' && !line.get(stale)) return { command: 'inspect-backup', file: source };
+      throw new UsageError('expected "backup FILE [--stale]" or "backup inspect BACKUP"');
     },
   },
   export: {
@@ -332,7 +339,7 @@ export function readRequest(line: CommandLine, encoding: Encoding): Request {
       ? undefined
       : toBytes(given, encoding, flag === key || flag === value ? flag.name : `value of --${flag.name}`);
   };
-  return commands[line.command as Request['command']].read(line, bytes, encoding);
+  return commands[line.command as keyof typeof commands].read(line, bytes, encoding);
 }
 
 function readKey({ command }: CommandLine, bytes: Decode): Uint8Array {

@@ -42,7 +42,8 @@ export type Request =
       /** The number of changes after which the watch ends. */
       readonly limit: number | undefined;
     }
-  | { readonly command: 'backup'; readonly file: string }
+  | { readonly command: 'backup'; readonly file: string; readonly stale: boolean }
+  | { readonly command: 'inspect-backup'; readonly file: string }
   | { readonly command: 'export'; readonly prefix: Uint8Array }
   | {
       readonly command: 'import';
@@ -81,3 +82,6 @@ export interface BenchRequest {
   /** Fraction of the operations that are reads. */
   readonly reads: number;
 }
+
+/** The requests that need a connection. */
+export type ServerRequest = Exclude<Request, { command: 'inspect-backup' }>;

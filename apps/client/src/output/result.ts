@@ -8,7 +8,7 @@ export interface Result {
 }
 
 export function result(
-  { output }: CommonOptions,
+  { output }: Pick<CommonOptions, 'output'>,
   text: string | Uint8Array,
   json: unknown,
   exitCode: number = exitCodes.done,

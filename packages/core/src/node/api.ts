@@ -307,8 +307,8 @@ export interface RaftNode<Command, Result, Query, Answer> {
    */
   snapshot(options?: CallOptions): Promise<SnapshotInfo>;
   /**
-   * Streams a backup for the option `restoreFrom`. It includes every write that was acknowledged before the call, and
-   * writes continue meanwhile. Iterating throws the errors of {@link barrier} and {@link snapshot}.
+   * Streams a backup for the option `restoreFrom`. It includes every write that was acknowledged before the call, unless
+   * it is `stale`. Writes continue meanwhile. Iterating throws the errors of {@link barrier} and {@link snapshot}.
    */
   backup(options?: BackupOptions): AsyncIterable<Uint8Array>;
   /**
@@ -525,6 +525,28 @@ export interface NodeEvents {
 export interface BackupOptions extends CallOptions {
   /** Limits the time until the first chunk, of which at most 10 s are spent waiting for a leader. Default: 10 minutes. */
   readonly timeoutMs?: number | undefined;
+  /** Takes one member's applied state, which needs no quorum but may lack acknowledged writes. Default false. */
+  readonly stale?: boolean | undefined;
   /** Called for each chunk. */
   readonly onProgress?: ((progress: { readonly bytes: number; readonly totalBytes: number }) => void) | undefined;
+}
+
+/** Where and when a backup was taken. */
+export interface BackupOrigin {
+  /** In ISO 8601 format. Absent if the node's clock has no `wallNow`. */
+  readonly time?: string | undefined;
+  readonly clusterId: string;
+  readonly clusterUuid: string;
+  readonly groupId: GroupId;
+  readonly nodeId: NodeId;
+  /** The command names of `defineStateMachine` or `defineObjects`. Empty for other state machines. */
+  readonly commands: readonly string[];
+  readonly stale: boolean;
+}
+
+/** Describes a verified backup. One from an earlier release has no origin. */
+export interface BackupInfo extends Partial<BackupOrigin> {
+  /** The last log entry that the backup includes. */
+  readonly index: LogIndex;
+  readonly bytes: number;
 }

@@ -507,8 +507,9 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
 
   backup(options: BackupOptions = noOptions): AsyncIterable<Uint8Array> {
     const { clock, random } = this.#options;
+    const commands = this.#commandNames?.all ?? [];
     return streamBackup(options, (limits) =>
-      createBackup({ node: this, snapshots: this.#accept(limits).snapshots, clock, random }, limits),
+      createBackup({ node: this, snapshots: this.#accept(limits).snapshots, clock, random, commands }, limits),
     );
   }
 

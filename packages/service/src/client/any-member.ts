@@ -17,12 +17,14 @@ const serverErrors: ReadonlySet<string> = new Set([
 /**
  * Asks one member to run a long operation. Each member gets one attempt, starting with the leader. The usual retry policy
  * would restart the operation halfway through its timeout, and retry servers that do not support it until the deadline.
- * A `change` moves on to the next member only if it certainly had no effect.
+ * A `change` moves on to the next member only if it certainly had no effect. With `isStale`, only the configured
+ * servers are asked, starting with the one that has the highest commit index.
  */
 export async function callAnyMember<Type extends ClusterResponse['type']>(
   dispatcher: Dispatcher<never>,
   request: PreparedRequest<Type>,
   { timeoutMs, signal }: CallOptions & { readonly timeoutMs: number },
+  isStale: boolean = false,
 ): Promise<{ readonly address: string; readonly answer: AnswerOf<never, Type> }> {
   checkTimeout(timeoutMs);
   const { clock } = dispatcher.options;
@@ -38,7 +40,7 @@ export async function callAnyMember<Type extends ClusterResponse['type']>(
   };
 
   const statusOptions = { timeoutMs: Math.min(dispatcher.options.timeoutMs, timeoutMs / 4), signal };
-  const members = await findMembers(dispatcher, statusOptions, skip);
+  const members = await (isStale ? findFreshest : findMembers)(dispatcher, statusOptions, skip);
   for (const address of members) {
     const options = { timeoutMs: Math.max(1, deadline - clock.now()), signal };
     const answer = await dispatcher.callServer(address, request, options).catch((error: unknown) => {
@@ -61,6 +63,20 @@ export async function callAnyMember<Type extends ClusterResponse['type']>(
 
 function mayHaveRun(error: RaftError): boolean {
   return error instanceof ChannelError ? isMaybeDone(error, false) : error.maybeDone;
+}
+
+async function findFreshest(
+  dispatcher: Dispatcher<never>,
+  options: CallOptions,
+  skip: (address: string, error: unknown) => undefined,
+): Promise<readonly string[]> {
+  const found: { readonly address: string; readonly index: number }[] = [];
+  const ask = async (address: string): Promise<void> => {
+    const answer = await dispatcher.callServer(address, statusRequest, options).catch((error) => skip(address, error));
+    if (answer !== undefined) found.push({ address, index: answer.status.commitIndex });
+  };
+  await Promise.all(dispatcher.servers.configured.map(ask));
+  return found.toSorted((a, b) => b.index - a.index).map(({ address }) => address);
 }
 
 /** Returns the addresses of the members that respond, including those that the configured servers name. */

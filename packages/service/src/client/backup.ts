@@ -1,4 +1,4 @@
-import type { CallOptions } from '@raft/core';
+import type { BackupOptions } from '@raft/core';
 import type { kvV1 } from '@raft/proto';
 import { protoRequest } from '../wire/request.js';
 import { callAnyMember } from './any-member.js';
@@ -15,9 +15,9 @@ function requestOf(backup: kvV1.BackupRequest.$Properties): PreparedRequest<'bac
 /** Downloads a backup from one member. It cannot fail over midway, because each member has a different snapshot. */
 export async function* downloadBackup(
   dispatcher: Dispatcher<never>,
-  options: CallOptions & { readonly timeoutMs: number },
+  { stale = false, ...options }: BackupOptions & { readonly timeoutMs: number },
 ): AsyncGenerator<Uint8Array, void> {
-  const { address, answer } = await callAnyMember(dispatcher, requestOf({}), options);
+  const { address, answer } = await callAnyMember(dispatcher, requestOf(stale ? { stale } : {}), options, stale);
   const { id } = answer;
   let chunk = answer;
   try {

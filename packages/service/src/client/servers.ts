@@ -85,6 +85,12 @@ export class Servers {
     this.#target = first;
   }
 
+  /** The servers that the application has named or discovers, without other members. */
+  get configured(): readonly Address[] {
+    const seeds = this.#connector.seeds?.() ?? [];
+    return seeds.length > 0 ? seeds : this.#configured;
+  }
+
   /** The server for the next request. */
   get target(): Address {
     return this.#target;

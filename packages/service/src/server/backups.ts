@@ -1,4 +1,12 @@
-import { type CallOptions, InvalidArgumentError, OverloadedError, type Timer, TimeoutError } from '@raft/core';
+import {
+  AbortedError,
+  type CallOptions,
+  InvalidArgumentError,
+  OverloadedError,
+  systemClock,
+  type Timer,
+  TimeoutError,
+} from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import { decodeMessage, kvV1 } from '@raft/proto';
 import type { ResponseBody } from '../wire/response.js';
@@ -7,10 +15,14 @@ import type { ServiceContext } from './context.js';
 /** An open backup keeps its snapshot on disk, even after a newer snapshot has replaced it. */
 const maxOpen = 4;
 const maxIdleMs = 60_000;
+/** A server cannot tell a dead client from a slow one. At the limit, a new backup replaces one that is idle this long. */
+const evictAfterMs = 3000;
 
 interface OpenBackup {
   readonly chunks: AsyncIterator<Uint8Array>;
   timer?: Timer;
+  /** Infinity during a request. */
+  idleSince: number;
 }
 
 /** Serves backups, one chunk per request, so that the client's speed limits the server's. */
@@ -25,33 +37,53 @@ export class Backups {
 
   async respond(body: Uint8Array, options: CallOptions): Promise<ResponseBody> {
     const request = decodeMessage(kvV1.BackupRequest, body, 'backup request');
-    const id = request.id || this.#start(options);
+    if (request.id === 0 && !this.#evictIfFull()) {
+      await new Promise<void>((resolve) => systemClock().setTimer(realTime.now() + evictAfterMs, resolve));
+      if (options.signal?.aborted === true) throw new AbortedError('the backup was aborted');
+      if (!this.#evictIfFull()) throw new OverloadedError(`${maxOpen} backups are already in progress`);
+    }
+    const id = request.id || this.#start(options, request.stale);
     const backup = this.#open.get(id);
     if (backup === undefined)
-      throw new TimeoutError(`the backup has ended: the server restarted, or no chunk was read for ${maxIdleMs} ms`);
+      throw new TimeoutError(
+        `the backup has ended: the server restarted, or no chunk was read for ${maxIdleMs} ms (${evictAfterMs} ms if another backup is waiting)`,
+      );
     backup.timer?.cancel();
+    backup.idleSince = Infinity;
     let next: IteratorResult<Uint8Array> | undefined;
     try {
       if (!request.cancel) next = await backup.chunks.next();
     } finally {
+      backup.idleSince = realTime.now();
       if (next?.done === false) backup.timer = realTime.setTimeout(() => this.#close(id), maxIdleMs, { ref: false });
       else this.#close(id);
     }
     return { backup: next?.done === false ? { id, data: next.value } : { id, done: true } };
   }
 
-  #start({ timeoutMs, signal }: CallOptions): number {
+  /** Returns whether another backup can start. */
+  #evictIfFull(): boolean {
+    if (this.#open.size < maxOpen) return true;
+    const [id, { idleSince, timer }] = [...this.#open].reduce((a, b) => (b[1].idleSince < a[1].idleSince ? b : a));
+    if (realTime.now() - idleSince < evictAfterMs) return false;
+    timer?.cancel();
+    this.#close(id);
+    return true;
+  }
+
+  #start({ timeoutMs, signal }: CallOptions, stale: boolean): number {
     const { node } = this.#context;
     if (node.backup === undefined)
       throw new InvalidArgumentError('this server does not support backups: its node has no backup() method');
-    if (this.#open.size >= maxOpen) throw new OverloadedError(`${maxOpen} backups are already in progress`);
     // The signal belongs to the first request. Once that has its response, the signal must not end the backup.
     const preparing = new AbortController();
     const abort = (): void => preparing.abort();
     signal?.addEventListener('abort', abort);
     const onProgress = (): void => signal?.removeEventListener('abort', abort);
-    const chunks = node.backup({ timeoutMs, signal: preparing.signal, onProgress })[Symbol.asyncIterator]();
-    this.#open.set(++this.#lastId, { chunks });
+    const chunks = node
+      .backup({ timeoutMs, signal: preparing.signal, onProgress, ...(stale && { stale }) })
+      [Symbol.asyncIterator]();
+    this.#open.set(++this.#lastId, { chunks, idleSince: Infinity });
     return this.#lastId;
   }
 

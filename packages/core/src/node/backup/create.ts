@@ -11,6 +11,7 @@ import type { Snapshots } from '../snapshots/snapshots.js';
 import { TimeSlice } from '../snapshots/time-slice.js';
 import { unframeSnapshot } from '../snapshots/unframing.js';
 import { BackupCheck, encodeHeader } from './format.js';
+import { encodeOrigin } from './origin.js';
 
 const CHUNK_BYTES = 512 * 1024;
 const DEFAULT_TIMEOUT_MS = 600_000;
@@ -24,6 +25,7 @@ interface BackupHost {
   readonly snapshots: Snapshots;
   readonly clock: Clock;
   readonly random: Random;
+  readonly commands: readonly string[];
 }
 
 /** Applies the options of `backup` to a local or remote stream. The stream ends normally only if the backup is intact. */
@@ -31,12 +33,13 @@ export async function* streamBackup(
   options: BackupOptions,
   open: (limits: Limits) => AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array, void> {
-  const { timeoutMs = DEFAULT_TIMEOUT_MS, signal, onProgress } = checkCallOptions(options);
-  checkOptions('backup', options, [...callOptionNames, 'onProgress']);
+  const { timeoutMs = DEFAULT_TIMEOUT_MS, signal, stale, onProgress } = checkCallOptions(options);
+  checkOptions('backup', options, [...callOptionNames, 'stale', 'onProgress']);
   checkTimeout(timeoutMs);
   checkOptional('onProgress', onProgress, 'function');
+  checkOptional('stale', stale, 'boolean');
   const check = new BackupCheck();
-  for await (const chunk of open({ timeoutMs, signal })) {
+  for await (const chunk of open({ timeoutMs, signal, stale })) {
     if (signal?.aborted === true) throw new AbortedError('the backup was aborted', { cause: signal.reason });
     check.add(chunk);
     onProgress?.(check.progress);
@@ -50,12 +53,16 @@ export async function* streamBackup(
  * hold up compaction and the snapshots of followers.
  */
 export async function* createBackup(
-  { node, snapshots, clock, random }: BackupHost,
-  { timeoutMs, signal }: Limits,
+  { node, snapshots, clock, random, commands }: BackupHost,
+  { timeoutMs, signal, stale = false }: Limits,
 ): AsyncGenerator<Uint8Array, void> {
   const deadline = clock.now() + timeoutMs;
-  await node.barrier({ timeoutMs: Math.min(timeoutMs, MAX_BARRIER_MS), signal });
-  const { appliedIndex } = node.status();
+  // A member that has just restarted may still be replaying its log.
+  if (stale) await node.barrier({ level: { atLeast: node.status().commitIndex }, timeoutMs, signal });
+  else await node.barrier({ timeoutMs: Math.min(timeoutMs, MAX_BARRIER_MS), signal });
+  const { appliedIndex, clusterId, clusterUuid = '', groupId, id: nodeId } = node.status();
+  const time = clock.wallNow && new Date(clock.wallNow()).toISOString();
+  const origin = encodeOrigin({ time, clusterId, clusterUuid, groupId, nodeId, commands, stale });
   const take = (): Promise<SnapshotInfo> =>
     new Promise((resolve, reject) =>
       snapshots.request({ timeoutMs: Math.max(1, deadline - clock.now()), signal }, { resolve, reject }, true),
@@ -67,7 +74,7 @@ export async function* createBackup(
   try {
     const { index, configuration } = reader.meta;
     const id = 1 + Math.floor(random() * 2 ** 48);
-    const source = snapshots.mayHaveAttachment ? await withoutSessions(reader) : reader;
+    const source = await withoutSessions(reader, origin);
     yield encodeHeader({ id, index, commandVersion: configuration.commandVersion ?? 0, snapshotBytes: source.size });
     const slice = new TimeSlice(clock, CHUNK_BYTES);
     for await (const chunk of resized(source.chunks(), CHUNK_BYTES)) {
@@ -85,10 +92,13 @@ export async function* createBackup(
 }
 
 /** Drops the session table, whose attachment may hold deleted values. Restoring a backup skips the table anyway. */
-async function withoutSessions(reader: SnapshotReader): Promise<{ size: number; chunks(): AsyncIterable<Uint8Array> }> {
-  let { size } = reader;
+async function withoutSessions(
+  reader: SnapshotReader,
+  origin: Uint8Array,
+): Promise<{ size: number; chunks(): AsyncIterable<Uint8Array> }> {
+  let size = reader.size + 8 + origin.length;
   const state = await unframeSnapshot(reader.chunks(), (block) => {
     size -= Uint32Array.BYTES_PER_ELEMENT + block.length + CHECKSUM_BYTES;
   });
-  return { size, chunks: () => frameSnapshot([].values(), state) };
+  return { size, chunks: () => frameSnapshot([origin].values(), state) };
 }

@@ -1,12 +1,14 @@
 import { InvalidArgumentError, StorageError } from '../../errors.js';
 import type { LogIndex } from '../../types.js';
+import type { BackupInfo } from '../api.js';
 import { crc32 } from '../snapshots/crc32.js';
 import { FrameCheck } from '../snapshots/frame-check.js';
+import { OriginReader } from './origin.js';
 
 // Backup format, with little-endian numbers:
 //
 //   "RAFTBKUP" [uint32 version = 1] [uint64 each: id, index, command version, snapshot bytes] [CRC-32 of the header]
-//   [a snapshot, as in `snapshots/framing.ts`]
+//   [a snapshot, as in `snapshots/framing.ts`, with the backup's origin (`origin.ts`) in place of the sessions]
 
 const MAGIC = new TextEncoder().encode('RAFTBKUP');
 const VERSION = 1;
@@ -34,10 +36,29 @@ export function encodeHeader({ id, index, commandVersion, snapshotBytes }: Backu
   return bytes;
 }
 
+const signatures = [
+  ['backup', [...MAGIC]],
+  ['JSON', [0x7b, 0x22]],
+  ['gzip', [0x1f, 0x8b]],
+  ['zstd', [0x28, 0xb5, 0x2f, 0xfd]],
+  ['xz', [0xfd, 0x37, 0x7a, 0x58]],
+  ['bzip2', [0x42, 0x5a, 0x68]],
+  ['zip', [0x50, 0x4b, 0x03, 0x04]],
+] as const;
+
+/** Recognizes a backup, and the files that get mistaken for one, by their first bytes. */
+export function fileKindOf(
+  start: Uint8Array,
+): 'backup' | 'JSON' | 'gzip' | 'zstd' | 'xz' | 'bzip2' | 'zip' | undefined {
+  return signatures.find(([, bytes]) => bytes.every((byte, at) => start[at] === byte))?.[0];
+}
+
 function decodeHeader(bytes: Uint8Array): BackupHeader {
   const view = new DataView(bytes.buffer);
-  if (MAGIC.some((byte, at) => bytes[at] !== byte))
-    throw invalid('it was not written by backup() or raft-client backup, or is still compressed');
+  const kind = fileKindOf(bytes);
+  if (kind === 'JSON') throw invalid('it is JSON; if it came from raft-client export, load it with raft-client import');
+  if (kind === undefined) throw invalid('it was not written by backup() or raft-client backup, or is still encrypted');
+  if (kind !== 'backup') throw invalid(`it is compressed with ${kind}; decompress it first`);
   const version = view.getUint32(VERSION_AT, true);
   if (version !== VERSION)
     throw invalid(`unsupported format ${version} (expected ${VERSION}); use the release that wrote it`);
@@ -51,6 +72,7 @@ function decodeHeader(bytes: Uint8Array): BackupHeader {
 export class BackupCheck {
   readonly #headerBytes = new Uint8Array(HEADER_BYTES);
   readonly #frames = new FrameCheck();
+  readonly #origin = new OriginReader();
   #header: BackupHeader | undefined;
   #bytes = 0;
 
@@ -72,6 +94,7 @@ export class BackupCheck {
     if (bytes > totalBytes) throw invalid(`it has data after its end at byte ${totalBytes}`);
     const rest = chunk.subarray(head.length);
     this.#frames.add(rest);
+    this.#origin.add(rest);
     return rest;
   }
 
@@ -81,6 +104,12 @@ export class BackupCheck {
     if (bytes < totalBytes) throw invalid(`it is truncated (${bytes} of ${totalBytes} bytes)`);
     if (!this.#frames.isWhole) throw invalid('it is corrupt (checksum mismatch)');
     return this.#header;
+  }
+
+  /** Like {@link finish}, but returns what a user wants to know. */
+  describe(): BackupInfo {
+    const { index } = this.finish();
+    return { ...this.#origin.finish(), index, bytes: this.#bytes };
   }
 }
 

@@ -4,6 +4,9 @@ import { CommandVersionError, InvalidArgumentError, NodeStoppedError } from '../
 import { FIXED_JUMP } from '../../consensus/extensions/recovery.js';
 import type { LogIndex } from '../../types.js';
 import { describeVersion, supportsVersion } from '../../consensus/extensions/version-pairs.js';
+import type { BackupInfo } from '../api.js';
+import { decodeNames } from '../commands/command-names.js';
+import type { ResolvedOptions } from '../options/resolve-options.js';
 import type { FoundingState } from '../snapshots/restore.js';
 import { TimeSlice } from '../snapshots/time-slice.js';
 import { unframeSnapshot } from '../snapshots/unframing.js';
@@ -22,6 +25,7 @@ interface RestoreHost {
   readonly clock: Clock;
   /** The highest command version that this node supports. */
   readonly commandVersion: number;
+  readonly options: ResolvedOptions;
   hasStopped(): boolean;
 }
 
@@ -35,6 +39,7 @@ export async function verifyBackup(open: OpenBackup, host: RestoreHost): Promise
   const check = new BackupCheck();
   for await (const chunk of snapshotOf(open, check, host)) void chunk;
   const header = check.finish();
+  checkOrigin(check.describe(), host.options);
   if (!supportsVersion(host.commandVersion, header.commandVersion)) {
     throw new CommandVersionError(
       `cannot restore the backup: it needs command version ${describeVersion(header.commandVersion)}, but this node supports only ${describeVersion(host.commandVersion)}; use the application and release that wrote it`,
@@ -55,6 +60,25 @@ export async function verifyBackup(open: OpenBackup, host: RestoreHost): Promise
   };
 }
 
+function checkOrigin({ commands = [], clusterId, groupId, nodeId, stale }: BackupInfo, options: ResolvedOptions): void {
+  // Every state machine from `defineObjects` has `$delete`.
+  const theirs = commands.filter((name) => name !== '$delete');
+  const own = decodeNames(options.raft.commandNames ?? '');
+  if (own !== undefined && theirs.length > 0 && !theirs.some((name) => own.includes(name))) {
+    throw new InvalidArgumentError(
+      `cannot restore the backup of cluster ${clusterId}: it belongs to another application, because this state machine defines none of its commands (${theirs.join(', ')})`,
+    );
+  }
+  if (groupId !== undefined && groupId !== options.groupId) {
+    const message = `the backup was taken from group ${groupId} of cluster ${clusterId}, but this is group ${options.groupId}`;
+    options.logger('warn', message, { event: 'backup_other_group' });
+  }
+  if (stale === true) {
+    const message = `the backup was taken from node ${nodeId} without a quorum check, so it may lack acknowledged writes`;
+    options.logger('warn', message, { event: 'backup_stale' });
+  }
+}
+
 async function* snapshotOf(
   open: OpenBackup,
   check: BackupCheck,
@@ -72,5 +96,7 @@ async function* snapshotOf(
     await slice.worked(part.length);
   }
   if (expectedId !== undefined && (check.progress.bytes === 0 || check.finish().id !== expectedId))
-    throw new InvalidArgumentError('restoreFrom must return a new stream of the same backup each time it is called');
+    throw new InvalidArgumentError(
+      'restoreFrom must return a new stream of the same backup each time it is called; a pipe can be read only once',
+    );
 }

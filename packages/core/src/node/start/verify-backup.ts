@@ -23,7 +23,12 @@ export async function backupToRestore(
   }
   if (bootstrap === undefined && !isManaged)
     throw new InvalidArgumentError('cannot restore a backup on a node that joins a cluster; list the founding members');
-  const backup = await verifyBackup(restoreFrom, { clock, commandVersion: raft.commandVersion ?? 0, hasStopped });
+  const backup = await verifyBackup(restoreFrom, {
+    clock,
+    commandVersion: raft.commandVersion ?? 0,
+    hasStopped,
+    options,
+  });
   logger('info', `verified the backup of index ${backup.index}; it will be restored unless a cluster already exists`);
   return backup;
 }

@@ -1,0 +1,26 @@
+import { BackupCheck, escapeControls } from '@raft/core/internal';
+import type { CommonOptions } from '../flags/options.js';
+import { chunksOf } from '../input/file.js';
+import { result } from '../output/result.js';
+import type { Result } from '../output/result.js';
+
+/** Verifies all checksums of a backup, and describes it. */
+export async function inspectBackup(file: string, options: Pick<CommonOptions, 'output'>): Promise<Result> {
+  const check = new BackupCheck();
+  for await (const chunk of chunksOf(file, file === '-' ? 'stdin' : file, {})) check.add(chunk);
+  const info = check.describe();
+  const { index, bytes, time = null, clusterId = null, clusterUuid = null, groupId = null, nodeId = null } = info;
+  const { commands = null, stale = false } = info;
+  const rows = Object.entries({
+    time,
+    cluster: clusterId && `${clusterId} (${clusterUuid})`,
+    group: groupId,
+    node: nodeId,
+    index,
+    commands: commands && (commands.join(', ') || '-'),
+    stale: stale ? 'yes: it may lack acknowledged writes' : 'no',
+    bytes,
+  }).map(([name, value]) => `${name.padEnd(10)}${escapeControls(String(value ?? 'not recorded'))}\n`);
+  const json = { file, time, clusterId, clusterUuid, groupId, nodeId, index, commands, stale, bytes };
+  return result(options, `${rows.join('')}the backup is intact\n`, json);
+}

@@ -1,0 +1,4 @@
+import type { saveBackup as save } from '@raft/storage-common';
+
+/** Saves a backup of `cluster.kv`, a node or a client. The file is replaced only after the backup is verified and on disk. */
+export const saveBackup: typeof save = async (...args) => (await import('@raft/storage-common')).saveBackup(...args);
