@@ -146,6 +146,10 @@ export class MemberState {
       if (firstVersion(commandVersion) >= etcdCommandVersion) {
         this.#versionError = undefined;
         await this.#service.barrier({ atLeast: commitIndex }, options);
+        // Above version 2, a member saves its whole history only after it has seen etcd's API in use. Tell all members,
+        // because any of them may send this one a snapshot. Reads must not wait for a write.
+        if (firstVersion(commandVersion) > etcdCommandVersion)
+          node.propose(etcdNoop, { ...options, shed: false }).catch(() => 'the first etcd write has the same effect');
       } else {
         // The command waits for the switch, or fails with the names of the members that block it.
         await node.propose(etcdNoop, { signal: options.signal, shed: false });

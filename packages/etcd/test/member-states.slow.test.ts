@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { buffer } from 'node:stream/consumers';
 import { createNode, type Transport } from '@raft/core';
 import { encodeSet, type KvNode, KvStateMachine } from '@raft/kv';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -21,7 +22,7 @@ const noLeader = { code: 14, message: 'etcdserver: no leader' };
 const limits = { silenceTimeoutMs: 100 };
 
 /** Three nodes that have not started. Node 3 never campaigns. */
-function createCluster({ latestOfNode2 = 2 } = {}) {
+function createCluster({ latestOfNode2 = 2, versions = {} } = {}) {
   const network = memoryNetwork();
   const transports: Transport[] = [];
   const machines = [new KvStateMachine(), new KvStateMachine(), new KvStateMachine()] as const;
@@ -35,7 +36,7 @@ function createCluster({ latestOfNode2 = 2 } = {}) {
       storage: memoryStorage(),
       transport,
       stateMachine,
-      commandVersions: { ...stateMachine.commandVersions, latest: id === '2' ? latestOfNode2 : 2 },
+      commandVersions: { ...stateMachine.commandVersions, latest: id === '2' ? latestOfNode2 : 2, ...versions },
       priority: id === '3' ? 0 : 1,
       logger: () => {},
     });
@@ -47,7 +48,7 @@ function createCluster({ latestOfNode2 = 2 } = {}) {
     await Promise.all(nodes.map(async (node) => node.start()));
     await nodes[0].propose(encodeSet(key, key));
   };
-  return { network, nodes, member: nodes[2], machine: machines[2], start };
+  return { network, nodes, member: nodes[2], machine: machines[2], machines, start };
 }
 
 type Cluster = ReturnType<typeof createCluster>;
@@ -255,4 +256,19 @@ describe('command version 2', () => {
     expect(await get(server, '/health')).toEqual([503, expect.stringContaining('command version 2')]);
     expect(await post(server, '/v3/maintenance/status')).toMatchObject({ status: 200 });
   });
+});
+
+it('makes the other members save their whole history if the port opens at command version 3', async () => {
+  const { member, machines, start } = createCluster({ versions: { latest: 3, automatic: 3 } });
+  await start();
+  await expect.poll(() => member.status().commandVersion).toBe(3);
+  for (const value of ['overwritten', 'previous', 'current']) await member.propose(encodeSet(key, Buffer.from(value)));
+  const hasHistory = async (): Promise<boolean> => {
+    const snapshot = await buffer(machines[0].snapshot());
+    return snapshot.includes('overwritten');
+  };
+  await expect.poll(() => buffer(machines[0].snapshot()).then(String)).toContain('current');
+  expect(await hasHistory()).toBe(false);
+  await serve({}, member);
+  await expect.poll(hasHistory).toBe(true);
 });

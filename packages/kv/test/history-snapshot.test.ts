@@ -2,7 +2,7 @@ import { attachmentOf } from '@raft/core/internal';
 import { describe, expect, it } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { encodeDelete, encodeSet, KvMemory, KvStateMachine, type KvStateMachineOptions } from '../src/index.js';
-import { encodeEtcd } from '../../etcd/src/kv/commands.js';
+import { encodeEtcd, etcdNoop } from '../../etcd/src/kv/commands.js';
 import type { EtcdOperation } from '../src/internal.js';
 import { defaultHistoryLimits, History } from '../src/state-machine/history.js';
 import { decodeRecentHistory, encodeRecentHistory } from '../src/state-machine/recent-history.js';
@@ -132,7 +132,7 @@ it('lets a watch resume after a restart, in a cluster whose history limits diffe
   expect(changes.map(({ type }) => type)).toEqual(['put', 'delete']);
 });
 
-describe('the recent history before command version 2', () => {
+describe('the recent history in the attachment', () => {
   const saved = (machine: KvStateMachine): Uint8Array => attachmentOf(machine)!.save()!;
   const plain = (machine: KvStateMachine, from: number) => changesOf(machine, from, 'changes');
 
@@ -143,14 +143,14 @@ describe('the recent history before command version 2', () => {
     return copy;
   }
 
-  it.each([1, 2])('is restored together with later changes of version %i', async (version) => {
+  it.each([1, 2, 3])('is restored together with later changes of version %i', async (version) => {
     const machine = machineAt(1);
     write(machine, 1, 20);
     machine.upgraded(version);
     write(machine, 21, 30);
     const copy = await restarted(await restarted(machine));
     expect(plain(copy, 1)).toEqual(plain(machine, 1));
-    expect(changesOf(copy, 1)).toBe(changesOf(machine, 1));
+    expect(changesOf(copy, 1)).toBe(version === 3 ? 30 : changesOf(machine, 1));
     expect(plain(await restarted(machine, saved(machine), { maxHistoryChanges: 15 }), 1)).toBe(16);
   });
 
@@ -173,4 +173,40 @@ describe('the recent history before command version 2', () => {
     for (const bytes of [stale, current.subarray(0, -1), current.subarray(0, 20), current.with(0, 2)])
       expect(plain(await restarted(machine, bytes), 1)).toBe(7);
   });
+});
+
+describe('a snapshot at command version 3', () => {
+  it('has only the latest revision, and only if that is small', async () => {
+    const machine = machineAt(3);
+    write(machine, 1, 20);
+    const copy = await restored((await restored(machine.snapshot())).snapshot());
+    expect(changesOf(copy, 1)).toBe(20);
+    expect(changesOf(copy, 20)).toEqual(changesOf(machine, 20));
+    machine.apply([{ index: 21, term: 1, command: encodeSet(Buffer.from('k'), Buffer.alloc(100_000)) }]);
+    expect(changesOf(await restored(machine.snapshot()), 1)).toBe(22);
+  });
+
+  it.each<[string, (machine: KvStateMachine) => unknown, number]>([
+    ['version 2', (machine) => machine.upgraded(3), 2],
+    ['an etcd command', (machine) => machine.apply([{ index: 1, term: 1, command: etcdNoop }]), 3],
+    ['an etcd watch', (machine) => machine.query({ type: 'historyBounds' } as unknown as KvQuery), 3],
+  ])('has the whole history after %s, without a change to the digest', async (_, use, version) => {
+    const [machine, other] = [machineAt(version), machineAt(3)];
+    use(machine);
+    await machine.restore(other.snapshot());
+    for (const one of [machine, other]) write(one, 2, 20);
+    const copy = await restored((await restored(machine.snapshot())).snapshot());
+    expect(changesOf(copy, 1)).toEqual(changesOf(other, 1));
+    expect(await copy.digest()).toBe(await other.digest());
+  });
+});
+
+it('does not look for the history in the snapshot format of a subclass', async () => {
+  const machine = new (class extends KvStateMachine {
+    override async *snapshot(): AsyncIterable<Uint8Array> {
+      yield Buffer.from('a custom header');
+      yield* super.snapshot();
+    }
+  })();
+  expect(await attachmentOf(machine)!.measureInline(machine.snapshot())).toBe(0);
 });

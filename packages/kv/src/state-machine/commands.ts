@@ -34,9 +34,9 @@ function versionOf(command: Uint8Array): number {
 export function applyCommand(store: KvStore, bytes: Uint8Array, index: LogIndex): StoreResult {
   // Until its version is enabled, treat a command exactly as a member that does not support it does.
   const version = versionOf(bytes);
-  return version > 0 && version <= store.version
-    ? applyVersioned(store, bytes, index)
-    : applyWrite(store, bytes, index);
+  if (version === 0 || version > store.version) return applyWrite(store, bytes, index);
+  if (version === 2) store.savesWholeHistory = true;
+  return applyVersioned(store, bytes, index);
 }
 
 /** Applies a set, delete or compare-and-set, without copying more than the key and the value. */

@@ -220,33 +220,56 @@ export class History {
     return { after: (revision, isSelected) => changesIn(data, starts.get(revision)!, isSelected) };
   }
 
-  /** Returns the detailed changes without copying them. Later changes and evictions do not affect the view. */
-  view(): HistoryView {
-    const after = this.oldestDetailed - 1;
+  /** Returns the revision before the latest one, or the latest one itself if its changes exceed `maxBytes`. */
+  beforeLatest(maxBytes: number): LogIndex {
+    const first = this.#find(this.#latest);
+    return this.#data.end - this.#startOf(first) > maxBytes ? this.#latest : this.#revisionBefore(first);
+  }
+
+  /**
+   * Returns the changes after a revision, which must be at least `oldestDetailed - 1`, without copying them. Later changes
+   * and evictions do not affect the view.
+   */
+  view(after: LogIndex): HistoryView {
     return { after, data: this.#data.view(), start: this.#startOf(this.#find(after + 1)) };
   }
 
   /**
-   * Returns the latest whole revisions without details that fit in `maxBytes`, if each change needs `headerBytes` besides
-   * its key and value. The result is valid until the history changes.
+   * Returns the latest whole revisions up to `last` that fit in `maxBytes` without their details, if each change needs
+   * `headerBytes` besides its key and value. The result is valid until the history changes.
    */
-  plainTail(maxBytes: number, headerBytes: number): PlainTail {
-    const end = this.#find(this.#detailedAfter + 1);
-    const bytesFrom = (nth: number): number => this.#startOf(end) - this.#startOf(nth) + (end - nth) * headerBytes;
-    let first = 0;
-    while (bytesFrom(first) > maxBytes) first++;
-    const after = first === 0 ? this.#droppedTo : this.#field(first - 1, revisionField);
-    first = this.#find(after + 1);
+  plainTail(last: LogIndex, maxBytes: number, headerBytes: number): PlainTail {
+    const end = this.#find(last + 1);
+    let first = end;
+    let dataBytes = 0;
+    for (let nth = end - 1, bytes = 0; nth >= 0; nth--) {
+      bytes += this.#plainBytesOf(nth);
+      if (bytes + (end - nth) * headerBytes > maxBytes) break;
+      if (this.#revisionBefore(nth) === this.#field(nth, revisionField)) continue;
+      first = nth;
+      dataBytes = bytes;
+    }
     return {
-      after,
+      after: this.#revisionBefore(first),
       count: end - first,
-      dataBytes: this.#startOf(end) - this.#startOf(first),
-      copyData: (out, to) => this.#data.copy(this.#startOf(first), this.#startOf(end), out, to),
+      dataBytes,
+      copyData: (out, to) => {
+        // Changes without details are contiguous.
+        const firstDetailed = Math.max(first, Math.min(end, this.#find(this.#detailedAfter + 1)));
+        this.#data.copy(this.#startOf(first), this.#startOf(firstDetailed), out, to);
+        let at = to + this.#startOf(firstDetailed) - this.#startOf(first);
+        for (let nth = firstDetailed; nth < end; nth++) {
+          const start = this.#keyStartOf(nth);
+          const bytes = this.#plainBytesOf(nth);
+          this.#data.copy(start, start + bytes, out, at);
+          at += bytes;
+        }
+      },
       each: (visit) => {
         for (let nth = first; nth < end; nth++) {
           const revision = this.#field(nth, revisionField);
           const kind = this.#field(nth, kindField);
-          const bytes = this.#startOf(nth + 1) - this.#startOf(nth);
+          const bytes = this.#plainBytesOf(nth);
           visit(revision, this.#field(nth, keyLengthField), bytes, kind === deletion, kind === ephemeralPut);
         }
       },
@@ -263,9 +286,18 @@ export class History {
   }
 
   #valueOf(nth: number): string {
-    const start = this.#keyStartOf(nth) + this.#field(nth, keyLengthField);
-    if (this.#field(nth, revisionField) <= this.#detailedAfter) return this.#data.read(start, this.#startOf(nth + 1));
-    return this.#data.read(start, start + summaryAt(this.#data, this.#startOf(nth)).valueBytes);
+    const start = this.#keyStartOf(nth);
+    return this.#data.read(start + this.#field(nth, keyLengthField), start + this.#plainBytesOf(nth));
+  }
+
+  /** The bytes of the key and the value. */
+  #plainBytesOf(nth: number): number {
+    if (this.#field(nth, revisionField) <= this.#detailedAfter) return this.#startOf(nth + 1) - this.#startOf(nth);
+    return this.#field(nth, keyLengthField) + summaryAt(this.#data, this.#startOf(nth)).valueBytes;
+  }
+
+  #revisionBefore(nth: number): LogIndex {
+    return nth === 0 ? this.#droppedTo : this.#field(nth - 1, revisionField);
   }
 
   /** The keys are scattered in memory. Measuring them in a short loop first lets the CPU overlap the cache misses. */

@@ -40,6 +40,8 @@ export function runQuery(store: KvStore, query: StoreQuery): StoreAnswer {
     case 'detailedChanges':
       return detailedChanges(store.history, query);
     case 'historyBounds': {
+      // Each etcd watch starts with this query, and its client may never write.
+      store.savesWholeHistory = true;
       const { history, compactedRevision, baseRevision: base, isBaseEmpty } = store;
       const oldest = Math.max(compactedRevision, history.oldestDetailed);
       return { type: 'historyBounds', latest: history.latest, oldest, base, isBaseEmpty };

@@ -1,7 +1,8 @@
+import type { LogIndex } from '@raft/core';
 import { History, type HistoryLimits } from './history.js';
 
-// The changes from before command version 2 have no details, so no snapshot format can hold them. The node stores the
-// most recent ones as the snapshot's `Attachment` instead. Numbers are little-endian.
+// The store's snapshot lacks the changes up to `KvStore.savedAfter`. The node stores the most recent of those, without
+// details, as the snapshot's `Attachment`. Numbers are little-endian.
 //
 //   recent history   uint8 format | float64 the revision after which the changes are complete |
 //                    uint32 number of changes | changes | the key and value of each change
@@ -16,9 +17,9 @@ const Flag = { deletion: 1, ephemeral: 2 } as const;
 /** Bounds what the history adds to a snapshot, and the pause for copying it. */
 const maxBytes = 8 * 1024 * 1024;
 
-/** Returns undefined if there is no change to store. */
-export function encodeRecentHistory(history: History): Uint8Array | undefined {
-  const tail = history.plainTail(maxBytes - headerBytes, changeBytes);
+/** Returns undefined if there is no change up to the revision `last` to store. */
+export function encodeRecentHistory(history: History, last: LogIndex = history.latest): Uint8Array | undefined {
+  const tail = history.plainTail(last, maxBytes - headerBytes, changeBytes);
   if (tail.count === 0) return undefined;
   const out = new Uint8Array(headerBytes + tail.count * changeBytes + tail.dataBytes);
   const view = new DataView(out.buffer);

@@ -8,9 +8,9 @@ import type { ByteQueue } from './byte-queue.js';
 //   block    uint32 bytes of the body | uint32 CRC-32 | body
 //            The CRC covers the length and the body, and continues from the previous block's, so that a missing,
 //            duplicated or reordered block is detected.
-//   body     uint8 kind | one or more items of that kind (see snapshot.ts)
+//   body     uint8 kind | items of that kind (see snapshot.ts)
 
-const blockHeaderBytes = 8;
+export const blockHeaderBytes = 8;
 const twoTo32 = 0x1_0000_0000;
 
 /** Record bytes per block, unless a single record is larger. A block takes a few hundred microseconds to process. */
@@ -34,13 +34,25 @@ export class BlockWriter {
     return previous;
   }
 
+  /** Makes the next item start a new block, even if it has the same kind. */
+  endBlock(): void {
+    this.#block = this.#block.subarray(0, this.#at);
+  }
+
   /** Fills in the length and checksum of the current block, and returns it. */
   seal(): Uint8Array {
     const block = this.#block.subarray(0, this.#at);
-    writeUint32(block, 0, block.length - blockHeaderBytes);
-    this.#crc = crc32(block.subarray(blockHeaderBytes), crc32(block.subarray(0, 4), this.#crc));
-    writeUint32(block, 4, this.#crc);
+    block.set(this.headerOf(block.subarray(blockHeaderBytes)));
     return block;
+  }
+
+  /** Returns the length and checksum that make `body` the next block. */
+  headerOf(body: Uint8Array): Uint8Array {
+    const header = new Uint8Array(blockHeaderBytes);
+    writeUint32(header, 0, body.length);
+    this.#crc = crc32(body, crc32(header.subarray(0, 4), this.#crc));
+    writeUint32(header, 4, this.#crc);
+    return header;
   }
 
   uint8(value: number): void {
@@ -112,8 +124,18 @@ export class BodyReader {
   }
 }
 
+/** Yields the verified body of each block. */
+export async function* bodiesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const blocks = new BlockReader();
+  for await (const chunk of chunks) {
+    blocks.push(chunk);
+    for (let body = blocks.next(); body !== undefined; body = blocks.next()) yield body;
+  }
+  if (blocks.partialBytes > 0) throw corrupt('truncated data');
+}
+
 /** Splits a stream of chunks into blocks. */
-export class BlockReader {
+class BlockReader {
   #chunks: Uint8Array[] = [];
   #bytes = 0;
   #crc = 0;

@@ -11,7 +11,7 @@ import { type Label, type LabelRecords, newLabelRecords, unlabeled } from './lea
 import { type LeasesView, LeaseTable } from './leases.js';
 import type { Lifetime } from './lifetime-table.js';
 import { KvMap } from './map.js';
-import { BlockReader, BlockWriter, BodyReader, corrupt } from './snapshot-blocks.js';
+import { blockHeaderBytes, BlockWriter, bodiesOf, BodyReader, corrupt } from './snapshot-blocks.js';
 
 // The kinds of blocks (see snapshot-blocks.ts), in the order in which they appear. Integers are uint64 unless noted.
 // The format is the cluster's command version plus 2. Format 3 added the parts marked with *, and format 4 those with **.
@@ -28,7 +28,8 @@ import { BlockReader, BlockWriter, BodyReader, corrupt } from './snapshot-blocks
 //                 uint32 bytes of the key | uint32 bytes of the value | revision | metadata * | key | value
 //   2  end        number of records | revision of the latest change, perhaps a deletion
 //
-// Kinds 5 and 6 depend on the replica's history limits, so the digest omits them.
+// Kinds 5 and 6 depend on the replica's history limits, so digests and backups omit them. In format 5, an empty block
+// of kind 6 records `KvStore.savesWholeHistory`. Earlier releases accept that block, and never write it.
 //
 //   metadata      uint8 flags | if flag 1: create revision, version | if flag 2: lease id | if flag 4: lifetime
 //   label         age | uint8 1 if it held its lock | time held | uint32 bytes of the owner | owner in UTF-8
@@ -50,6 +51,7 @@ interface Summary {
   latestDeletion: LogIndex;
   compactedRevision: LogIndex;
   baseRevision: LogIndex;
+  savesWholeHistory: boolean;
 }
 
 /** The state that a snapshot is written from. */
@@ -79,6 +81,7 @@ export function emptyContents(): Contents {
     latestDeletion: 0,
     compactedRevision: 0,
     baseRevision: 0,
+    savesWholeHistory: false,
     labels: newLabelRecords(),
     ...tables,
   };
@@ -110,7 +113,7 @@ function* blocksOf(view: ContentsView): Generator<Uint8Array | undefined> {
   }
 
   // The history comes first, because its view keeps evicted changes in memory until they are written.
-  if (view.history !== undefined) yield* historyBlocks(out, view.history);
+  if (view.history !== undefined) yield* historyBlocks(out, view.history, version >= 3 && view.savesWholeHistory);
 
   // The iterator reuses one array for all pairs.
   for (const [id, { lock, permits }] of leases.byId.entries(undefined, [])) {
@@ -155,9 +158,17 @@ function* blocksOf(view: ContentsView): Generator<Uint8Array | undefined> {
   yield out.seal();
 }
 
-function* historyBlocks(out: BlockWriter, { after, data, start }: HistoryView): Generator<Uint8Array> {
+function* historyBlocks(
+  out: BlockWriter,
+  { after, data, start }: HistoryView,
+  isMarked: boolean,
+): Generator<Uint8Array> {
   yield out.begin(Kind.history, 8)!;
   out.uint64(after);
+  if (isMarked) {
+    yield out.begin(Kind.changes, 0)!;
+    out.endBlock();
+  }
   for (let at = start; at < data.end;) {
     const { bytes } = summaryAt(data, at);
     const full = out.begin(Kind.changes, bytes);
@@ -202,18 +213,32 @@ export async function readSnapshot(
   historyLimits: HistoryLimits = defaultHistoryLimits,
   recent?: History,
 ): Promise<Contents> {
-  const blocks = new BlockReader();
   const reader = new ContentsReader(historyLimits, recent);
-  for await (const chunk of chunks) {
-    blocks.push(chunk);
-    for (let body = blocks.next(); body !== undefined; body = blocks.next()) {
-      reader.read(new BodyReader(body));
-      progress(reader.contents);
-      await nextIteration();
-    }
+  for await (const body of bodiesOf(chunks)) {
+    reader.read(new BodyReader(body));
+    progress(reader.contents);
+    await nextIteration();
   }
-  if (!reader.isComplete || blocks.partialBytes > 0) throw corrupt('truncated data');
+  if (!reader.isComplete) throw corrupt('truncated data');
   return reader.contents;
+}
+
+const isHistory = (body: Uint8Array): boolean => body[0] === Kind.history || body[0] === Kind.changes;
+
+/** Returns the bytes of a snapshot's history. Stops at the first block that follows the history. */
+export async function measureHistory(chunks: AsyncIterable<Uint8Array>): Promise<number> {
+  let bytes = 0;
+  for await (const body of bodiesOf(chunks)) {
+    if (isHistory(body)) bytes += blockHeaderBytes + body.length;
+    else if (body[0] !== Kind.header && body[0] !== Kind.globals) break;
+  }
+  return bytes;
+}
+
+/** Copies a snapshot without its history. The checksums are chained, so the later blocks get new ones. */
+export async function* stripHistory(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const out = new BlockWriter();
+  for await (const body of bodiesOf(chunks)) if (!isHistory(body)) yield* [out.headerOf(body), body];
 }
 
 /** Reads the bodies of blocks, and checks their order. */
@@ -243,7 +268,7 @@ class ContentsReader {
     else if (kind === Kind.end) this.#readEnd(body);
     else if (kind === Kind.leases && previous >= Kind.globals) while (!body.done) this.#readLease(body);
     else if (kind === Kind.history && previous === Kind.globals && this.contents.version >= 2) this.#readHistory(body);
-    else if (kind === Kind.changes && previous >= Kind.history) while (!body.done) this.#readChange(body);
+    else if (kind === Kind.changes && previous >= Kind.history) this.#readChanges(body);
     else throw corrupt(`unknown block kind ${kind}`);
     if (!body.done) throw corrupt(`unexpected data in a block of kind ${kind}`);
     this.#previousKind = kind;
@@ -254,6 +279,7 @@ class ContentsReader {
     const format = body.uint8();
     if (format < 2 || format > 5) throw corrupt(`unsupported format version ${format} (expected 2 to 5)`);
     this.contents.version = format - 2;
+    this.contents.savesWholeHistory = this.contents.version === 2;
   }
 
   #readGlobals(kind: number, body: BodyReader): void {
@@ -275,6 +301,11 @@ class ContentsReader {
 
   #historyUpTo(revision: LogIndex): History {
     return this.#recent?.latest === revision ? this.#recent : new History(revision, this.#historyLimits);
+  }
+
+  #readChanges(body: BodyReader): void {
+    if (body.done) this.contents.savesWholeHistory = true;
+    while (!body.done) this.#readChange(body);
   }
 
   #readChange(body: BodyReader): void {

@@ -30,7 +30,15 @@ import { attachPurger } from './purger.js';
 import { runQuery } from './queries.js';
 import { decodeRecentHistory, encodeRecentHistory } from './recent-history.js';
 import { resultCodec } from './result-codec.js';
-import { type Contents, type ContentsView, emptyContents, readSnapshot, writeSnapshot } from './snapshot.js';
+import {
+  type Contents,
+  type ContentsView,
+  emptyContents,
+  measureHistory,
+  readSnapshot,
+  stripHistory,
+  writeSnapshot,
+} from './snapshot.js';
 import { KvStore } from './store.js';
 
 export interface KvStateMachineOptions {
@@ -81,8 +89,12 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
     if (options.memory) trackedStores.set(options.memory, this.#store);
     this.#store.onFreed = () => this.#reportFreed();
     const attachment: Attachment = {
-      save: () => encodeRecentHistory(this.#store.history),
+      save: () => encodeRecentHistory(this.#store.history, this.#store.savedAfter),
       offer: (bytes) => void (this.#offered = bytes),
+      // A subclass may write another format.
+      measureInline: async (chunks) =>
+        this.snapshot === KvStateMachine.prototype.snapshot ? measureHistory(chunks) : 0,
+      stripInline: stripHistory,
     };
     Object.assign(this, { [ATTACHMENT]: attachment });
     if (new.target === KvStateMachine) offerAutoCheck(this, () => this);
@@ -148,8 +160,8 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
   }
 
   /**
-   * Replaces the state and the history. Before command version 2, the stream has no history, so watches see only later
-   * changes, unless the node has stored the recent ones separately. If the stream is truncated or
+   * Replaces the state and the history. Watches see only the changes in the stream and later
+   * ones, unless the node has stored the recent ones separately. If the stream is truncated or
    * corrupt, throws `StorageError` `RAFT_STORAGE_CORRUPT` and leaves the store empty.
    */
   async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {

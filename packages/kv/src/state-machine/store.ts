@@ -14,6 +14,9 @@ import type { Contents, ContentsView } from './snapshot.js';
 /** A command removes at most this many keys of a prefix or a lease immediately. Further keys get tombstones. */
 const defaultImmediateKeys = 256;
 
+/** See {@link KvStore.savedAfter}. */
+const maxLatestBytes = 64 * 1024;
+
 /** Called while commands are applied, also during a replay of the log, which `index` identifies. The methods must not throw. */
 export interface LockObserver {
   /** A lease got the lock, whose name is a binary string. `waitMs` is 0 if the lock was free. */
@@ -38,6 +41,11 @@ export class KvStore {
   baseRevision: LogIndex = 0;
   /** This replica knows that there were no keys at `baseRevision`. Not replicated state. */
   isBaseEmpty = false;
+  /**
+   * Whether snapshots contain all detailed changes. True once this replica has seen command version 2 or one of its
+   * features in use, and false if `expire` took the cluster straight to version 3. Not replicated state.
+   */
+  savesWholeHistory = false;
   /** Called when there are new keys to {@link purge}. */
   onTombstones: (() => void) | undefined;
   /** Called when a large read has released its copies of records. */
@@ -86,9 +94,19 @@ export class KvStore {
     return Math.max(this.compactedRevision, this.history.oldestDetailed - 1);
   }
 
+  /**
+   * A snapshot contains the changes after this revision, with details. It includes a small latest revision even without
+   * {@link savesWholeHistory}: etcd's API may be enabled at a restart, and its clients watch from the current revision.
+   */
+  get savedAfter(): LogIndex {
+    const { history } = this;
+    return Math.max(history.oldestDetailed - 1, this.savesWholeHistory ? 0 : history.beforeLatest(maxLatestBytes));
+  }
+
   upgrade(version: number = 1): void {
     this.#latestDeletion = this.latestDeletion;
     this.#version = Math.max(this.#version, version);
+    if (this.#version === 2) this.savesWholeHistory = true;
     if (this.#version >= 2 && !this.history.isDetailed) this.#beginDetails();
   }
 
@@ -279,7 +297,8 @@ export class KvStore {
       latestDeletion: this.latestDeletion,
       compactedRevision: this.compactedRevision,
       baseRevision: this.baseRevision,
-      history: this.history.isDetailed ? this.history.view() : undefined,
+      savesWholeHistory: this.savesWholeHistory,
+      history: this.history.isDetailed ? this.history.view(this.savedAfter) : undefined,
       keys: this.map.view(),
       leases: this.leases.view(),
       labels: this.labels.view(),
@@ -299,6 +318,8 @@ export class KvStore {
     if (this.#version >= 2) this.history.enableDetails();
     this.compactedRevision = contents.compactedRevision;
     this.baseRevision = contents.baseRevision;
+    // The leader that sent a snapshot may not know that this member has etcd clients.
+    this.savesWholeHistory ||= contents.savesWholeHistory;
     this.isBaseEmpty = contents.latest === contents.baseRevision && this.map.size === 0;
     this.expirations.replaceWith(contents.expirations);
   }

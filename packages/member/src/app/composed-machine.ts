@@ -33,7 +33,7 @@ import { encodeError, encodeResponse, resultLost, valueFormats } from '@raft/ser
 import { codecsOf, startsWith } from './formats.js';
 import { prepareReset } from './initial-state.js';
 import type { Reset } from './initial-state.js';
-import { digestOf, splitSnapshot, writeSnapshot } from './snapshot.js';
+import { composedAttachment, digestOf, splitSnapshot, writeSnapshot } from './snapshot.js';
 
 export type AppMachine = StateMachine<unknown>;
 
@@ -97,7 +97,11 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
       (query) => (query instanceof AppCall ? (scopeOf(app, query.value) ?? WHOLE_APP) : undefined),
       changesOf(app),
     );
-    Object.assign(this, { [STATE_TOKEN]: this.#token, [CHANGES]: this.#changes, [ATTACHMENT]: attachmentOf(store) });
+    Object.assign(this, {
+      [STATE_TOKEN]: this.#token,
+      [CHANGES]: this.#changes,
+      [ATTACHMENT]: composedAttachment(attachmentOf(store)!),
+    });
     this.formats = valueFormats(codecsOf(app));
     const names = commandNamesOf(app);
     if (names !== undefined) {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { StorageError } from '@raft/core';
-import { checkedChunk } from '@raft/core/internal';
+import { type Attachment, checkedChunk } from '@raft/core/internal';
 import { nextIteration } from '@raft/service/internal';
 import { startsWith } from './formats.js';
 
@@ -47,9 +47,12 @@ function withLength(before: Uint8Array, length: number): Uint8Array {
 
 /**
  * Splits a snapshot. `app` is undefined if the snapshot predates the application's state machine. Read `app` first,
- * because reading `store` discards the rest of `app`.
+ * because reading `store` discards the rest of `app`. With `keepsFraming`, `app` includes the header and the lengths.
  */
-export async function splitSnapshot(chunks: Chunks): Promise<{ app: Chunks | undefined; store: Chunks }> {
+export async function splitSnapshot(
+  chunks: Chunks,
+  keepsFraming: boolean = false,
+): Promise<{ app: Chunks | undefined; store: Chunks }> {
   const source = chunks[Symbol.asyncIterator]();
   let buffered: Uint8Array = new Uint8Array(0);
 
@@ -71,8 +74,11 @@ export async function splitSnapshot(chunks: Chunks): Promise<{ app: Chunks | und
   }
 
   async function* readApp(): AsyncGenerator<Uint8Array> {
+    if (keepsFraming) yield header;
     for (;;) {
-      let left = Buffer.from(await take(4, 4)).readUInt32LE();
+      const length = Buffer.from(await take(4, 4));
+      if (keepsFraming) yield length;
+      let left = length.readUInt32LE();
       if (left === 0) return;
       while (left > 0) {
         const part = await take(1, left);
@@ -94,6 +100,19 @@ export async function splitSnapshot(chunks: Chunks): Promise<{ app: Chunks | und
   const app = readApp();
   // Hide `return`, so that the position survives a `restore` that stops reading early.
   return { app: { [Symbol.asyncIterator]: () => ({ next: () => app.next() }) }, store: readStore(app) };
+}
+
+/** Adapts the store's attachment to snapshots of both state machines. */
+export function composedAttachment(ofStore: Attachment): Attachment {
+  return {
+    ...ofStore,
+    measureInline: async (chunks) => ofStore.measureInline((await splitSnapshot(chunks)).store),
+    async *stripInline(chunks) {
+      const { app, store } = await splitSnapshot(chunks, true);
+      yield* app ?? [];
+      yield* ofStore.stripInline(store);
+    },
+  };
 }
 
 /** Hashes each state separately, because the snapshot depends on the application's chunk boundaries. */

@@ -2,14 +2,12 @@ import { checkOptional, checkTimeout } from '../../util/check-arguments.js';
 import { callOptionNames, checkCallOptions, checkOptions } from '../../util/check-options.js';
 import type { Clock, Random } from '../../clock.js';
 import { AbortedError, StorageError } from '../../errors.js';
-import type { SnapshotReader } from '../../storage.js';
 import type { BackupOptions, RaftNode, SnapshotInfo } from '../api.js';
 import { resized } from '../snapshots/chunks.js';
-import { CHECKSUM_BYTES, frameSnapshot } from '../snapshots/framing.js';
 import { isCorrupt } from '../snapshots/restore.js';
 import type { Snapshots } from '../snapshots/snapshots.js';
 import { TimeSlice } from '../snapshots/time-slice.js';
-import { unframeSnapshot } from '../snapshots/unframing.js';
+import { backupContents } from './contents.js';
 import { BackupCheck, encodeHeader } from './format.js';
 import { encodeOrigin } from './origin.js';
 
@@ -74,7 +72,7 @@ export async function* createBackup(
   try {
     const { index, configuration } = reader.meta;
     const id = 1 + Math.floor(random() * 2 ** 48);
-    const source = await withoutSessions(reader, origin);
+    const source = await backupContents(reader, origin, snapshots.attachment, clock);
     yield encodeHeader({ id, index, commandVersion: configuration.commandVersion ?? 0, snapshotBytes: source.size });
     const slice = new TimeSlice(clock, CHUNK_BYTES);
     for await (const chunk of resized(source.chunks(), CHUNK_BYTES)) {
@@ -89,16 +87,4 @@ export async function* createBackup(
   } finally {
     await reader.close();
   }
-}
-
-/** Drops the session table, whose attachment may hold deleted values. Restoring a backup skips the table anyway. */
-async function withoutSessions(
-  reader: SnapshotReader,
-  origin: Uint8Array,
-): Promise<{ size: number; chunks(): AsyncIterable<Uint8Array> }> {
-  let size = reader.size + 8 + origin.length;
-  const state = await unframeSnapshot(reader.chunks(), (block) => {
-    size -= Uint32Array.BYTES_PER_ELEMENT + block.length + CHECKSUM_BYTES;
-  });
-  return { size, chunks: () => frameSnapshot([origin].values(), state) };
 }

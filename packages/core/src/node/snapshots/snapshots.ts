@@ -16,7 +16,7 @@ import { Digests } from './digests.js';
 import type { Applier } from '../commands/applier.js';
 import { encodeSessions } from '../sessions/table-snapshot.js';
 import { storeFinalSnapshot } from './final-snapshot.js';
-import { attachmentOf } from './attachment.js';
+import { type Attachment, attachmentOf } from './attachment.js';
 import { frameCheckpoint } from './checkpoint.js';
 import { frameSnapshot } from './framing.js';
 import { Mutex } from './mutex.js';
@@ -165,8 +165,8 @@ export class Snapshots {
     );
   }
 
-  get mayHaveAttachment(): boolean {
-    return this.#options.avoidsReplay && attachmentOf(this.#host.machine) !== undefined;
+  get attachment(): Attachment | undefined {
+    return attachmentOf(this.#host.machine);
   }
 
   get latestIndex(): LogIndex {
