@@ -54,12 +54,17 @@ export class Dispatcher<Own extends Answer> {
       },
       missing,
     );
-    const history: HistoryStage = new HistoryStage(this.history, protocol, {
-      send: (call) => retry.send(call),
-      respond: (call, outcome) => session.receive(call, outcome),
-      forgetSession: () => keeper.drop(),
-      forgetMembers: () => servers.forgetIndex(),
-    });
+    const history: HistoryStage = new HistoryStage(
+      this.history,
+      protocol,
+      {
+        send: (call) => retry.send(call),
+        respond: (call, outcome) => session.receive(call, outcome),
+        forgetSession: () => keeper.drop(),
+        forgetMembers: () => servers.forgetIndex(),
+      },
+      options.logger,
+    );
     const retry: RetryStage = new RetryStage(
       options,
       servers,

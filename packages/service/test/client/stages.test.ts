@@ -201,11 +201,32 @@ describe('the byte window', () => {
 });
 
 describe('the history stage', () => {
+  it('warns once for each history to which the client returns', async () => {
+    const known = new KnownHistory();
+    const links = { ...neighbors().links, forgetSession() {}, forgetMembers() {} };
+    const warnings: unknown[] = [];
+    const stage = new HistoryStage(known, { observe() {} }, links, (level, _message, fields) => {
+      warnings.push([known.id, level, fields?.['event']]);
+    });
+    const call = callOf('read');
+    stage.send(call);
+    for (const id of [7, 8, 9, 7, 10, 7]) {
+      stage.receive(call, rejected(new HistoryChangedError(id)));
+      await Promise.resolve();
+    }
+    expect(warnings).toEqual([[7, 'warn', 'history_returned']]);
+  });
+
   it('moves only the calls that nothing ties to the old history', () => {
     const { links, sent, ended } = neighbors();
     const known = new KnownHistory();
     known.learn(0, 7);
-    const stage = new HistoryStage(known, { observe() {} }, { ...links, forgetSession() {}, forgetMembers() {} });
+    const stage = new HistoryStage(
+      known,
+      { observe() {} },
+      { ...links, forgetSession() {}, forgetMembers() {} },
+      () => {},
+    );
     const calls = [callOf('free'), callOf('pinned', { history: known.of(5) }), callOf('uncertain')];
     for (const call of calls) stage.send(call);
     sent();

@@ -1,4 +1,4 @@
-import type { LogIndex } from '@raft/core';
+import type { Logger, LogIndex } from '@raft/core';
 import { HistoryChangedError } from '../../errors.js';
 import type { ClusterResponse, ErrorResponse } from '../../wire/response.js';
 import { assert } from '../assert.js';
@@ -7,6 +7,9 @@ import type { ClientCall, HistoryState } from '../call.js';
 import type { History, KnownHistory, Scope } from '../known-history.js';
 import { type Answer, isError, type PreparedRequest, type Protocol, type SeenIndexes } from '../request.js';
 import { failure, isFailure, type Links, type Outcome, type Stage } from './stage.js';
+
+/** Maximum number of earlier histories to remember. */
+const maxLeft = 64;
 
 export interface HistoryLinks extends Links {
   /** Discards the session, which does not exist in the history that the client has just learned of. */
@@ -24,8 +27,12 @@ export class HistoryStage implements Stage {
   readonly #protocol: Pick<Protocol<Answer>, 'observe'>;
   readonly #links: HistoryLinks;
   readonly #seen: ResponseIndexes;
+  readonly #logger: Logger;
+  /** The ids of the histories that the client has left, oldest first, and whether a return to each has been logged. */
+  readonly #left = new Map<number, boolean>();
 
-  constructor(known: KnownHistory, protocol: Pick<Protocol<Answer>, 'observe'>, links: HistoryLinks) {
+  constructor(known: KnownHistory, protocol: Pick<Protocol<Answer>, 'observe'>, links: HistoryLinks, logger: Logger) {
+    this.#logger = logger;
     this.#known = known;
     this.#protocol = protocol;
     this.#links = links;
@@ -72,6 +79,7 @@ export class HistoryStage implements Stage {
     if (this.#known.learn(sent, error.historyId)) {
       this.#links.forgetSession();
       this.#links.forgetMembers();
+      this.#moved(sent, error.historyId);
       // The listener runs the application's code, which may call the client.
       queueMicrotask(() => this.#known.onChange?.());
     }
@@ -79,6 +87,21 @@ export class HistoryStage implements Stage {
     // other returns to the session stage for a new one.
     if (call.session.slot !== undefined && !call.retry.isUncertain) this.#links.respond(call, response);
     else this.send(call);
+  }
+
+  /** Only warns about a return, because the operator may have abandoned the restored cluster on purpose. */
+  #moved(from: number, to: number): void {
+    const left = this.#left;
+    if (left.get(to) === false) {
+      left.set(to, true);
+      const message =
+        'the client has returned to a cluster that it had left, so reads may be stale and fencing tokens may decrease; ' +
+        "if that cluster was replaced, for example by a restore, stop its members and remove them from the client's addresses";
+      // The logger may call the client.
+      queueMicrotask(() => this.#logger('warn', message, { event: 'history_returned' }));
+    }
+    if (!left.has(from)) left.set(from, false);
+    if (left.size > maxLeft) left.delete(left.keys().next().value!);
   }
 
   #fail(call: ClientCall, error: HistoryChangedError): void {
