@@ -6,7 +6,7 @@ export { instrumentsOf } from './observe/instruments.js';
 export type { HistogramCounts, Instruments, MachineMetric } from './observe/instruments.js';
 export { describeMembers } from './observe/members.js';
 export type { LeaderContacts, MemberReport } from './observe/members.js';
-export { newUuid } from './consensus/extensions/uuid.js';
+export { newClusterUuid, newUuid } from './consensus/extensions/uuid.js';
 export { deepEqual } from './serializer/deep-equal.js';
 export { Heap } from './util/heap.js';
 export { packageVersion, requireCoreVersion } from './util/package-version.js';

@@ -43,9 +43,12 @@ async function backUp(options: Partial<Options> = {}): Promise<Buffer> {
   return bytes;
 }
 
-async function wipe(which: NodeId[], optionsOf: (id: NodeId) => Partial<Options>): Promise<void> {
-  for (const id of which)
-    await cluster.recreate(id, { random: seededRandom(Number(id)), ...optionsOf(id) }, tappedStorage());
+async function wipe(
+  which: NodeId[],
+  optionsOf: (id: NodeId) => Partial<Options>,
+  storage = tappedStorage,
+): Promise<void> {
+  for (const id of which) await cluster.recreate(id, { random: seededRandom(Number(id)), ...optionsOf(id) }, storage());
   for (const id of which) await run(nodeOf(id).start());
 }
 
@@ -177,6 +180,68 @@ describe('restoreFrom', () => {
     await cluster.recreate('1', { ...from(bytes), stateMachine: durableRecorder(disk) });
     await run(nodeOf('1').start());
     expect(await read('1')).toEqual(['a']);
+  });
+});
+
+describe('the outcome of a restore', () => {
+  const loggedBy = (event: string) => ids.filter((id) => cluster.member(id).logEvents.includes(event));
+  async function restart(id: NodeId, bytes: Uint8Array): Promise<void> {
+    await cluster.recreate(id, from(bytes));
+    await run(nodeOf(id).start());
+  }
+
+  test('is a warning on a member that has a log or follows an existing cluster', async () => {
+    const bytes = await backUp();
+    await restart('2', bytes);
+    await wipe(['3'], () => from(bytes));
+    await read('3');
+    expect([loggedBy('backup_ignored'), loggedBy('backup_restored')]).toEqual([['2', '3'], []]);
+  });
+
+  test('is a warning in a restored cluster only for another backup', async () => {
+    const bytes = await backUp();
+    const other = await run(collect(nodeOf('2').backup()));
+    await wipe(ids, () => from(bytes));
+    for (const id of ids) await read(id);
+    expect(loggedBy('backup_ignored')).toEqual([]);
+    await restart('2', bytes);
+    await wipe(['3'], () => from(other));
+    await read('3');
+    expect(loggedBy('backup_ignored')).toEqual(['3']);
+  });
+
+  test.each([false, true])('is success only once a majority has the data (restart: %s)', async (restarts) => {
+    const bytes = await backUp();
+    const recovered = () => ['2', '3'].forEach((id) => cluster.network.cut('1', id));
+    await wipe(ids, (id) => ({ ...from(bytes), ...(id === '1' && { stateMachine: { ...recorder(), recovered } }) }));
+    await cluster.clock.until(() => nodeOf('1').status().lastIndex > 0, 'node 1 has the backup');
+    if (restarts) await restart('1', bytes);
+    await cluster.clock.advance(5000);
+    expect(loggedBy('backup_restored')).toEqual([]);
+    for (const id of ['2', '3']) cluster.network.heal('1', id);
+    await read('1');
+    expect(loggedBy('backup_restored')).toEqual(['1']);
+  });
+
+  test('names the member that was not wiped', async () => {
+    const bytes = await backUp();
+    await cluster.end();
+    // Without store ids, the empty members would elect node 3.
+    const storage = () => tappedStorage(undefined, { hasIdentity: true });
+    cluster = testCluster({ storage });
+    await cluster.elect();
+    await cluster.clock.advance(1000);
+    await restart('3', bytes);
+    await wipe(['1', '2'], () => from(bytes), storage);
+    await cluster.clock.advance(10_000);
+    const messages = cluster
+      .member('1')
+      .log.map(({ message }) => message)
+      .join('\n');
+    expect(messages).toMatch(/cannot restore the backup: node 3 .* empty storage/);
+    expect(messages).not.toContain('members add');
+    await wipe(['3'], () => from(bytes));
+    expect(await read('3')).toEqual(['a']);
   });
 });
 

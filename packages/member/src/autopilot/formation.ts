@@ -49,7 +49,8 @@ export function sharedAddresses(own: readonly Address[], responses: ReadonlyMap<
 export function viewOf(observation: Observation, bootstrapExpect: number, hasScratch = false): View {
   const { self, lookup, addresses, suspects, responses, failed, refusing } = observation;
   const member = findMember(observation, bootstrapExpect);
-  if (member !== undefined) return { obstacle: `a leader of the existing cluster at ${member.address}` };
+  if (member !== undefined)
+    return { obstacle: `a leader of the existing cluster at ${member.address}${restoreAdvice(self, member)}` };
   if (bootstrapExpect === 0) return { obstacle: 'an existing cluster, because bootstrapExpect is 0' };
   if (lookup === undefined) return { obstacle: 'discovery to succeed' };
   if (lookup.length === 0) return { obstacle: 'discovery to return an address' };
@@ -94,6 +95,12 @@ export function viewOf(observation: Observation, bootstrapExpect: number, hasScr
       ? `${bootstrapExpect} instances to ${best === undefined ? 'form a' : 'heal the'} cluster (bootstrapExpect)`
       : 'instances at a majority of the discovered addresses';
   return { obstacle: `${needed}; found ${instances.length}${refused}${describeCopies([self, ...responses.values()])}` };
+}
+
+/** Explains a restore that is blocked by a member that was not wiped. Returns an empty string in any other case. */
+function restoreAdvice({ backupId }: Report, { leaderAddress }: Report): string {
+  if (backupId === 0 || leaderAddress !== '') return '';
+  return "; to replace that cluster's data with the backup, stop all instances and start them with empty storage";
 }
 
 /** Names instances that count as one because they share an id. Returns an empty string if there are none. */

@@ -1,4 +1,4 @@
-import { commonVersion, newUuid } from '@raft/core/internal';
+import { commonVersion, newClusterUuid } from '@raft/core/internal';
 import type { LogIndex } from '@raft/core';
 import type { Context } from './context.js';
 import type { Formation, Report } from './report.js';
@@ -17,7 +17,7 @@ export function proposalOf(context: Context, instances: readonly Report[], unuse
   );
   return {
     heals,
-    clusterUuid: newUuid(random),
+    clusterUuid: newClusterUuid(random, control.backup?.id),
     predecessor: heals ? raft.clusterUuid : vanished,
     // Revisions and fencing tokens are log indexes. Start at the current time in microseconds, so that they keep
     // increasing even if this cluster replaces one that no founder has seen.

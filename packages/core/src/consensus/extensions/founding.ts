@@ -10,7 +10,7 @@ import type { RaftState } from '../state.js';
 import { expectCluster } from './cluster-uuid.js';
 import { initialCommandVersion } from './command-version.js';
 import type { Founding } from './state.js';
-import { newUuid } from './uuid.js';
+import { newClusterUuid } from './uuid.js';
 
 // A cluster is bootstrapped by writing the same first entry on every node. Before a node with an empty log writes that
 // entry, it uses a pre-vote to check whether the other nodes already belong to a cluster. Otherwise, a second cluster
@@ -154,7 +154,7 @@ function foundsFromClock(state: RaftState, founding: Founding): boolean {
   // Unlike a poll, a response cannot be from before this node lost its disk.
   if (!voters.every((id) => withoutUuid.has(id)) || isOutgrown(founding)) return false;
   const stores = Object.fromEntries([...founders].filter(([, storeId]) => storeId !== ''));
-  const clusterUuid = newUuid(state.options.random);
+  const clusterUuid = newClusterUuid(state.options.random, founding.backupId);
   const commandVersion = initialCommandVersion(state);
   founding.firstSnapshot = { ...configuration, stores, clusterUuid, ...(commandVersion > 0 && { commandVersion }) };
   expectCluster(state, clusterUuid);
@@ -253,6 +253,12 @@ function explainWait(state: RaftState, founding: Founding): void {
   const { configuration, established, newcomers, majorityFoundsAt, mismatches } = founding;
   const { addresses, voters } = configuration;
   const label = (id: NodeId): string => (addresses[id] ? `${id} (${addresses[id]})` : id);
+  if (established !== undefined && founding.backupId !== undefined) {
+    state.rareEffects.founding =
+      `cannot restore the backup: node ${label(established)} already belongs to a cluster; waiting for its leader; ` +
+      "to replace that cluster's data with the backup, stop all its members and start every founder with empty storage";
+    return;
+  }
   if (established !== undefined) {
     const advice =
       `not bootstrapping a new cluster: node ${label(established)} already belongs to one; waiting for its leader; ` +

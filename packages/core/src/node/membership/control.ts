@@ -15,6 +15,7 @@ import type { ResolvedOptions } from '../options/resolve-options.js';
 import type { Snapshots } from '../snapshots/snapshots.js';
 import { isDeparting, peerAddresses } from './addresses.js';
 import type { MembershipChanges } from './changes.js';
+import { RestoreOutcome } from './restore-outcome.js';
 
 /** What a node needs from the autopilot in `@raft/member`, which manages its membership. */
 export interface MembershipManager {
@@ -62,6 +63,7 @@ export class MembershipControl {
   /** Why this node must not lead, if so. Set by {@link forbidLeading}. */
   suspension: string | undefined;
   readonly #host: ControlHost;
+  readonly #restore: RestoreOutcome | undefined;
   #peers: ReadonlyMap<NodeId, Address> = new Map();
   /** The peers without a manager, and the IDs of peers that are no longer members. */
   #fixedPeers: ReadonlyMap<NodeId, Address> = new Map();
@@ -74,6 +76,7 @@ export class MembershipControl {
 
   constructor(host: ControlHost) {
     this.#host = host;
+    this.#restore = host.options.hasRestoreFrom ? new RestoreOutcome(host.options, host.backup) : undefined;
   }
 
   get raft(): RaftStatus {
@@ -223,10 +226,7 @@ export class MembershipControl {
       if (commandVersion > 0) configuration = { ...configuration, commandVersion };
     }
     if (!(await snapshots.found({ index, term, configuration, configurationIndex: index }, context, backup))) return;
-    if (backup !== undefined)
-      this.logger('info', `restored the backup of index ${backup.index}`, {
-        event: 'backup_restored',
-      });
+    if (backup !== undefined) this.#restore?.stored();
     // The snapshot replaces the log in the next step. Until then, the caller would found the cluster again.
     await new Promise<void>((resolve) => steps.enqueue((now) => resolve(raft.campaignSoon(now))));
   }
@@ -241,6 +241,11 @@ export class MembershipControl {
     if (configuration === undefined) return;
     const index = Math.max(2, Math.floor((options.clock.wallNow?.() ?? options.clock.now()) * 1000));
     void this.found(index, configuration, { hasPredecessor: false });
+  }
+
+  /** Called after each step. */
+  reportRestore(): void {
+    this.#restore?.step(this.raft);
   }
 
   /** Like `RaftNode.changeMembership` on the leader, for addresses that the caller has checked. */

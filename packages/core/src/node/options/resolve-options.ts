@@ -23,6 +23,7 @@ export interface ResolvedOptions {
   readonly bootstrap: Readonly<Record<NodeId, Address>> | undefined;
   readonly bootstrapFromClock: boolean;
   readonly isNew: boolean;
+  readonly hasRestoreFrom: boolean;
   readonly maxEntryBytes: number;
   readonly maxPending: number;
   readonly forward: boolean;
@@ -92,6 +93,7 @@ export function resolveOptions(
     bootstrap: bootstrapOf(options.bootstrap, name('id', options.id)),
     bootstrapFromClock: checkFlag('bootstrapFromClock', options.bootstrapFromClock, false),
     isNew,
+    hasRestoreFrom: options.restoreFrom !== undefined,
     maxEntryBytes: count('maxEntryBytes', options.maxEntryBytes ?? 4 * MiB),
     maxPending: count('maxPending', options.maxPending ?? 100_000),
     forward: checkFlag('forward', options.forward, true),

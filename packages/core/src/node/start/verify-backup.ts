@@ -17,10 +17,7 @@ export async function backupToRestore(
   { options, isManaged, hasStopped }: Starting,
 ): Promise<VerifiedBackup | undefined> {
   const { bootstrap, clock, logger, raft } = options;
-  if (restored.lastIndex > 0 || restored.snapshot !== undefined) {
-    logger('info', 'not restoring the backup, because this node already has a log');
-    return undefined;
-  }
+  if (restored.lastIndex > 0 || restored.snapshot !== undefined) return undefined;
   if (bootstrap === undefined && !isManaged)
     throw new InvalidArgumentError('cannot restore a backup on a node that joins a cluster; list the founding members');
   const backup = await verifyBackup(restoreFrom, {

@@ -339,6 +339,7 @@ export class Driver<Command, Result, Query, Answer> {
     for (const request of effects.loads) this.#log.load(request);
     this.snapshots.execute(effects);
     this.control.storeFirstSnapshot();
+    this.control.reportRestore();
     if (effects.transfer !== undefined) this.transfers.settle(effects.transfer);
     incidents.report(effects, raft);
     incidents.reportApply(raft.isApplyStalled, this.appliedIndex);

@@ -21,6 +21,8 @@ export interface Member {
   /** The addresses that the node passed to its transport, one element per `setPeers` call. */
   readonly peers: ReadonlyMap<NodeId, string>[];
   readonly log: { readonly level: LogLevel; readonly message: string }[];
+  /** The `event` field of each log record. */
+  readonly logEvents: unknown[];
 }
 
 export interface TestCluster {
@@ -78,6 +80,7 @@ export function testCluster({
     const sends: (readonly Message[])[] = [];
     const peers: Member['peers'] = [];
     const log: Member['log'] = [];
+    const logEvents: unknown[] = [];
     const inner = network.transport({ nodeId: id, address: address(id) });
     transports.set(id, inner);
     const transport: Transport = {
@@ -101,11 +104,23 @@ export function testCluster({
       electionTimeoutMs: { min: 200, max: 400 },
       // Each node gets a different constant, which makes elections deterministic.
       random: () => ids.indexOf(id) / ids.length,
-      logger: (level, message) => void log.push({ level, message }),
+      logger(level, message, fields) {
+        log.push({ level, message });
+        logEvents.push(fields?.['event']);
+      },
       ...common,
       ...own,
     };
-    const member = { id, node: createNode(all), machine: all.stateMachine as Recorder, storage, sends, peers, log };
+    const member = {
+      id,
+      node: createNode(all),
+      machine: all.stateMachine as Recorder,
+      storage,
+      sends,
+      peers,
+      log,
+      logEvents,
+    };
     members.set(id, member);
     return member;
   }
