@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import type { NodeStatus } from '@raft/core';
@@ -127,11 +127,13 @@ async function kubectl(args: readonly string[]): Promise<unknown> {
   if (is('rollout status')) return waitUntilReady(pods.keys());
   if (is('exec deploy/raft-admin --')) return admin(args.slice(3).join(' '));
   if (is('exec -i deploy/raft-admin --')) return admin(args.slice(4).join(' '));
+  if (is('cp')) return cpSync(join(directory, args[1]!), join(directory, `data-${last.replace(':/data', '')}`));
+  if (is('exec raft-')) return succeed(startContainer('stateful-set.yaml', args[1]!, args.slice(3)));
   if (is('create -f recover.yaml')) return succeed(startContainer('recover.yaml', 'job', undefined, claimToRecover));
   // Stopping pods and running the job are synchronous here.
   if (is('wait') || is('delete job')) return undefined;
   if (is('delete pod')) return startPod(last);
-  if (is('delete pvc -l app=raft --field-selector metadata.name!=')) {
+  if (is('delete pvc -l app=raft')) {
     const claims = readdirSync(directory).filter((name) => name.startsWith('data-') && name !== last.split('!=')[1]);
     return claims.forEach(deleteClaim);
   }
@@ -142,7 +144,10 @@ async function kubectl(args: readonly string[]): Promise<unknown> {
     return deleteClaim(claim);
   }
   if (!is('set env statefulset/raft')) throw new Error(`not simulated: kubectl ${args.join(' ')}`);
-  Object.assign(extraEnv, Object.fromEntries(args.slice(3).map((pair) => pair.split('='))));
+  for (const [name = '', value] of args.slice(3).map((pair) => pair.split('='))) {
+    if (value === undefined) delete extraEnv[name.slice(0, -1)];
+    else extraEnv[name] = value;
+  }
   for (const name of [...pods.keys()].toSorted().toReversed()) {
     await stopPod(name);
     startPod(name);
@@ -156,7 +161,9 @@ async function follow(heading: string, block = 0, edit = (text: string): string 
   const section = guide.split('\n## ').find((text) => text.startsWith(`${heading}\n`)) ?? '';
   const text = [...section.matchAll(/```sh\n([^`]+)\n```/g)][block]?.[1];
   if (text === undefined) throw new Error(`the guide has no block ${block} under "${heading}"`);
-  for (const line of edit(text).replaceAll(/ #.*/g, '').split('\n')) {
+  for (const line of edit(text)
+    .replaceAll(/ #.*/g, '')
+    .split(/\n| && /)) {
     const [program, ...args] = line.split(' ');
     if (program === 'kubectl') await kubectl(args);
     else if (program === 'openssl') writeFileSync(join(directory, args.at(-1) ?? ''), randomBytes(32).toString('hex'));
@@ -177,7 +184,7 @@ async function expectCluster(voters: readonly string[], clusterUuid: NodeStatus[
   }
 }
 
-test('the guide installs, scales, repairs and recovers a cluster', { timeout: 900_000 }, async (context) => {
+test('the guide installs, scales, repairs, recovers and restores a cluster', { timeout: 900_000 }, async (context) => {
   if (process.platform === 'win32') context.skip('needs a POSIX shell');
   context.onTestFailed(() => pods.forEach((pod, name) => console.error(`${name}:\n${pod.output()}`)));
   await follow('Install');
@@ -217,4 +224,14 @@ test('the guide installs, scales, repairs and recovers a cluster', { timeout: 90
   );
   await expectCluster(five, (await statusOf('raft-4')).clusterUuid);
   expect(await admin('raft-client get greeting')).toBe('hello\n');
+
+  await admin('raft-client set greeting later');
+  await follow('Restore a backup');
+  await follow('Restore a backup', 1);
+  await expectCluster(three, (await statusOf('raft-0')).clusterUuid);
+  expect(await admin('raft-client get greeting')).toBe('hello\n');
+
+  extraEnv['RAFT_RESTORE_FROM'] = 'monday.backup';
+  await follow('A lost volume');
+  expect((await pods.get('raft-1')!.ended).stderr).toContain('set RAFT_JOIN=false');
 });

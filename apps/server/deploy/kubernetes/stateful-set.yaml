@@ -50,12 +50,18 @@ spec:
           # All pods share this template, so the script chooses between --peers and --join. A pod that is not in
           # RAFT_PEERS always joins. After the first start, the guide sets RAFT_JOIN for the other pods too, so that
           # empty volumes cannot bootstrap a second cluster. A volume that bootstrapped this one still needs --peers.
+          # During a restore, an empty founder waits until the backup has been copied to its volume.
           command:
             - sh
             - -c
             - |
-              case ",$RAFT_PEERS" in *",$RAFT_ID="*) ;; *) export RAFT_JOIN=true ;; esac
+              case ",$RAFT_PEERS" in *",$RAFT_ID="*) ;; *) export RAFT_JOIN=true; unset RAFT_RESTORE_FROM ;; esac
               if [ -e "$RAFT_DATA/FOUNDED" ]; then export RAFT_JOIN=false; fi
+              if [ -n "$RAFT_RESTORE_FROM" ] && [ "$RAFT_JOIN" != true ] && [ ! -e "$RAFT_DATA" ]; then
+                echo "waiting for the backup $RAFT_RESTORE_FROM" >&2
+                trap 'exit 0' TERM
+                until [ -e "$RAFT_RESTORE_FROM" ]; do sleep 1; done
+              fi
               exec raft-server "$@"
             - raft-server
           env:

@@ -66,6 +66,14 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
   if (discovery !== undefined && options.id !== '' && !(await hasData(directory))) {
     throw new UsageError(`--discover generates the ID of a new node, and ${directory} has no data; remove --id`);
   }
+  // `--join` guards against a second cluster, so a leftover `--restore-from` must not override it.
+  const isJoining = discovery === undefined && options.peers === undefined;
+  if (isJoining && options.restoreFrom !== undefined && !(await hasData(directory))) {
+    throw new UsageError(
+      'cannot restore a backup with --join or RAFT_JOIN=true, because a restore starts a new cluster; ' +
+        'to restore, use --peers without --join and set RAFT_JOIN=false; to join, remove --restore-from or RAFT_RESTORE_FROM',
+    );
+  }
   const createStorage = (path: string) => options.storage.make({ directory: path, logger });
   const storage = await createStorage(directory);
   const setAside = scratch && new disk!.SetAside({ scratch, storage, createStorage, logger });
