@@ -167,6 +167,9 @@ export interface StateMachine<
    * A state machine with {@link appliedIndex} must replace its state and set its index to `index` atomically and
    * durably after the last chunk, even if its own state is newer. If the process is killed before that, the old state
    * and index remain, and the next start restores the snapshot again.
+   *
+   * If `index` is above 0, the node has stored and verified the snapshot. To save disk space, the state machine may then
+   * begin by atomically replacing its state with an empty one at index 0.
    */
   restore(chunks: AsyncIterable<Uint8Array>, index?: LogIndex): Promise<void>;
   /**

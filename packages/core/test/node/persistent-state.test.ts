@@ -1,4 +1,6 @@
-import { afterEach, expect, test } from 'vitest';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { afterEach, expect, test, vi } from 'vitest';
 import { testCluster } from './support/cluster.js';
 import type { Member, TestCluster } from './support/cluster.js';
 import { durableRecorder, recorderDisk } from './support/durable-recorder.js';
@@ -67,6 +69,23 @@ test('a persistent state machine that is behind the snapshot is restored from it
   const again = await restarted(disk);
   expect(texts(again)).toEqual(named(0, 10));
   expect(disk).toMatchObject({ index, restored: [index] });
+});
+
+test('a persistent state machine is not asked to restore a corrupt snapshot', async () => {
+  const first = await singleNode();
+  await propose(first, named(0, 5));
+  await done(first.node.snapshot());
+  const stateMachine = durableRecorder(recorderDisk());
+  const restore = vi.spyOn(stateMachine, 'restore');
+  const { node, storage } = await cluster.recreate('1', { stateMachine });
+  const open = storage.openSnapshot.bind(storage);
+  vi.spyOn(storage, 'openSnapshot').mockImplementation(async () => {
+    const reader = (await open())!;
+    const truncated = (await buffer(reader.chunks())).subarray(0, -1);
+    return { ...reader, chunks: () => Readable.from([truncated]) };
+  });
+  await expect(node.start()).rejects.toMatchObject({ code: 'RAFT_STORAGE_CORRUPT' });
+  expect(restore).not.toHaveBeenCalled();
 });
 
 test('a state machine that is behind the snapshot only by non-command entries is not restored', async () => {

@@ -1,7 +1,7 @@
 import type { Clock } from '../../clock.js';
 import { StorageError } from '../../errors.js';
 import type { StateMachine } from '../../state-machine.js';
-import type { Restored, Storage } from '../../storage.js';
+import type { Restored, SnapshotReader, Storage } from '../../storage.js';
 import type { LogIndex, SnapshotMeta } from '../../types.js';
 import { SessionsReader } from '../sessions/table-snapshot.js';
 import type { SessionTable } from '../sessions/table.js';
@@ -10,7 +10,7 @@ import { readStateIndex, StaleStateError } from './checkpoint.js';
 import { TimeSlice } from './time-slice.js';
 import { unframeSnapshot } from './unframing.js';
 
-/** Bytes of the session table to restore before yielding to the event loop. */
+/** Bytes to verify, or to restore into the session table, before yielding to the event loop. */
 const SLICE_BYTES = 64 * 1024;
 
 export interface Restorable {
@@ -68,6 +68,7 @@ export async function restoreSnapshot(
       // Even a complete log is no substitute, because the state may have started with imported data.
       if (own.appliedIndex < stateIndex) throw new StaleStateError(own.appliedIndex, stateIndex);
     } else if (own?.isCurrent !== true) {
+      if (machine.appliedIndex !== undefined) await verify(reader, clock);
       if (table.attachment !== undefined) attachmentOf(machine)?.offer(table.attachment);
       await machine.restore(body, reader.meta.index);
       // Drain the stream to verify the final checksum, because the state machine may have stopped reading early.
@@ -79,6 +80,13 @@ export async function restoreSnapshot(
   } finally {
     await reader.close();
   }
+}
+
+/** A persistent state machine may delete its state when a restore begins, and that state may be the only intact copy. */
+async function verify(reader: SnapshotReader, clock: Clock): Promise<void> {
+  const slice = new TimeSlice(clock, SLICE_BYTES);
+  const skip = (block: Uint8Array): Promise<void> => slice.worked(block.length);
+  for await (const chunk of await unframeSnapshot(reader.chunks(), skip)) await skip(chunk);
 }
 
 /**
