@@ -57,6 +57,17 @@ export class Accounts implements StateMachine<Command, number, string, number> {
   }
 
   async restore(chunks: AsyncIterable<Uint8Array>, index = 0): Promise<void> {
+    // The node has stored this snapshot, and restores it again after a crash, so free the old state's disk space first.
+    // Index 0 means a backup, which the node has not stored and which may be invalid.
+    if (index > 0) await this.#replaceWith([], 0);
+    await this.#replaceWith(chunks, index);
+  }
+
+  close(): Promise<void> {
+    return this.#db.close();
+  }
+
+  async #replaceWith(chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>, index: number): Promise<void> {
     const { copy } = this.#head;
     const other = 1 - copy;
     await this.#remove(other); // clean up after an interrupted restore
@@ -72,10 +83,6 @@ export class Accounts implements StateMachine<Command, number, string, number> {
     await this.#remove(copy);
   }
 
-  close(): Promise<void> {
-    return this.#db.close();
-  }
-
   /** Always fsync: after a power failure, LevelDB can lose an unsynced write but keep later ones. */
   #put(records: readonly (readonly [string, unknown])[]): Promise<void> {
     return this.#db.batch(
@@ -86,9 +93,11 @@ export class Accounts implements StateMachine<Command, number, string, number> {
 
   /** LevelDB's `clear` has no sync option. */
   async #remove(copy: number): Promise<void> {
+    const { gte, lt } = keysOf(copy);
     for (;;) {
-      const keys = await this.#db.keys({ ...keysOf(copy), limit: 1000 }).all();
-      if (keys.length === 0) return;
+      const keys = await this.#db.keys({ gte, lt, limit: 1000 }).all();
+      // Deleted records use disk space until they are compacted.
+      if (keys.length === 0) return this.#db.compactRange(gte, lt);
       await this.#db.batch(
         keys.map((key) => ({ type: 'del', key })),
         { sync: true },
