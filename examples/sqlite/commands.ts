@@ -44,13 +44,20 @@ export function setAppliedIndex(writer: DatabaseSync, index: number): void {
  * foreign keys are checked only by COMMIT, and a ROLLBACK conflict clause or trigger undoes the whole transaction.
  */
 export function execute(writer: DatabaseSync, { command, index }: Applied<Command>): Outcome {
-  writer.exec('BEGIN IMMEDIATE');
+  let dropsTable = false;
   try {
+    const statements = [command].flat().flatMap(parseCommand);
+    // With foreign keys on, DROP TABLE runs ON DELETE actions, so rebuilding a table would delete its child rows.
+    dropsTable = statements.some(({ tokens }) => tokens[0] === 'drop' && tokens[1] === 'table');
+    // SQLite ignores this pragma inside a transaction.
+    if (dropsTable) writer.exec('PRAGMA foreign_keys = off');
+    writer.exec('BEGIN IMMEDIATE');
     let changes = 0;
-    for (const statement of [command].flat().flatMap(parseCommand)) {
+    for (const statement of statements) {
       if (changesSchema(statement)) changeSchema(writer, statement);
       else changes += run(writer, statement);
     }
+    if (dropsTable) checkForeignKeys(writer);
     setAppliedIndex(writer, index);
     writer.exec('COMMIT');
     return { changes };
@@ -59,6 +66,8 @@ export function execute(writer: DatabaseSync, { command, index }: Applied<Comman
     if (!isCausedBySql(error)) throw error;
     setAppliedIndex(writer, index);
     return { error: error.message.slice(0, 1000) };
+  } finally {
+    if (dropsTable) writer.exec('PRAGMA foreign_keys = on');
   }
 }
 
@@ -90,6 +99,16 @@ function changeSchema(writer: DatabaseSync, statement: Parsed): void {
   if (statement.tokens.includes('as') && writer.prepare(renamed).get() !== undefined)
     reject('too many columns have the same name; rename them with AS');
   limitRowids(writer);
+}
+
+/** Checks the tables in order of their names, so that every node reports the same violation. */
+function checkForeignKeys(writer: DatabaseSync): void {
+  const check = writer.prepare('SELECT parent FROM pragma_foreign_key_check(?)');
+  for (const { name } of writer.prepare("SELECT name FROM sqlite_schema WHERE type = 'table' ORDER BY name").all()) {
+    const parent = check.get(name!)?.['parent'];
+    if (parent !== undefined)
+      reject(`FOREIGN KEY constraint failed: ${quote(name)} refers to a missing row of ${quote(parent)}`);
+  }
 }
 
 /** After the largest possible rowid, SQLite picks rowids at random, or reports a full disk with AUTOINCREMENT. */

@@ -1,12 +1,12 @@
 // An open SQLite file: its connections, its WAL, and long reads that run while writes continue.
 import { randomUUID } from 'node:crypto';
-import { closeSync, createReadStream, fsync, openSync, read, statSync } from 'node:fs';
+import { closeSync, createReadStream, fsync, openSync, read, statfsSync, statSync } from 'node:fs';
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { backup, DatabaseSync } from 'node:sqlite';
 import { promisify } from 'node:util';
 import { setUpWriter } from './commands.ts';
-import { CHECKPOINT_PAGES, checkpointInThread } from './wal-checkpoint.ts';
+import { CHECKPOINT_PAGES, checkpointInThread, hasWalResetBug } from './wal-checkpoint.ts';
 
 const CHUNK_BYTES = 2 ** 20;
 const SMALL_WAL_BYTES = 8 * 2 ** 20;
@@ -79,6 +79,7 @@ export class DatabaseFile {
   async *stream(scratchDirectory: string): AsyncGenerator<Uint8Array> {
     if (this.#views.size === 0 && this.#checkpoint()) return yield* this.#streamInPlace();
     // Another reader needs an older version, so the latest pages have to stay in the WAL.
+    this.#requireSpaceForCopy(scratchDirectory);
     const copy = join(scratchDirectory, randomUUID());
     try {
       await this.view((connection, signal) => backup(connection, copy, { progress: () => signal.throwIfAborted() }));
@@ -128,6 +129,15 @@ export class DatabaseFile {
     }
   }
 
+  /** The temporary copy and the node's snapshot must both fit, because a full disk would stop this member. */
+  #requireSpaceForCopy(directory: string): void {
+    const { bavail, bsize } = statfsSync(directory);
+    if (bavail * bsize > 2 * (statSync(this.#path).size + this.#walBytes)) return;
+    // The node has abandoned any digest by now. Without that reader, the next attempt does not need a copy.
+    this.#abortViews('a snapshot needs the file');
+    throw new Error(`not enough disk space to copy ${this.#path} while another reader is active; try again`);
+  }
+
   /** Returns whether the whole WAL was moved into the file. */
   #checkpoint(): boolean {
     const { busy, log, checkpointed } = this.writer.prepare('PRAGMA wal_checkpoint(PASSIVE)').get()!;
@@ -137,8 +147,9 @@ export class DatabaseFile {
   async #endView(view: AbortController, connection: DatabaseSync): Promise<void> {
     try {
       connection.close();
-      if (this.writer.isOpen && this.#walBytes > SMALL_WAL_BYTES)
-        await checkpointInThread(this.#path, this.#descriptor);
+      if (!this.writer.isOpen || this.#walBytes <= SMALL_WAL_BYTES) return;
+      if (hasWalResetBug(this.writer)) this.#checkpoint();
+      else await checkpointInThread(this.#path, this.#descriptor);
     } finally {
       this.#views.delete(view);
       if (this.writer.isOpen && this.#views.size === 0)

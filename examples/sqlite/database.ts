@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
-import { appendFile, rename, rm } from 'node:fs/promises';
+import { appendFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import type { Applied, StateMachine } from '@raft/core';
@@ -63,6 +63,12 @@ export class Database extends Codecs implements StateMachine<Command, Outcome, S
   async restore(chunks: AsyncIterable<Uint8Array>, index = 0): Promise<void> {
     const next = join(this.#scratchDirectory, 'next');
     try {
+      // The node has stored this snapshot, and restores it again after a crash, so free the old file's disk space first.
+      // Index 0 means a backup, which the node has not stored and which may not even be a database.
+      if (index > 0) {
+        await writeFile(next, '', { flush: true });
+        await this.#replaceWith(next);
+      }
       await writeDurably(next, chunks);
       const restored = new DatabaseSync(next);
       try {

@@ -3,7 +3,9 @@ import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { InvalidArgumentError } from '@raft/core';
 import type { Statement } from './protocol.ts';
 
-export interface Parsed extends Required<Statement> {
+export interface Parsed {
+  readonly sql: string;
+  readonly values: readonly (string | number | bigint | null)[];
   /** In lowercase, without comments. */
   readonly tokens: readonly string[];
 }
@@ -61,7 +63,9 @@ function parse(statement: Statement | null): Parsed[] {
   if (typeof sql !== 'string' || sql.includes('\0')) reject('sql must be a string without NUL characters');
   if (sql.length > MAX_SQL_LENGTH) reject(`sql is longer than ${MAX_SQL_LENGTH} characters; pass data in values`);
   if (!Array.isArray(values) || !values.every(isValue)) reject('values must be an array of strings, numbers and nulls');
-  const parts = [...split(sql)].map((part) => ({ ...part, values })).filter(({ tokens }) => tokens.length > 0);
+  // `node:sqlite` binds every number as a REAL, so a TEXT column would store 5 as "5.0".
+  const bound = values.map((value) => (Number.isSafeInteger(value) ? BigInt(value) : value));
+  const parts = [...split(sql)].map((part) => ({ ...part, values: bound })).filter(({ tokens }) => tokens.length > 0);
   if (parts.length === 0) reject('sql does not contain a statement');
   if (parts.length > 1 && values.length > 0) reject('statements cannot share values; pass an array of statements');
   for (const part of parts) checkNames(part, unsafeName);

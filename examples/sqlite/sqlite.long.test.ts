@@ -2,11 +2,12 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { connect } from '@raft/service';
 import { stateMachineSuite } from '@raft/testkit';
 import { testSuite } from '@raft/testkit/vitest';
 import { tcpConnector } from '@raft/transport-tcp';
-import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { run as runProgram } from '../../tests/process/support/programs.js';
 import { detectAndRepair, writeDuring } from '../../tests/process/support/repair.js';
 import { prepareExample } from '../../tests/support/examples.js';
@@ -16,6 +17,7 @@ import type { Command, Statement } from './protocol.ts';
 
 if (isBuiltin('node:sqlite')) {
   const { Database } = await import('./database.ts');
+  const { DatabaseFile } = await import('./database-file.ts');
   const { DatabaseSync } = await import('node:sqlite');
   const directory = mkdtempSync(join(tmpdir(), 'raft-sqlite-'));
   const opened: Database[] = [];
@@ -144,6 +146,26 @@ if (isBuiltin('node:sqlite')) {
     expect(apply(create(), schema, transaction, migration)).toEqual([{ changes: 0 }, { changes: 2 }, { changes: 1 }]);
   });
 
+  test.each(['CASCADE', 'SET NULL', 'RESTRICT'])('rebuilding a table keeps child rows with ON DELETE %s', (action) => {
+    const database = create();
+    const tables = `CREATE TABLE t (id INTEGER PRIMARY KEY); CREATE TABLE child (id REFERENCES t ON DELETE ${action})`;
+    const rebuild = (filter: string) => `CREATE TABLE next (id INTEGER PRIMARY KEY, a);
+      INSERT INTO next SELECT id, 0 FROM t WHERE ${filter}; DROP/**/TABLE t; ALTER TABLE next RENAME TO t`;
+    const orphan = 'INSERT INTO child VALUES (2)';
+    apply(database, tables, 'INSERT INTO t VALUES (1); INSERT INTO child VALUES (1)');
+    expect(apply(database, rebuild('true'))).toEqual([{ changes: 1 }]);
+    for (const command of [orphan, rebuild('false'), 'DROP TABLE t', orphan])
+      expect(apply(database, command)).toEqual([{ error: expect.stringContaining('FOREIGN KEY') }]);
+    expect(database.query({ sql: 'SELECT * FROM child JOIN t USING (id)' })).toEqual([{ id: 1, a: 0 }]);
+    expect(apply(database, 'DROP TABLE t; DROP TABLE child')).toEqual([{ changes: 0 }]);
+  });
+
+  test('binds safe integers as integers in commands and queries', () => {
+    const database = create();
+    apply(database, 'CREATE TABLE t (a TEXT, b, c)', { sql: 'INSERT INTO t VALUES (?, ?, ?)', values: [5, 0.5, 1e30] });
+    expect(database.query({ sql: 'SELECT * FROM t WHERE a = ?', values: [5] })).toEqual([{ a: '5', b: 0.5, c: 1e30 }]);
+  });
+
   test('a query cannot change or pin its connection', () => {
     const database = create();
     apply(database, 'CREATE TABLE t (a); INSERT INTO t VALUES (1), (2)');
@@ -193,11 +215,39 @@ if (isBuiltin('node:sqlite')) {
     const stream = database.snapshot();
     await stream.next();
     apply(database, large);
-    // Only the worker thread can have moved the pages, because nothing else is applied.
+    // Only the end of the view can have moved the pages, because nothing else is applied.
     await expect.poll(() => statSync(latestPath()).size, { timeout: 30_000 }).toBeGreaterThan(1e7);
     await expect(stream.next()).rejects.toThrow('maxWalBytes');
     apply(database, 'INSERT INTO t VALUES (1)');
     expect(statSync(`${latestPath()}-wal`).size).toBeLessThan(9e6);
+  });
+
+  test.each([
+    ['3.50.4', 0],
+    ['3.51.2', 0],
+    ['3.51.3', 1],
+    ['3.100.0', 1],
+  ])('SQLite %s checkpoints a large WAL with %i worker threads', async (version, threads) => {
+    const path = join(directory, version);
+    const file = new DatabaseFile(path);
+    const started = vi.fn<() => void>();
+    process.on('worker', started);
+    onTestFinished(() => {
+      process.off('worker', started);
+      file.close();
+    });
+    file.writer.function('sqlite_version', { varargs: false, deterministic: true }, () => version);
+    await file.view(async () => file.writer.exec(large));
+    expect(started).toHaveBeenCalledTimes(threads);
+    expect(statSync(path).size).toBeGreaterThan(1e7);
+  });
+
+  test('a rejected backup leaves the database unchanged', async () => {
+    const database = create();
+    apply(database, schema);
+    const before = await database.digest();
+    await expect(database.restore(Readable.from([Buffer.alloc(4096, 1)]), 0)).rejects.toThrow('not a database');
+    expect(await database.digest()).toBe(before);
   });
 
   test('a restore aborts an unfinished snapshot', async () => {

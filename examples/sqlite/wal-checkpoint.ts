@@ -8,6 +8,15 @@ import { Worker, workerData } from 'node:worker_threads';
 export const CHECKPOINT_PAGES = 1000;
 const MAX_PASSES = 10;
 
+/**
+ * Before SQLite 3.51.3, a checkpoint that starts while another thread's commit resets the WAL can corrupt the database
+ * (https://sqlite.org/wal.html#the_wal_reset_bug). Every pass of the worker thread could hit that race.
+ */
+export function hasWalResetBug(connection: DatabaseSync): boolean {
+  const { version } = connection.prepare('SELECT sqlite_version() AS version').get()!;
+  return String(version).localeCompare('3.51.3', 'en', { numeric: true }) < 0;
+}
+
 export async function checkpointInThread(path: string, descriptor: number): Promise<void> {
   const options = { workerData: { checkpoint: { path, descriptor } }, execArgv: ['--no-warnings'] };
   await once(new Worker(new URL(import.meta.url), options), 'exit');
