@@ -56,15 +56,24 @@ test('after a kill at any state machine write, the next process has applied ever
   const directory = join(folder, 'applying');
   await mkdir(directory);
   let acknowledged = 0;
-  // Twelve commands take at least four batches and trigger a snapshot in between.
-  for (let killAt = 1; ; killAt++) {
-    const { isKilled, output } = await runProcess({ directory, commands: 12, killed: 'leader', killAt, learners: [] });
-    const found = last(output, 'found');
-    expect(found).toBeGreaterThanOrEqual(acknowledged);
-    acknowledged = Math.max(found, last(output, 'done'));
-    if (!isKilled) break;
+  // Twelve commands take at least four batches and trigger a snapshot in between. Most kills of the first pass
+  // interrupt the restore of the initial snapshot instead.
+  for (let pass = 0; pass < 2; pass++) {
+    for (let killAt = 1; ; killAt++) {
+      const { isKilled, output } = await runProcess({
+        directory,
+        commands: 12,
+        killed: 'leader',
+        killAt,
+        learners: [],
+      });
+      const found = last(output, 'found');
+      expect(found).toBeGreaterThanOrEqual(acknowledged);
+      acknowledged = Math.max(found, last(output, 'done'));
+      if (!isKilled) break;
+    }
   }
-  expect(acknowledged).toBeGreaterThan(20);
+  expect(acknowledged).toBeGreaterThan(30);
 });
 
 test('after a kill at any write while installing a snapshot, the next process has the complete state', async () => {
