@@ -32,6 +32,7 @@ import { LogReader } from './log/log-reader.js';
 import { LogState, restoredHardState } from './log/log-state.js';
 import { findLatestSnapshot } from './snapshot/latest-snapshot.js';
 import { openSnapshotFile } from './snapshot/snapshot-reader.js';
+import { SnapshotSpace } from './snapshot/snapshot-space.js';
 import { createSnapshotFile } from './snapshot/snapshot-writer.js';
 import { recoverLog } from './start/log-recovery.js';
 import { openDirectory } from './start/open-directory.js';
@@ -254,7 +255,9 @@ class FileStorage implements Storage {
       }
     };
     const { identity, frameKey } = open.store.superblock;
-    const path = snapshotPath(this.#options.directory, id);
+    const { directory, segmentBytes } = this.#options;
+    const path = snapshotPath(directory, id);
+    const replacesLog = meta.index > open.writer.state.lastIndex;
     const { failure, leftovers } = open;
     // A node that founds or joins a cluster starts with a snapshot. If that is small, it needs no background thread.
     const laneAt = (bytes: number): Lane => (open.writer.state.lastIndex === 0 && bytes < MiB ? 'log' : 'background');
@@ -266,6 +269,7 @@ class FileStorage implements Storage {
       path,
       failure,
       leftovers,
+      space: new SnapshotSpace({ fileSystem: this.#fileSystem, directory, segmentBytes, replacesLog }),
       laneAt,
       ended,
     });

@@ -1,5 +1,5 @@
 import type { ClassicLevel } from 'classic-level';
-import type { GroupId, Logger, StorageError } from '@raft/core';
+import type { GroupId, Logger, LogIndex, StorageError } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import { FailStop, watchDirectory } from '@raft/storage-common';
 import type { DirectoryWatch } from '@raft/storage-common';
@@ -45,6 +45,7 @@ export class Database {
   readonly salt: number;
   readonly failure: FailStop;
   readonly logger: Logger;
+  readonly space: Space;
   readonly writer: Writer;
   readonly reclaimer: SpaceReclaimer;
   /** The records of all groups. A group's record is stale while the group is open. */
@@ -55,7 +56,6 @@ export class Database {
   readonly store: StoreRecord;
   readonly #opened: OpenedDatabase;
   readonly #recorder: DurabilityRecorder;
-  readonly #space: Space;
   readonly #writeQueue: WriteQueue;
   #watch: DirectoryWatch | undefined;
   #reclaiming: Promise<void> | undefined;
@@ -76,7 +76,7 @@ export class Database {
     const space = new Space({ ...options, directory: path });
     const writeQueue = new WriteQueue(failure);
     this.failure = failure;
-    this.#space = space;
+    this.space = space;
     this.#writeQueue = writeQueue;
     this.reclaimer = new SpaceReclaimer({ path, level, failure, space, writeQueue });
     this.#recorder = new DurabilityRecorder({ path, file: superblock, failure, writes: () => this.writer.writes });
@@ -105,13 +105,30 @@ export class Database {
     });
   }
 
-  /** Durably writes snapshot chunks. Throws {@link StorageError} `RAFT_STORAGE_FULL` if disk space is too low. */
-  async putChunks(puts: readonly (readonly [Buffer, Buffer])[]): Promise<void> {
+  /**
+   * Returns whether no log can grow before `group` has stored its snapshot at `index`: either the disk is full, or the
+   * only group is a follower that is catching up.
+   */
+  async isLogBlocked(group: Group, index: LogIndex): Promise<boolean> {
+    if (this.groups.size === 1 && index > group.queued.lastIndex) return true;
+    return !(await this.space.hasRoomForEntries());
+  }
+
+  /**
+   * Durably writes the chunks that bring a snapshot to `snapshotBytes`. Throws {@link StorageError} `RAFT_STORAGE_FULL`
+   * if disk space is too low.
+   */
+  async putChunks(
+    puts: readonly (readonly [Buffer, Buffer])[],
+    snapshotBytes: number,
+    isLogBlocked: boolean,
+  ): Promise<void> {
     this.failure.check();
     const bytes = puts.reduce((sum, [, value]) => sum + value.length, 0);
-    if (!(await this.#space.admits(bytes, 'data'))) {
+    const reserve = this.space.snapshotReserve(snapshotBytes, isLogBlocked);
+    if (!(await this.space.leaves(bytes, reserve))) {
       this.#reclaimSpace();
-      throw this.#space.full(`write a snapshot to ${this.path}`, 'data');
+      throw this.space.full(`write a snapshot to ${this.path}`, 'data', reserve);
     }
     const batch = this.level.batch();
     for (const [key, value] of puts) batch.put(key, value);
@@ -120,7 +137,7 @@ export class Database {
 
   /** Starts reclaiming space if the disk is too full to accept data. */
   async checkSpace(): Promise<void> {
-    if (!(await this.#space.admits(0, 'data'))) this.#reclaimSpace();
+    if (!(await this.space.admits(0, 'data'))) this.#reclaimSpace();
   }
 
   /** Reclaims the disk space of all deleted data, even if the gain is small. */

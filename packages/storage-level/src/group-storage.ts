@@ -155,6 +155,7 @@ export class GroupStorage {
   async close(): Promise<void> {
     this.#closed = true;
     await this.#writing?.settled();
+    this.#writing?.release();
     await this.#database.writer.settled(this.#group);
     this.#database.records.set(this.#group.id, this.#group.state.record);
     this.#database.groups.delete(this.#group);

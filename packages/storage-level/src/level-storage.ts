@@ -29,10 +29,11 @@ export interface LevelStorageOptions {
   /** The data directory, which is created if it does not exist. Only one process can open it at a time. */
   readonly directory: string;
   /**
-   * Disk space to keep free, in bytes. Below this threshold, entries and snapshots are rejected with
+   * Disk space to keep free, in bytes. Below this threshold, entries are rejected with
    * `RAFT_STORAGE_FULL`; terms and votes are rejected only below one eighth of it. LevelDB needs up to 156 MiB for
    * compaction, so with a smaller reserve a write may fail, which stops the storage backend. 0 disables the check, so a
-   * full disk is always fatal. Default: 256 MiB.
+   * full disk is always fatal. The threshold for snapshots is up to a quarter higher, or a quarter lower if the log
+   * cannot grow without the snapshot. Default: 256 MiB.
    */
   readonly reserveBytes?: number | undefined;
   readonly logger?: Logger | undefined;

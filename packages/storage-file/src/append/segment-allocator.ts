@@ -1,7 +1,7 @@
 import type { StorageError } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import { isBusy } from '@raft/storage-common/internal';
-import type { File, FileSystem } from '../disk/file-system.js';
+import type { File, FileSystem, Lane } from '../disk/file-system.js';
 import { inLane } from '../disk/lanes.js';
 import type { LaneFileSystem } from '../disk/lanes.js';
 import { diskFull, storageError, withContext } from '../errors.js';
@@ -20,10 +20,15 @@ const smallFillBytes = 64 * 1024;
 /** The first segment is small, because the first write of a new node waits until it is filled. */
 const firstSegmentBytes = 1024 * 1024;
 /**
- * Minimum interval between background allocation attempts on a full disk. Each attempt temporarily takes the remaining
- * space from other applications.
+ * Minimum interval between background allocation attempts on a full disk. If the free space is unknown, each attempt
+ * temporarily takes the remaining space from other applications.
  */
 const retryMs = 1000;
+
+/** The free space that a new segment requires. The excess is left for the state machine and for a small snapshot. */
+export function spaceForSegment(bytes: number): number {
+  return bytes + bytes / 16;
+}
 
 /** The segment that is appended to. */
 export interface ActiveSegment {
@@ -68,10 +73,14 @@ export class SegmentAllocator {
 
   constructor(options: SegmentAllocatorOptions) {
     this.#options = options;
-    // A segment that appends are waiting for, as they always do for the first, must not queue behind a snapshot.
-    this.#fileSystem = inLane(options.fileSystem, () => (this.#isAwaited || this.#nextId === 1 ? 'log' : 'background'));
+    this.#fileSystem = inLane(options.fileSystem, () => this.#lane);
     this.#nextId = options.nextId;
     this.#readyBytes = options.isReady ? options.segmentBytes : 0;
+  }
+
+  /** A segment that appends are waiting for, as they always do for the first, must not queue behind a snapshot. */
+  get #lane(): Lane {
+    return this.#isAwaited || this.#nextId === 1 ? 'log' : 'background';
   }
 
   /** Whether the last allocation failed because the disk was full. */
@@ -137,6 +146,8 @@ export class SegmentAllocator {
     try {
       const file = await createTemporary(fileSystem, temporary);
       try {
+        const free = await this.#options.fileSystem.freeBytes?.(directory, this.#lane);
+        if (free !== undefined && free < spaceForSegment(bytes)) throw diskFull(`create ${temporary}`);
         await this.#fill(file, bytes, temporary);
       } finally {
         await file.close();

@@ -26,6 +26,11 @@ export interface FileSystem {
    * instance, in any process, holds the lock.
    */
   lock(directory: string, warn: (message: string, error?: Error) => void): Promise<() => Promise<void>>;
+  /**
+   * Resolves with the available disk space, or with undefined if it is unknown. Never rejects. Without it, a snapshot or
+   * a new segment can fill the disk before it fails.
+   */
+  freeBytes?(directory: string, lane?: Lane): Promise<number | undefined>;
   /** Reports files that are deleted or replaced while the storage is open. Without it, that goes undetected. */
   watch?(options: DirectoryWatchOptions): Promise<DirectoryWatch>;
 }

@@ -134,6 +134,12 @@ export function createNodeFileSystem(startThread: () => Promise<IoThread>): File
         return release();
       };
     },
+    async freeBytes(directory, lane) {
+      const calls = await systemOf(lane);
+      // The call may be unsupported or forbidden. If the disk has failed, the write that follows reports it.
+      const space = await calls.call('statfs', directory).catch(() => undefined);
+      return space === undefined || space.blocks === 0 ? undefined : space.bavail * space.bsize;
+    },
     watch: (options) =>
       watchDirectory({ ...options, stat: async (path) => (await system()).call('stat', path, { bigint: true }) }),
   };

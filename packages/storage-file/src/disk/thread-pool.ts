@@ -1,5 +1,5 @@
 import { close } from 'node:fs';
-import { open, readdir, rename, stat, unlink } from 'node:fs/promises';
+import { open, readdir, rename, stat, statfs, unlink } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import type { Calls, SystemCalls } from './system-calls.js';
@@ -23,6 +23,7 @@ const calls: { [Name in keyof Calls]: (...args: Parameters<Calls[Name]>) => Prom
   fdatasync: (fd) => handles.get(fd)!.datasync(),
   fstat: (fd, options) => handles.get(fd)!.stat(options),
   stat: (path, options) => stat(path, options),
+  statfs: (path) => statfs(path),
   readdir: (path) => readdir(path),
   rename: (from, to) => rename(from, to),
   unlink: (path) => unlink(path),

@@ -13,6 +13,7 @@ import { encodeSnapshot } from '../format/records.js';
 import { placeInSnapshot } from '../format/snapshot.js';
 import { createTemporary } from '../disk/leftovers.js';
 import type { Leftovers } from '../disk/leftovers.js';
+import type { SnapshotSpace } from './snapshot-space.js';
 
 const chunkBytes = 256 * 1024;
 const chunkFrameBytes = frameBytes(chunkBytes);
@@ -37,6 +38,7 @@ export interface SnapshotWriterOptions {
   readonly path: string;
   readonly failure: FailStop;
   readonly leftovers: Leftovers;
+  readonly space: SnapshotSpace;
   /** Returns the lane for a snapshot that has reached this size. */
   readonly laneAt: (bytes: number) => Lane;
   /** Called once, when the snapshot was committed or aborted. */
@@ -196,6 +198,7 @@ class SnapshotFileWriter implements SnapshotWriter {
 
   async #writeChunk(): Promise<void> {
     const bytes = this.#filled;
+    await this.#options.space.check(this.#size, bytes, this.lane);
     const fields = { firstIndex: this.#size, count: bytes, type: FrameType.snapshotChunk };
     await this.#writeFrame(this.#buffer, { ...fields, payloadBytes: bytes });
     this.#filled = 0;

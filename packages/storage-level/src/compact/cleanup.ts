@@ -74,8 +74,13 @@ export class Cleanup {
   /** Waits until all compacted entries are deleted. Resolves to false if the disk is too full to delete them. */
   async entriesDeleted(): Promise<boolean> {
     if (this.#deletedThrough < this.#deleteThrough) this.start();
-    while (this.#working) await this.#working;
+    await this.idle();
     return this.#deletedThrough >= this.#deleteThrough;
+  }
+
+  /** Resolves when no cleanup is in progress. */
+  async idle(): Promise<void> {
+    while (this.#working) await this.#working;
   }
 
   /** Must be called when the log is reset to an earlier index, after {@link entriesDeleted} has resolved to true. */

@@ -2,8 +2,9 @@ import { statfs } from 'node:fs/promises';
 import { StorageError } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import { ignoreUnsupported } from '@raft/storage-common/internal';
+import { writeBufferBytes } from '../leveldb/options.js';
 
-/** `data` writes (entries, snapshots) leave space for `control` writes (terms, votes, compactions, deletions). */
+/** `data` writes (entries) leave space for `control` writes (terms, votes, compactions, deletions). */
 export type Purpose = 'data' | 'control';
 
 export interface SpaceOptions {
@@ -27,6 +28,10 @@ export interface SpaceOptions {
 export const defaultReserveBytes: number = 256 * 1024 * 1024;
 /** Entries must leave the whole reserve free; terms and votes must leave only 1/controlShare of it. */
 const controlShare = 8;
+/** The total of the table above. */
+const compactionBytes = 156 * 1024 * 1024;
+/** The limit for snapshots is up to 1/snapshotShare of the reserve above or below the limit for entries. */
+const snapshotShare = 4;
 
 const checkEveryMs = 100;
 const checkEveryBytes = 1024 * 1024;
@@ -40,18 +45,36 @@ export class Space {
   #free = Number.POSITIVE_INFINITY;
   #checkedAt = Number.NEGATIVE_INFINITY;
   #written = 0;
+  #unsettledBytes = 0;
 
   constructor(options: SpaceOptions) {
     this.#options = options;
   }
 
   /** Returns whether there is enough space to write `bytes` more bytes. */
-  async admits(bytes: number, purpose: Purpose): Promise<boolean> {
+  admits(bytes: number, purpose: Purpose): Promise<boolean> {
+    return this.leaves(bytes, this.#reserveFor(purpose));
+  }
+
+  /**
+   * Returns the space that a snapshot must leave free once it has grown to `bytes`. That is normally more than the
+   * reserve, so that the snapshot fails before entries do. The excess is at most the snapshot's size, so that a small
+   * snapshot can still compact the log. If the log cannot grow without the snapshot, it may use part of the reserve.
+   */
+  snapshotReserve(bytes: number, isLogBlocked: boolean): number {
+    const { reserveBytes } = this.#options;
+    const margin = Math.floor(reserveBytes / snapshotShare);
+    if (!isLogBlocked) return reserveBytes + Math.min(bytes, margin);
+    // A reserve that is large enough for any compaction must stay so.
+    return Math.max(reserveBytes - margin, reserveBytes >= compactionBytes ? compactionBytes : 0);
+  }
+
+  /** Returns whether `reserve` bytes stay free after writing `bytes` more bytes. */
+  async leaves(bytes: number, reserve: number): Promise<boolean> {
     const { reserveBytes } = this.#options;
     if (reserveBytes === 0) return true;
-    const reserve = this.#reserveFor(purpose);
     const now = realTime.now();
-    const isNear = this.#free - this.#written - bytes < reserveBytes;
+    const isNear = this.#free - this.#written - bytes < Math.max(reserve, reserveBytes);
     if (isNear || this.#written > checkEveryBytes || now - this.#checkedAt > checkEveryMs) {
       this.#free = await this.#measure();
       this.#checkedAt = now;
@@ -62,26 +85,43 @@ export class Space {
     return true;
   }
 
+  /** Returns whether entries have more space than one write buffer, which LevelDB can claim at any time for a flush. */
+  hasRoomForEntries(): Promise<boolean> {
+    return this.leaves(0, this.snapshotReserve(writeBufferBytes, false) - this.#loan);
+  }
+
+  /**
+   * Adjusts the size of the snapshots that are being written or cleaned up. LevelDB copies their chunks when it compacts,
+   * which can briefly take the free space below the reserve. Entries may borrow as much, so that they are not rejected.
+   */
+  addUnsettled(bytes: number): void {
+    this.#unsettledBytes += bytes;
+  }
+
+  get #loan(): number {
+    return Math.min(this.#unsettledBytes, this.#options.reserveBytes - this.snapshotReserve(0, true));
+  }
+
   /** Returns whether a compaction can temporarily use `bytes` of disk space. Never uses the cached measurement. */
   async canCompact(bytes: number): Promise<boolean> {
     const { reserveBytes } = this.#options;
     return reserveBytes === 0 || (await this.#measure()) - bytes >= reserveBytes / controlShare;
   }
 
-  /** Whether data writes are being rejected, based on the last known free space. */
+  /** Whether snapshots or entries may be rejected, based on the last known free space. */
   get isShort(): boolean {
-    return this.#free - this.#written < this.#options.reserveBytes;
+    return this.#free - this.#written < this.snapshotReserve(Number.POSITIVE_INFINITY, false);
   }
 
-  full(action: string, purpose: Purpose): StorageError {
+  full(action: string, purpose: Purpose, reserve: number = this.#reserveFor(purpose)): StorageError {
     const { directory } = this.#options;
-    const message = `cannot ${action}: less than ${this.#reserveFor(purpose)} bytes are free for ${directory}; free some space or lower reserveBytes`;
+    const message = `cannot ${action}: less than ${reserve} bytes are free for ${directory}; free some space or lower reserveBytes`;
     return new StorageError('RAFT_STORAGE_FULL', message);
   }
 
   #reserveFor(purpose: Purpose): number {
     const { reserveBytes } = this.#options;
-    return purpose === 'data' ? reserveBytes : reserveBytes / controlShare;
+    return purpose === 'data' ? reserveBytes - this.#loan : reserveBytes / controlShare;
   }
 
   async #measure(): Promise<number> {

@@ -27,7 +27,11 @@ export class LevelSnapshotWriter implements SnapshotWriter {
   #filled = 0;
   #chunks = 0;
   #bytes = 0;
+  /** The bytes that were reported to `Space.addUnsettled`. */
+  #unsettledBytes = 0;
   #ended = false;
+  /** Determined before the first write, so that a snapshot cannot earn the reserve by filling the disk itself. */
+  #isLogBlocked: boolean | undefined;
   /** Serializes calls, which may overlap with each other and with closing the storage backend. */
   #last: Promise<void> = Promise.resolve();
 
@@ -53,7 +57,7 @@ export class LevelSnapshotWriter implements SnapshotWriter {
       const { database, group, id, meta } = this.#options;
       await this.#flush();
       const snapshot = { id, meta, bytes: this.#bytes, chunkBytes };
-      await database.writer.enqueue(group, { entries: [], snapshot }, 'data');
+      await database.writer.enqueue(group, { entries: [], snapshot }, 'control');
       this.#end(snapshot);
     });
   }
@@ -94,11 +98,23 @@ export class LevelSnapshotWriter implements SnapshotWriter {
     this.#ended = true;
     this.#buffer = Buffer.alloc(0);
     this.#options.ended(this.#chunks, snapshot);
+    void this.#options.group.cleanup.idle().then(() => this.release());
+  }
+
+  /** Ends the loan that entries get because of this snapshot. */
+  release(): void {
+    this.#setUnsettled(0);
+  }
+
+  #setUnsettled(bytes: number): void {
+    this.#options.database.space.addUnsettled(bytes - this.#unsettledBytes);
+    this.#unsettledBytes = bytes;
   }
 
   async #flush(): Promise<void> {
     if (this.#filled === 0) return;
-    const { database, group, id } = this.#options;
+    const { database, group, id, meta } = this.#options;
+    this.#isLogBlocked ??= await database.isLogBlocked(group, meta.index);
     const puts: [Buffer, Buffer][] = [];
     for (let at = 0; at < this.#filled; at += chunkBytes) {
       const key = group.keys.chunk(id, this.#chunks++);
@@ -106,6 +122,7 @@ export class LevelSnapshotWriter implements SnapshotWriter {
       puts.push([key, encodeChunk(database.salt, key, data)]);
     }
     this.#filled = 0;
-    await database.putChunks(puts);
+    await database.putChunks(puts, this.#bytes, this.#isLogBlocked);
+    this.#setUnsettled(this.#bytes);
   }
 }
