@@ -1,8 +1,6 @@
 // A client in its own process: client.ts run SQL [VALUE...] | query SQL [VALUE...] | backup FILE
-import { createWriteStream } from 'node:fs';
-import { rename } from 'node:fs/promises';
-import { pipeline } from 'node:stream/promises';
 import { connect } from '@raft/service';
+import { saveBackup } from '@raft/storage-file';
 import { tcpConnector } from '@raft/transport-tcp';
 import { founders } from './addresses.ts';
 import { Codecs } from './protocol.ts';
@@ -19,9 +17,7 @@ try {
   } else if (action === 'query' && argument) {
     for (const row of await client.read({ sql: argument, values })) console.log(JSON.stringify(row));
   } else if (action === 'backup' && argument) {
-    // A failed backup must not overwrite the previous one.
-    await pipeline(client.backup(), createWriteStream(`${argument}.partial`, { flush: true }));
-    await rename(`${argument}.partial`, argument);
+    await saveBackup(client, argument);
   } else throw new Error('usage: client.ts run SQL [VALUE...] | query SQL [VALUE...] | backup FILE');
 } catch (error) {
   console.error((error as Error).message);
