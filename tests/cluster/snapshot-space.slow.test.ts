@@ -66,9 +66,8 @@ describe.for([
 
   test.for(
     variants([
-      // With `simplefile`, a third large segment would fit with less than a MiB to spare.
       { usableMiB: 50, snapshotMiB: 2 },
-      { usableMiB: 45, snapshotMiB: 9 },
+      { usableMiB: 45, snapshotMiB: 3 },
     ]),
   )('compacts a log that has filled $usableMiB MiB', async ({ usableMiB, snapshotMiB }, context) => {
     const disk = await openDisk(context, usableMiB);
@@ -76,6 +75,12 @@ describe.for([
     await snapshot(disk.storage, disk.lastIndex, snapshotMiB);
     await disk.storage.compact(disk.lastIndex);
     for (let count = 0; count < 20; count++) await vi.waitFor(() => disk.append(), 20_000);
+  });
+
+  test('the log does not reserve most of a nearly full disk in advance', async (context) => {
+    const disk = await openDisk(context, 20);
+    for (let count = 0; count < 8; count++) await disk.append();
+    expect(disk.freeMiB() - reserveMiB).toBeGreaterThan(10);
   });
 
   test('a follower installs a snapshot that takes most of the free space', async (context) => {

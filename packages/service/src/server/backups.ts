@@ -80,9 +80,8 @@ export class Backups {
     const abort = (): void => preparing.abort();
     signal?.addEventListener('abort', abort);
     const onProgress = (): void => signal?.removeEventListener('abort', abort);
-    const chunks = node
-      .backup({ timeoutMs, signal: preparing.signal, onProgress, ...(stale && { stale }) })
-      [Symbol.asyncIterator]();
+    const stream = node.backup({ timeoutMs, signal: preparing.signal, onProgress, ...(stale && { stale }) });
+    const chunks = stream[Symbol.asyncIterator]();
     this.#open.set(++this.#lastId, { chunks, idleSince: Infinity });
     return this.#lastId;
   }

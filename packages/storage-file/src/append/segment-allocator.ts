@@ -25,9 +25,14 @@ const firstSegmentBytes = 1024 * 1024;
  */
 const retryMs = 1000;
 
-/** The free space that a new segment requires. The excess is left for the state machine and for a small snapshot. */
-export function spaceForSegment(bytes: number): number {
-  return bytes + bytes / 16;
+/**
+ * Returns the size of a new segment, or 0 if none fits. On a nearly full disk, segments shrink and leave some space, so
+ * that unused zeros do not starve a state machine on the same disk, or the snapshot that would compact the log.
+ */
+function fittingBytes(wanted: number, needed: number, free: number): number {
+  const shrunk = Math.ceil(Math.max(needed, wanted / 16, free / 8) / 4096) * 4096;
+  const bytes = Math.min(wanted, shrunk);
+  return free - bytes >= wanted / 4 ? bytes : 0;
 }
 
 /** The segment that is appended to. */
@@ -107,7 +112,7 @@ export class SegmentAllocator {
     await this.#making;
     if (this.#readyBytes < bytes) {
       if (this.#readyBytes > 0) await this.#discard();
-      this.#making = this.#make(Math.max(this.#options.segmentBytes, Math.ceil(bytes / 4096) * 4096));
+      this.#making = this.#make(Math.max(this.#options.segmentBytes, Math.ceil(bytes / 4096) * 4096), bytes);
       await this.#making;
     }
     this.#isAwaited = false;
@@ -137,17 +142,19 @@ export class SegmentAllocator {
   /**
    * Creates a segment. Never rejects: `take` reports a full disk later, and other errors go to `onFailure` immediately.
    */
-  async #make(bytes: number): Promise<void> {
+  async #make(wanted: number, needed: number = 0): Promise<void> {
     const { directory, onFailure } = this.#options;
     const fileSystem = this.#fileSystem;
     const path = segmentPath(directory, this.#nextId);
     const temporary = path + temporarySuffix;
     this.#error = undefined;
+    let bytes = wanted;
     try {
       const file = await createTemporary(fileSystem, temporary);
       try {
         const free = await this.#options.fileSystem.freeBytes?.(directory, this.#lane);
-        if (free !== undefined && free < spaceForSegment(bytes)) throw diskFull(`create ${temporary}`);
+        if (free !== undefined) bytes = fittingBytes(wanted, needed, free);
+        if (bytes === 0) throw diskFull(`create ${temporary}`);
         await this.#fill(file, bytes, temporary);
       } finally {
         await file.close();

@@ -1,5 +1,4 @@
 import { StorageError } from '@raft/core';
-import { spaceForSegment } from '../append/segment-allocator.js';
 import type { FileSystem, Lane } from '../disk/file-system.js';
 
 /** Space for a state machine that keeps its files on the same disk. A failed write there stops the node. */
@@ -33,9 +32,9 @@ export class SnapshotSpace {
     const free = await fileSystem.freeBytes?.(directory, lane);
     if (free === undefined) return;
     this.#reserveBytes ??=
-      replacesLog || free < spaceForSegment(segmentBytes)
+      replacesLog || free < segmentBytes / 3
         ? Math.min(stateReserveBytes, Math.floor(free / 8))
-        : spaceForSegment(segmentBytes) + stateReserveBytes;
+        : Math.min(segmentBytes + stateReserveBytes, Math.max(Math.floor(free / 4), Math.floor(segmentBytes / 2)));
     const reserve = Math.min(this.#reserveBytes, writtenBytes + bytes);
     if (free - bytes >= reserve) return;
     throw new StorageError(

@@ -87,6 +87,7 @@ export function resolveOptions(
   checkType('random', random, 'function');
   const heartbeatIntervalMs = positive('heartbeatIntervalMs', options.heartbeatIntervalMs ?? 100);
   const electionTimeoutMs = electionTimeout(options.electionTimeoutMs ?? { min: 500, max: 1000 }, heartbeatIntervalMs);
+  const retainedEntries = wholeNumber('retainedEntries', options.retainedEntries ?? 10_000);
   return {
     clusterId: name('clusterId', options.clusterId ?? 'raft'),
     groupId: name('groupId', options.groupId ?? 'default'),
@@ -121,7 +122,7 @@ export function resolveOptions(
       maxInflightBytes: count('maxInflightBytes', options.maxInflightBytes ?? 16 * MiB),
       maxUncommittedBytes: count('maxUncommittedBytes', options.maxUncommittedBytes ?? 64 * MiB),
       cacheBytes: count('cacheBytes', options.cacheBytes ?? 32 * MiB),
-      retainedEntries: wholeNumber('retainedEntries', options.retainedEntries ?? 10_000),
+      retainedEntries,
       retainedBytes: wholeNumber('retainedBytes', options.retainedBytes ?? 64 * MiB),
       maxClockDrift: fraction('maxClockDrift', options.maxClockDrift ?? 0.1),
       priority: wholeNumber('priority', options.priority ?? 1),
@@ -140,6 +141,7 @@ export function resolveOptions(
     snapshots: {
       thresholdEntries: threshold('snapshotThresholdEntries', options.snapshotThresholdEntries ?? 100_000),
       thresholdBytes: threshold('snapshotThresholdBytes', options.snapshotThresholdBytes ?? 64 * MiB),
+      retainedEntries,
       adaptsEntries: options.snapshotThresholdEntries === undefined,
       adaptsBytes: options.snapshotThresholdBytes === undefined,
       chunkBytes: count('snapshotChunkBytes', options.snapshotChunkBytes ?? 256 * KiB),

@@ -27,11 +27,10 @@ import type { FoundingState, Restorable } from './restore.js';
 import { SnapshotSender } from './sender.js';
 import type { SenderOptions } from './sender.js';
 import { SnapshotTaker } from './taker.js';
-import type { BegunSnapshot, SnapshotBaseline } from './taker.js';
-import type { ThresholdOptions } from './thresholds.js';
+import type { BegunSnapshot, SnapshotBaseline, TakerOptions } from './taker.js';
 import { writeSnapshot } from './write.js';
 
-export interface SnapshotOptions extends ThresholdOptions, SenderOptions {
+export interface SnapshotOptions extends TakerOptions, SenderOptions {
   /** Milliseconds without a chunk after which a partly received snapshot is removed. */
   readonly idleMs: number;
   /** See `RaftOptions`. */
@@ -184,7 +183,7 @@ export class Snapshots {
   }
 
   /** Executes the snapshot-related effects of the Raft core. Called once per step. */
-  execute({ compactTo, snapshotsToSend, snapshotAcks, chunks }: Effects): void {
+  execute({ compactTo, snapshotsToSend, snapshotAcks, chunks, diskFull }: Effects): void {
     const { raft } = this.#host;
     this.#sender.retain(raft.role === 'leader' ? raft.term : undefined, raft.progress);
     this.#receiver.termIs(raft.term);
@@ -196,6 +195,7 @@ export class Snapshots {
     for (const { peer, term } of snapshotsToSend) this.#sender.start(peer, term);
     for (const ack of snapshotAcks) this.#sender.handleResponse(ack);
     if (chunks.length > 0) this.#receiver.receive(chunks);
+    if (diskFull !== undefined) this.#taker.diskFull(diskFull);
     if (compactTo !== undefined) this.#compact(compactTo);
   }
 

@@ -35,6 +35,10 @@ export interface SnapshotBaseline {
   readonly bytes: number;
 }
 
+export interface TakerOptions extends ThresholdOptions {
+  readonly retainedEntries: number;
+}
+
 export interface TakerHost extends Omit<CheckpointPolicyHost, 'due'> {
   readonly logger: Logger;
   /** Acquires the snapshot write lock and resolves with a function that releases it. */
@@ -66,7 +70,7 @@ type Outcome = SnapshotMeta | Failure | 'interrupted' | 'nothing';
  */
 export class SnapshotTaker {
   readonly #host: TakerHost;
-  readonly #options: ThresholdOptions;
+  readonly #options: TakerOptions;
   readonly #policy: CheckpointPolicy;
   /** Whether the work in progress is a checkpoint. It does not settle the callers, who need a full snapshot. */
   #isCheckpointing = false;
@@ -86,15 +90,11 @@ export class SnapshotTaker {
   #bytes = 0;
   /** The starting point of those counters, or undefined if it is this member's own scheduled snapshot. */
   #countedFrom: 'common' | 'leader' | undefined;
+  #isDiskFull = false;
   #failures = 0;
   #retry: Timer | undefined;
 
-  constructor(
-    host: TakerHost,
-    options: ThresholdOptions,
-    latest: SnapshotMeta | undefined,
-    baseline: SnapshotBaseline,
-  ) {
+  constructor(host: TakerHost, options: TakerOptions, latest: SnapshotMeta | undefined, baseline: SnapshotBaseline) {
     this.#host = host;
     this.#options = options;
     this.#latest = latest;
@@ -134,6 +134,11 @@ export class SnapshotTaker {
   applied(entries: number, bytes: number): void {
     this.#entries += entries;
     this.#bytes += bytes;
+    this.#beginIfDue();
+  }
+
+  diskFull(isFull: boolean): void {
+    this.#isDiskFull = isFull;
     this.#beginIfDue();
   }
 
@@ -190,6 +195,10 @@ export class SnapshotTaker {
     if (this.#host.canSync && this.#holds > 0) return false;
     if (this.#policy.isDue) return true;
     const { entries, bytes } = thresholdsOf(this.#options, this.#previous, this.#host.clock.now());
+    // A log that cannot grow would never reach a threshold.
+    const { thresholdEntries, thresholdBytes, retainedEntries } = this.#options;
+    const isAutomatic = Number.isFinite(Math.min(thresholdEntries, thresholdBytes));
+    if (this.#isDiskFull && isAutomatic && this.#entries > retainedEntries) return true;
     const share = this.#countedFrom === undefined ? 1 : this.#host.staggerFraction(this.#countedFrom);
     return this.#entries >= entries * share || this.#bytes >= bytes * share;
   }

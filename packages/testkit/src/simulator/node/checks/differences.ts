@@ -127,7 +127,7 @@ export class Differences {
     // A forwarded command that was lost counts toward `maxInflightBytes` until its deadline, and can fill a tiny limit.
     const canForward = scene.profile.node.forward && scene.profile.node.maxInflightBytes >= 1000;
     const outcome = await this.#repair(canForward ? this.#rng.pick(groups.flat()) : leader, timeoutMs);
-    // Election priorities can move the leadership even without faults.
+    // Election priorities can move leadership even without faults.
     if (leader.status?.term === term) {
       if (!isOutvoted) {
         must(!(outcome instanceof Error), () => `a repair fails without faults: ${messageOf(outcome)}`);
