@@ -437,7 +437,7 @@ const table: Record<string, Row[]> = {
   ],
   'cluster.ready': [...callRows(), ...unknownRows([], { timeout: 1 })],
   'cluster.close': [['invalid leave: must be a boolean, got a string', { leave: 'false' }]],
-
+  saveBackup: [['invalid source.backup', cluster, join(directory, 'backup')]],
   serveEtcd: [
     ['invalid options', node, null],
     ['invalid listen', node, {}],

@@ -83,6 +83,12 @@ describe.for([
     expect(disk.freeMiB() - reserveMiB).toBeGreaterThan(10);
   });
 
+  test('a large snapshot for compaction may use all but a small reserve', async (context) => {
+    const disk = await openDisk(context, 60 + reserveMiB / 2);
+    await disk.append();
+    await expect(snapshot(disk.storage, 1, 49)).resolves.toBeUndefined();
+  });
+
   test('a follower installs a snapshot that takes most of the free space', async (context) => {
     const disk = await openDisk(context, 24);
     await disk.append();

@@ -58,7 +58,7 @@ async function check(command: string): Promise<string | undefined> {
       .replace(/^npx -y pnpm@\S+/, 'pnpm')
       .replace(/^pnpm -s /, 'pnpm ')
       .replace(/^\.\/(?=raft-)/, '')
-      .replace(/ > \S+$/, ''),
+      .replace(/ (> \S+|\| .*)$/, ''),
   );
   if (first !== 'pnpm') return programs[first] && (await programs[first](rest), first);
   const [script = '', ...args] = rest;

@@ -6,7 +6,7 @@ import { defineStateMachine } from '@raft/core';
 import { expect, it, onTestFinished } from 'vitest';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
-import { joinCluster, saveBackup } from '../src/index.js';
+import { connectCluster, joinCluster, saveBackup } from '../src/index.js';
 
 const counter = defineStateMachine({ initial: { count: 0 }, commands: { add: (state) => ++state.count }, queries: {} });
 const common = { ephemeral: true, stateMachine: counter, logger() {} };
@@ -36,6 +36,12 @@ it('restores the store and the application with discovery, once all instances ha
   expect((await b.kv.get('large'))?.createRevision).toBe(revision);
   expect(await b.kv.ttl('large')).toBeLessThanOrEqual(600_000);
   expect((await a.kv.check()).ok).toBe(true);
+
+  // A backup script makes no other call first.
+  for (const stale of [false, true]) {
+    await using script = await connectCluster({ discover, logger() {} });
+    expect(await saveBackup(script.kv, file, { stale })).toMatchObject({ stale });
+  }
 });
 
 it('replaces the longest idle of four backups, and frees one that its consumer ends', async () => {

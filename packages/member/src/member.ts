@@ -137,6 +137,8 @@ async function identify(options: MemberOptions): Promise<Partial<Discovery> & { 
 
 async function* readBackup(path: string): AsyncGenerator<Uint8Array> {
   try {
+    if (path !== '-' && statSync(path).isDirectory())
+      throw new Error('it is a directory; to start from a data directory, use raft-server storage recover');
     if (path === '-' || !statSync(path).isFile())
       throw new Error('not a regular file; a restore reads the backup twice, so save a pipe to a file first');
     yield* createReadStream(path);

@@ -40,7 +40,7 @@ export async function callAnyMember<Type extends ClusterResponse['type']>(
   };
 
   const statusOptions = { timeoutMs: Math.min(dispatcher.options.timeoutMs, timeoutMs / 4), signal };
-  const members = await (isStale ? findFreshest : findMembers)(dispatcher, statusOptions, skip);
+  const members = await findMembers(dispatcher, statusOptions, skip, isStale);
   for (const address of members) {
     const options = { timeoutMs: Math.max(1, deadline - clock.now()), signal };
     const answer = await dispatcher.callServer(address, request, options).catch((error: unknown) => {
@@ -65,39 +65,30 @@ function mayHaveRun(error: RaftError): boolean {
   return error instanceof ChannelError ? isMaybeDone(error, false) : error.maybeDone;
 }
 
-async function findFreshest(
-  dispatcher: Dispatcher<never>,
-  options: CallOptions,
-  skip: (address: string, error: unknown) => undefined,
-): Promise<readonly string[]> {
-  const found: { readonly address: string; readonly index: number }[] = [];
-  const ask = async (address: string): Promise<void> => {
-    const answer = await dispatcher.callServer(address, statusRequest, options).catch((error) => skip(address, error));
-    if (answer !== undefined) found.push({ address, index: answer.status.commitIndex });
-  };
-  await Promise.all(dispatcher.servers.configured.map(ask));
-  return found.toSorted((a, b) => b.index - a.index).map(({ address }) => address);
-}
-
 /** Returns the addresses of the members that respond, including those that the configured servers name. */
 async function findMembers(
   dispatcher: Dispatcher<never>,
   options: CallOptions,
   skip: (address: string, error: unknown) => undefined,
+  isStale: boolean,
 ): Promise<readonly string[]> {
+  const { servers } = dispatcher;
   const asked = new Set<string>();
-  const found: string[] = [];
+  const found: { readonly address: string; readonly rank: number }[] = [];
   const ask = async (address: string): Promise<void> => {
     if (asked.has(address)) return;
     asked.add(address);
     const answer = await dispatcher.callServer(address, statusRequest, options).catch((error) => skip(address, error));
     if (answer === undefined) return;
-    const { id, role, removed, membership } = answer.status;
+    const { id, role, removed, membership, commitIndex } = answer.status;
     const { voters, learners, outgoing } = membership;
-    dispatcher.servers.learn(membership);
-    if (role === 'leader') found.unshift(address);
-    else if (!removed && [...voters, ...learners, ...outgoing].includes(id)) found.push(address);
+    servers.learn(membership);
+    if (isStale) found.push({ address, rank: commitIndex });
+    else if (role === 'leader') found.push({ address, rank: 1 });
+    else if (!removed && [...voters, ...learners, ...outgoing].includes(id)) found.push({ address, rank: 0 });
   };
-  for (let round = 0; round < 2; round++) await Promise.all(dispatcher.servers.addresses.map(ask));
-  return found;
+  // With discovery, the first round may only wait for the addresses.
+  for (let round = 0; round < (servers.canLookUp ? 3 : 2); round++)
+    await Promise.all([...servers.configured, ...(isStale ? [] : servers.addresses)].map(ask));
+  return found.toSorted((a, b) => b.rank - a.rank).map(({ address }) => address);
 }

@@ -1,7 +1,7 @@
 import { StorageError } from '@raft/core';
 import type { FileSystem, Lane } from '../disk/file-system.js';
 
-/** Space for a state machine that keeps its files on the same disk. A failed write there stops the node. */
+/** Space for a small segment, and for a state machine with files on the same disk. A failed write there stops the node. */
 const stateReserveBytes = 8 * 1024 * 1024;
 
 export interface SnapshotSpaceOptions {
@@ -32,9 +32,7 @@ export class SnapshotSpace {
     const free = await fileSystem.freeBytes?.(directory, lane);
     if (free === undefined) return;
     this.#reserveBytes ??=
-      replacesLog || free < segmentBytes / 3
-        ? Math.min(stateReserveBytes, Math.floor(free / 8))
-        : Math.min(segmentBytes + stateReserveBytes, Math.max(Math.floor(free / 4), Math.floor(segmentBytes / 2)));
+      replacesLog || free < segmentBytes / 3 ? Math.min(stateReserveBytes, Math.floor(free / 8)) : stateReserveBytes;
     const reserve = Math.min(this.#reserveBytes, writtenBytes + bytes);
     if (free - bytes >= reserve) return;
     throw new StorageError(
