@@ -81,6 +81,8 @@ test.for(['catch up', 'be repaired', 'resume an installation'])(
     let member = await start('3', disk);
     for (const command of [fill, insert]) await node.propose(command, patient);
     await member.node.barrier(patient);
+    // The member that stops or differs must be a follower.
+    if (member.node.status().role === 'leader') await node.transferLeadership('1', patient);
     if (goal === 'be repaired') {
       await node.propose(insert, patient);
       member.database.apply([{ index: member.database.appliedIndex(), term: 1, command: insert }]);
