@@ -2,8 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { defineStateMachine } from '@raft/core';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { connectCluster, joinCluster, saveBackup } from '../src/index.js';
@@ -57,6 +58,19 @@ it('replaces the longest idle of four backups, and frees one that its consumer e
   await ended.return!();
   await open();
   expect((await slow.next()).done).toBe(false);
+});
+
+it('rejects a fifth backup while four are active', async () => {
+  await using cluster = await joinCluster(common);
+  await cluster.ready();
+  let release!: () => void;
+  const held = new Promise<void>((resolve) => (release = resolve));
+  const barrier = vi.spyOn(cluster.node, 'barrier').mockReturnValue(held);
+  const active = Promise.all(Array.from({ length: 4 }, () => buffer(cluster.kv.backup())));
+  await expect.poll(() => barrier.mock.calls.length).toBe(4);
+  barrier.mockRestore();
+  await expect(buffer(cluster.kv.backup()).finally(release)).rejects.toMatchObject({ code: 'RAFT_OVERLOADED' });
+  await active;
 });
 
 it('saves a private file, and keeps it if the next backup fails or is incomplete', async () => {

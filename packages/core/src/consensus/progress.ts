@@ -69,7 +69,7 @@ export class Progress {
   streamId = 0;
   snapshotAgainAt = 0;
   snapshotsRefused = 0;
-  /** The leader could not take a snapshot, so the follower gets the log despite `avoidsReplay`. */
+  /** The leader could not take a snapshot, so the follower gets its first entries despite `avoidsReplay`. */
   mayReplay = false;
   /** @deprecated Has no effect. */
   pausedUntil: number = Number.NEGATIVE_INFINITY;

@@ -266,6 +266,7 @@ export function receiveAppendEntriesResponse(state: RaftState, message: AppendEn
 export function updateMatchIndex(state: Leader, progress: Progress, matchIndex: LogIndex): void {
   if (!progress.acknowledged(matchIndex)) return;
   progress.matchedRound = state.leader.round;
+  progress.mayReplay = false;
   if (progress.keepsAfter !== undefined || progress.state === 'snapshot') caughtUp(state, progress);
   advanceCommitIndex(state);
 }

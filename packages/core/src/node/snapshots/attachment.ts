@@ -12,7 +12,7 @@ export interface Attachment {
    * earlier releases copy them from the snapshot that they restored to those that they take.
    */
   offer(bytes: Uint8Array): void;
-  /** Returns how many bytes of such data are inside a stream that `snapshot` wrote. May stop reading early. */
+  /** Returns the size of such data inside a stream that `snapshot` wrote. May stop reading early. */
   measureInline(chunks: AsyncIterable<Uint8Array>): Promise<number>;
   /** Removes exactly those bytes, and reads `chunks` to the end. `restore` must accept the result. */
   stripInline(chunks: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array>;

@@ -1,6 +1,6 @@
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import { createNode, defineObjects, defineStateMachine, startNode } from '../../../src/index.js';
 import { type Shop, shopDefinition, shops, startShop } from '../support/shop.js';
 import { tappedStorage } from '../support/tapped-storage.js';
@@ -84,6 +84,20 @@ test.each([defineStateMachine, defineObjects])('$name names a field that was add
   definition = shopDefinition(() => 1);
   await shop.restart('1');
   await expect(shop.order()).rejects.toThrow(/reading 'push'.*lacks the field fees/);
+});
+
+test('one failed snapshot does not make a member replay the log when it is wiped again', async () => {
+  shop = await startShop();
+  await shop.order();
+  vi.spyOn(shop.cluster.member('1').machine, 'snapshot').mockImplementationOnce(() => {
+    throw new Error('a temporary failure');
+  });
+  shop.fees[3] = 2;
+  for (const expected of [[2], [1]]) {
+    await shop.restart('3', 'wiped');
+    expect(await shop.read('3')).toEqual(expected);
+    await shop.clock.advance(3000);
+  }
 });
 
 test('stops after 10 s if the snapshot hangs', async () => {
