@@ -27,3 +27,4 @@ export type { DetailedChange, HistoryBounds, PastRecord } from './types.js';
 export type { PendingWatch } from './server/change-scan.js';
 export { WatchScans } from './server/watch-scans.js';
 export { fromBinary } from './bytes.js';
+export { recordElapsedTime } from './expiry/attach.js';

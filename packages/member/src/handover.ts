@@ -1,4 +1,5 @@
 import type { Logger } from '@raft/core';
+import { recordElapsedTime } from '@raft/kv/internal';
 import type { Autopilot } from './autopilot/api.js';
 import type { MemberNode } from './options.js';
 
@@ -37,7 +38,8 @@ export class Handover {
   }
 
   /** Call this after the last write, whether or not {@link begin} was called. Never rejects. */
-  finish({ leave, restarting, timeoutMs }: HandoverOptions): Promise<void> {
+  async finish({ leave, restarting, timeoutMs }: HandoverOptions): Promise<void> {
+    await recordElapsedTime(this.#node);
     // The node may have been elected again since `begin`.
     if (this.#autopilot === undefined || restarting === true) return this.#transferLeadership();
     return this.#autopilot.handOver({ leave, timeoutMs });

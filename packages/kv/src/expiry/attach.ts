@@ -1,5 +1,6 @@
 import type { AttachContext } from '@raft/core';
 import type { Expirations } from '../state-machine/expirations.js';
+import { encodeTick } from './commands.js';
 import { Deadlines } from './deadlines.js';
 import { Expirer } from './expirer.js';
 import { TickRequest, TickRequests } from './tick-requests.js';
@@ -7,6 +8,19 @@ import { Ticker } from './ticker.js';
 
 /** Pages of lifetimes to reconcile per event-loop iteration. */
 const SLICE_PAGES = 200;
+
+/** The longest that a stop waits for its tick. The other voters may have stopped already. */
+const LAST_TICK_TIMEOUT_MS = 250;
+
+const lastTicks = new WeakMap<object, () => Promise<unknown> | undefined>();
+
+/**
+ * Lets a leader that is about to stop record the time since its latest tick, which can be a minute. If no other member
+ * keeps running, that time would otherwise be added to every TTL. Never rejects.
+ */
+export function recordElapsedTime(node: object): Promise<unknown> | undefined {
+  return lastTicks.get(node)?.();
+}
 
 /** The work of one term as leader. */
 interface Leadership {
@@ -62,6 +76,13 @@ export function attachExpiry(expirations: Expirations, context: AttachContext): 
     term.ticker = new Ticker(expirations, deadlines, context, signal);
   }
 
+  lastTicks.set(node, () => {
+    if (leadership?.ticker === undefined || expirations.size === 0) return undefined;
+    return node
+      .propose(encodeTick(expirations.tickIndex, deadlines.sinceTickMs), { timeoutMs: LAST_TICK_TIMEOUT_MS })
+      .catch((error: unknown) => context.logger('debug', 'failed to record elapsed time before stopping', { error }));
+  });
+
   const subscriptions = [
     node.on('role', ({ role }) => {
       leadership?.controller.abort();
@@ -79,6 +100,7 @@ export function attachExpiry(expirations: Expirations, context: AttachContext): 
     for (const unsubscribe of subscriptions) unsubscribe();
     leadership?.controller.abort();
     attached.abort();
+    lastTicks.delete(node);
     expirations.listener = undefined;
   };
 }

@@ -1,4 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
+import { recordElapsedTime } from '../../src/expiry/attach.js';
 import { ExpiryCluster } from './cluster.js';
 
 const ttlMs = 100_000;
@@ -6,8 +7,8 @@ let cluster: ExpiryCluster;
 afterEach(() => cluster.stop());
 
 /** Writes a key and grants a lease when ticks have become rare. Returns their deadline. */
-async function start(): Promise<number> {
-  cluster = new ExpiryCluster(3, { quiesce: true, retainedEntries: 0 });
+async function start(members = 3): Promise<number> {
+  cluster = new ExpiryCluster(members, { quiesce: true, retainedEntries: 0 });
   await cluster.startAll();
   await cluster.set('other', 3_600_000);
   await cluster.advance(65_000);
@@ -51,6 +52,16 @@ test('a restarted node that is elected before it could ask the leader gets the e
   await cluster.advance(30_000);
   const { id } = await cluster.start(cluster.followers[0]!.id, { forward: false });
   await cluster.wait(cluster.leader.node.transferLeadership(id));
+  await expectExpiry(dueAt);
+});
+
+test('clean restarts of the only member do not delay expiry', async () => {
+  const dueAt = await start(1);
+  for (let round = 0; round < 3; round++) {
+    await cluster.advance(14_000);
+    await cluster.wait(recordElapsedTime(cluster.leader.node)!);
+    await cluster.start(cluster.leader.id);
+  }
   await expectExpiry(dueAt);
 });
 
