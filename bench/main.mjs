@@ -21,6 +21,7 @@ const benchmarks = {
   deploy: 'waiting times during a deploy, the cost of a lock, and idle CPU time',
   overload: 'load shedding at ten times the sustainable load',
   recovery: 'time until writes, locks and cron work again after a network fault or a crash',
+  replay: 'restart time after many small writes',
   restart: 'restart and join time with a million keys, with and without TTLs',
   healing: 'outages and lost writes of an ephemeral cluster after a lost majority or a bad deploy',
   coordination: 'lock handoffs, compared with etcd and Redis',

@@ -1,4 +1,4 @@
-// An application instance for `pnpm bench embedded`, `members`, `recovery` and `restart`:
+// An application instance for `pnpm bench embedded`, `members`, `recovery`, `replay` and `restart`:
 //   node embedded-instance.mjs OPTIONS-JSON
 const importStartedAt = performance.now();
 /** @type {typeof import('@raft/embedded')} */
@@ -94,6 +94,28 @@ const commands = {
       while (left-- > 0) await cluster.kv.set(`session/${crypto.randomUUID()}`, session, { ttlMs, timeoutMs: 60_000 });
     };
     await Promise.all(Array.from({ length: 512 }, write));
+  },
+
+  /**
+   * Writes one entry for each increment, as light traffic does, because calls with different signals are not batched.
+   * @param {number} count
+   */
+  async increment(count) {
+    let left = count;
+    const write = async () => {
+      const options = { ttlMs: 3_600_000, timeoutMs: 60_000, signal: new AbortController().signal };
+      while (left-- > 0) await cluster.kv.increment(`hits/${left % 1000}`, 1, options);
+    };
+    await Promise.all(Array.from({ length: 128 }, write));
+  },
+
+  snapshot: () => cluster.node.snapshot({ timeoutMs: 60_000 }),
+
+  /** Returns the milliseconds that it takes. */
+  async close() {
+    const startedAt = performance.now();
+    await cluster.close();
+    return performance.now() - startedAt;
   },
 
   /** @param {number} writesPerSecond */

@@ -43,6 +43,7 @@ export { escapeControls } from './util/escape-controls.js';
 export type { ServedReadOptions } from './node/reads/reads.js';
 export { OutOfOrderError } from './node/sessions/order.js';
 export type { OrderedPosition } from './node/sessions/order.js';
+export { INCREMENTAL_SNAPSHOTS } from './node/snapshots/early-policy.js';
 export { ATTACHMENT, attachmentOf } from './node/snapshots/attachment.js';
 export type { Attachment } from './node/snapshots/attachment.js';
 export { checkedChunk } from './node/snapshots/framing.js';

@@ -5,11 +5,14 @@ import type { Leader, RaftState } from './state.js';
 
 // Log compaction (section 7): a snapshot replaces the entries that it covers. `snapshot.ts` sends it to followers.
 
-export function snapshotTaken(state: RaftState, meta: SnapshotMeta): void {
-  const previous = state.snapshot?.index ?? 0;
-  if (meta.index <= previous) return;
-  state.snapshot = meta;
-  state.configurations.compact(meta.index);
+export function snapshotTaken(state: RaftState, meta: SnapshotMeta, keepsLog: boolean): void {
+  if (meta.index > (state.snapshot?.index ?? 0)) {
+    state.snapshot = meta;
+    state.configurations.compact(meta.index);
+  }
+  const previous = state.compactionIndex;
+  if (keepsLog || meta.index <= previous) return;
+  state.compactionIndex = meta.index;
   if (state.isLeader()) {
     releaseStuck(state);
     releaseSlow(state, previous);
@@ -29,9 +32,8 @@ export function compact(state: RaftState): void {
 }
 
 /** Keeps the most recent entries covered by the snapshot, so a slightly lagging follower can catch up from the log. */
-function retainedAfter({ log, options, snapshot }: RaftState): LogIndex {
-  if (snapshot === undefined) return 0;
-  return Math.max(snapshot.index - options.retainedEntries, log.tailBefore(snapshot.index));
+function retainedAfter({ compactionIndex, log, options }: RaftState): LogIndex {
+  return Math.max(compactionIndex - options.retainedEntries, log.tailBefore(compactionIndex));
 }
 
 // Leader

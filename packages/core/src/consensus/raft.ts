@@ -338,9 +338,9 @@ export class Raft extends RaftStatus {
 
   // Snapshots
 
-  /** Reports that a snapshot of this node's state machine has been stored. */
-  snapshotTaken(meta: SnapshotMeta, now: number): void {
-    snapshotTaken(this.#at(now), meta);
+  /** Reports that a snapshot of this node's state machine has been stored. Compacts the log, unless `keepsLog`. */
+  snapshotTaken(meta: SnapshotMeta, now: number, keepsLog: boolean = false): void {
+    snapshotTaken(this.#at(now), meta, keepsLog);
   }
 
   /**

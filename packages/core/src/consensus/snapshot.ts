@@ -46,6 +46,7 @@ export function snapshotInstalled(state: RaftState, meta: SnapshotMeta): void {
   if (meta.index <= (state.snapshot?.index ?? 0) && !state.needsSnapshot) return;
   state.needsSnapshot = false;
   state.snapshot = meta;
+  state.compactionIndex = meta.index;
   if (log.termAt(meta.index) === meta.term) {
     // 6. If an existing log entry has the same index and term as the snapshot's last included entry, retain the entries
     //    that follow it. A node that has become leader in the meantime advances its own commit index.

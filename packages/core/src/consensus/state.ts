@@ -66,6 +66,8 @@ export class RaftState {
   needsSnapshot: boolean;
   /** The index of the snapshot that this node started with, or 0. */
   readonly startIndex: LogIndex;
+  /** The index of the latest snapshot that may replace the log, or 0. Later snapshots only shorten a restart. */
+  compactionIndex: LogIndex;
   /** For a repair, this follower requests a snapshot that covers `index` from the leader of `term`. */
   wantedSnapshot: { readonly term: Term; readonly index: LogIndex } | undefined;
 
@@ -145,6 +147,7 @@ export class RaftState {
     this.follower = newFollowerState(this.log.commitIndex);
     this.snapshot = initial.snapshot;
     this.startIndex = initial.snapshot?.index ?? 0;
+    this.compactionIndex = Math.min(this.startIndex, initial.firstIndex - 1 + options.retainedEntries);
     this.needsSnapshot = initial.needsSnapshot === true;
     this.disk = {
       writeTimes: new WriteTimes(this.options),

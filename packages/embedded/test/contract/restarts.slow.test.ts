@@ -81,6 +81,34 @@ describe('a single instance with a state machine', () => {
   });
 });
 
+describe('a reload of the key-value store with `shared`', () => {
+  async function start(): Promise<[host: current.SharedCluster, worker: current.SharedCluster]> {
+    const options = { directory: temporaryDirectory(), shared: true, logger() {} };
+    const [host, worker] = [await current.joinCluster(options), await current.joinCluster(options)];
+    onTestFinished(async () => void (await Promise.all([host.close(), worker.close()])));
+    return [host, worker];
+  }
+
+  it('does not replay a long log, and keeps the watch history', async () => {
+    const [host, worker] = await start();
+    const from = await write(worker);
+    // Calls with different signals are not batched.
+    const hit = () => host.kv.increment('hits', 1, { signal: new AbortController().signal });
+    for (let round = 0; round < 20; round++) await Promise.all(Array.from({ length: 500 }, hit));
+    await host.close();
+    await expectChanges(worker, from);
+    expect((await worker.kv.status('1')).snapshotIndex).toBeGreaterThan(10_000);
+  });
+});
+
+it('a leader records the elapsed time for TTLs before it stops', async () => {
+  const { kv, node, close } = await current.joinCluster({ directory: temporaryDirectory(), logger() {} });
+  await kv.set('code', 'x', { ttlMs: 60_000 });
+  const { appliedIndex } = node.status();
+  await close();
+  expect(node.status().appliedIndex).toBeGreaterThan(appliedIndex);
+});
+
 describe.each(modes({ alone: 'plain' }))('$name', ({ start }) => {
   it.concurrent('a watch resumes on an empty member with a state machine, and all members agree', async () => {
     await using cluster = await start({ stateMachine });

@@ -10,6 +10,7 @@ import {
 } from '@raft/core';
 import {
   ATTACHMENT,
+  INCREMENTAL_SNAPSHOTS,
   type Attachment,
   checkObject,
   checkType,
@@ -96,7 +97,7 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
         this.snapshot === KvStateMachine.prototype.snapshot ? measureHistory(chunks) : 0,
       stripInline: stripHistory,
     };
-    Object.assign(this, { [ATTACHMENT]: attachment });
+    Object.assign(this, { [ATTACHMENT]: attachment, [INCREMENTAL_SNAPSHOTS]: new.target === KvStateMachine });
     if (new.target === KvStateMachine) offerAutoCheck(this, () => this);
   }
 

@@ -165,7 +165,8 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    * Number of applied entries that triggers a snapshot; 0 disables this trigger. To stagger snapshots across members,
    * some take the first one early, as well as the one after a requested or received snapshot.
    * @defaultValue 100,000: bounds log replay on restart. Unless you set it, the threshold grows to one entry per 128
-   * bytes of the previous snapshot, and does not trigger within 10 seconds of that snapshot.
+   * bytes of the previous snapshot, and does not trigger within 10 seconds of that snapshot. The node then also takes
+   * earlier snapshots when they are cheap and would halve the time of a restart.
    */
   readonly snapshotThresholdEntries?: number | undefined;
   /**

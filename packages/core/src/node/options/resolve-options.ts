@@ -7,6 +7,7 @@ import { InvalidArgumentError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
 import type { Address, NodeId } from '../../types.js';
 import { commonVersion } from '../../consensus/extensions/version-pairs.js';
+import { INCREMENTAL_SNAPSHOTS } from '../snapshots/early-policy.js';
 import { limitedSourceOf } from '../snapshots/digest-source.js';
 import { canHash } from '../snapshots/hash.js';
 import { commandNamesOf, encodeNames } from '../commands/command-names.js';
@@ -81,6 +82,7 @@ export function resolveOptions(
   const isPersistent = Reflect.get(Object(options.stateMachine), 'appliedIndex') !== undefined;
   // Named commands are an application's functions, which may change with each deploy.
   const avoidsReplay = commandNames !== undefined && !isPersistent;
+  const replaysAtStart = !isPersistent && options.storage?.volatile !== true;
   const clock = options.clock ?? systemClock();
   checkType('clock.now', clock.now, 'function');
   const random = options.random ?? Math.random;
@@ -151,7 +153,9 @@ export function resolveOptions(
           ? Number.POSITIVE_INFINITY
           : count('maxSnapshotBytesPerSecond', options.maxSnapshotBytesPerSecond),
       avoidsReplay,
-      isTakenAtStop: avoidsReplay && options.storage?.volatile !== true,
+      isTakenAtStop: avoidsReplay && replaysAtStart,
+      allowsEarly: replaysAtStart && options.snapshotThresholdEntries === undefined,
+      isIncremental: Reflect.get(Object(options.stateMachine), INCREMENTAL_SNAPSHOTS) === true,
       silenceMs: electionTimeoutMs.max,
       idleMs: 60 * electionTimeoutMs.max,
     },

@@ -1,8 +1,8 @@
 export const ATTACHMENT: unique symbol = Symbol.for('raft.snapshotAttachment');
 
 /**
- * Data that a replay of the log would rebuild, but that is not replicated state, such as the watch history. A node that
- * avoids replays stores it in its snapshots (see `table-snapshot.ts`). Digests and backups omit it.
+ * Data that a replay of the log would rebuild, but that is not replicated state, such as the watch history. A node stores
+ * it in the snapshots that it takes to avoid a replay (see `table-snapshot.ts`). Digests and backups omit it.
  */
 export interface Attachment {
   /** Called together with `snapshot`. The result must not exceed `MAX_RESULT_BYTES`. */

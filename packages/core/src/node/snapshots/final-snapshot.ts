@@ -34,11 +34,12 @@ interface FinalHost {
 }
 
 /**
- * Stores the state of a node that has stopped applying, so that the next release of the application does not run the
- * same commands again with different code. Resolves with undefined on failure, which leaves the commands in the log.
+ * Stores the state of a node that has stopped applying, so that the next start does not run the same commands again,
+ * which takes time and may use different code. Resolves with undefined on failure, which leaves them in the log.
  */
 export async function storeFinalSnapshot(
   host: FinalHost,
+  keepsLog: boolean,
   begin: () => BegunSnapshot,
 ): Promise<SnapshotMeta | undefined> {
   const { clock, logger, storage } = host;
@@ -68,7 +69,7 @@ export async function storeFinalSnapshot(
       },
     };
     await writeSnapshot(storage, meta, limited);
-    await compact(host, meta);
+    if (!keepsLog) await compact(host, meta);
     return meta;
   } catch (error) {
     const risk = 'the next start will replay the commands since the last snapshot';

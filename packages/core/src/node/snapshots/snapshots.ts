@@ -23,11 +23,11 @@ import { Mutex } from './mutex.js';
 import { SnapshotReceiver } from './receiver.js';
 import { Reload } from './reload.js';
 import { isCorrupt, restoreSnapshot } from './restore.js';
-import type { FoundingState, Restorable } from './restore.js';
+import type { FoundingState, Restorable, StoredSnapshot } from './restore.js';
 import { SnapshotSender } from './sender.js';
 import type { SenderOptions } from './sender.js';
 import { SnapshotTaker } from './taker.js';
-import type { BegunSnapshot, SnapshotBaseline, TakerOptions } from './taker.js';
+import type { BegunSnapshot, SnapshotBaseline, SnapshotKind, TakerOptions } from './taker.js';
 import { writeSnapshot } from './write.js';
 
 export interface SnapshotOptions extends TakerOptions, SenderOptions {
@@ -94,12 +94,12 @@ export class Snapshots {
   #endRestoring: () => void = () => {};
   #isStopped = false;
   #stop: () => void = () => {};
-  readonly #stopping: Promise<void> = new Promise((resolve) => (this.#stop = resolve));
+  readonly #stopping: Promise<undefined> = new Promise((resolve) => (this.#stop = () => resolve(undefined)));
 
   constructor(
     host: SnapshotsHost,
     options: SnapshotOptions,
-    { snapshot, needsSnapshot }: InitialState,
+    { snapshot, needsSnapshot, firstIndex }: InitialState,
     baseline: SnapshotBaseline,
   ) {
     this.#host = host;
@@ -122,14 +122,15 @@ export class Snapshots {
         canSync: host.machine.sync !== undefined,
         stateIndex: host.stateIndex,
         isSending: () => this.#sender.isSending,
-        begin: (isCheckpoint) => this.#begin(isCheckpoint),
+        begin: (kind) => this.#begin(kind),
         createSnapshot: (meta) => storage.createSnapshot(meta),
-        taken: (meta) => this.#taken(meta),
+        taken: (meta, keepsLog) => this.#taken(meta, keepsLog),
+        compact: (meta) => host.enqueue((now) => raft.snapshotTaken(meta, now)),
         notTaken: (error) => host.emit('snapshotFailed', { error }),
       },
       options,
       snapshot,
-      baseline,
+      { ...baseline, covered: this.latestIndex - firstIndex + 1 },
     );
     this.#sender = new SnapshotSender(
       {
@@ -228,12 +229,14 @@ export class Snapshots {
   /** Ends a clean stop. Call it after {@link stop} has resolved and applying has stopped. */
   async takeFinal(): Promise<void> {
     const { applier, raft } = this.#host;
-    if (!this.#options.isTakenAtStop || this.commandIndex <= this.latestIndex) return;
+    const kind = this.#options.isTakenAtStop ? 'full' : 'early';
+    const isDue = kind === 'full' || (this.#taker.isDueAtStop && !applier.isMidBatch);
+    if (!isDue || this.commandIndex <= this.latestIndex) return;
     // In these cases, a snapshot from another node replaces the state.
     if (this.#isInstalling || this.#isInconsistent || raft.isSwitchingCluster) return;
-    const meta = await storeFinalSnapshot(this.#host, () => {
+    const meta = await storeFinalSnapshot(this.#host, kind === 'early', () => {
       if (applier.isMidBatch) throw new Error('the state machine was still applying commands');
-      return this.#begin(false);
+      return this.#begin(kind);
     });
     this.#latest = meta ?? this.#latest;
   }
@@ -315,16 +318,20 @@ export class Snapshots {
     return { index, term, configuration, configurationIndex };
   }
 
-  #begin(isCheckpoint: boolean): BegunSnapshot {
-    const { raft, machine, sessions } = this.#host;
+  #begin(kind: SnapshotKind): BegunSnapshot {
+    const { clock, raft, machine, sessions } = this.#host;
     const meta = raft.initialSnapshot ?? this.#appliedMeta();
-    const attachment = this.#options.avoidsReplay ? attachmentOf(machine)?.save() : undefined;
-    if (!isCheckpoint) return { meta, bytes: frameSnapshot(encodeSessions(sessions, attachment), machine.snapshot()) };
+    if (kind !== 'checkpoint') {
+      const attachment = kind === 'early' || this.#options.avoidsReplay ? this.attachment?.save() : undefined;
+      const startedAt = clock.now();
+      const bytes = frameSnapshot(encodeSessions(sessions, attachment), machine.snapshot());
+      return { meta, bytes, pauseMs: clock.now() - startedAt };
+    }
     const checkpoint = { stateIndex: this.#host.stateIndex(), synced: Promise.resolve(machine.sync?.()) };
     return { meta, checkpoint, bytes: frameCheckpoint(encodeSessions(sessions), checkpoint.stateIndex) };
   }
 
-  #taken(meta: SnapshotMeta): void {
+  #taken(meta: SnapshotMeta, keepsLog: boolean): void {
     const { applier, raft, enqueue, emit } = this.#host;
     this.#latest = meta;
     if (raft.initialSnapshot !== undefined) {
@@ -334,7 +341,7 @@ export class Snapshots {
       });
     }
     if (this.#taker.hasCheckpoint) this.#sender.snapshotReplaced();
-    enqueue((now) => raft.snapshotTaken(meta, now));
+    enqueue((now) => raft.snapshotTaken(meta, now, keepsLog));
     emit('snapshot', { index: meta.index, term: meta.term, source: 'taken' });
   }
 
@@ -487,10 +494,10 @@ export class Snapshots {
         applier.appliedIndex < meta.index ||
         (applier.appliedIndex === meta.index && (this.reload.index > 0 || this.#isInconsistent));
       // Race against shutdown, so that a hung `restore` cannot prevent the node from stopping.
-      if (isNewer) await Promise.race([this.#restore(), this.#stopping]);
+      const stored = isNewer ? await Promise.race([this.#restore(), this.#stopping]) : undefined;
       if (this.#isStopped) return false;
       this.#latest = meta;
-      this.#taker.installed(meta);
+      this.#taker.installed(meta, stored);
       enqueue((now) => {
         raft.snapshotInstalled(meta, now);
         this.#isInstalling = false;
@@ -528,10 +535,11 @@ export class Snapshots {
     enqueue((now) => raft.snapshotDamaged(now));
   }
 
-  async #restore(): Promise<void> {
+  async #restore(): Promise<StoredSnapshot> {
     this.#hideMachine();
-    await restoreSnapshot(this.#host.storage, this.#host);
+    const stored = await restoreSnapshot(this.#host.storage, this.#host);
     this.#isInconsistent = false;
+    return stored;
   }
 
   #resumeQueries(): void {

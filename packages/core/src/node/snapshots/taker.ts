@@ -8,6 +8,7 @@ import type { SnapshotInfo } from '../api.js';
 import type { PendingCall } from '../calls/pending-calls.js';
 import { CheckpointPolicy } from './checkpoint-policy.js';
 import type { CheckpointPolicyHost } from './checkpoint-policy.js';
+import { type EarlyOptions, EarlyPolicy } from './early-policy.js';
 import type { StoredSnapshot } from './restore.js';
 import { thresholdsOf } from './thresholds.js';
 import type { PreviousSnapshot, ThresholdOptions } from './thresholds.js';
@@ -19,11 +20,15 @@ const SLICE_BYTES = 64 * 1024;
 const RETRY_MS = 1000;
 /** After this many retries, the node waits until a threshold is reached again. */
 const MAX_RETRIES = 6;
+/** Fewer entries than this say little about the average size of an entry. */
+const MIN_SAMPLE = 1000;
 
 /** A snapshot in progress. Its bytes reflect the state at `meta.index`, no matter when they are read. */
 export interface BegunSnapshot {
   readonly meta: SnapshotMeta;
   readonly bytes: AsyncIterableIterator<Uint8Array, undefined>;
+  /** How long the state machine took to start the snapshot. */
+  readonly pauseMs?: number;
   /** Set for a checkpoint, which must not be stored before `synced` resolves. */
   readonly checkpoint?: { readonly stateIndex: LogIndex; readonly synced: Promise<void> };
 }
@@ -33,11 +38,15 @@ export interface SnapshotBaseline {
   readonly stored: StoredSnapshot | undefined;
   readonly entries: number;
   readonly bytes: number;
+  /** The number of entries that the snapshot covers and the log still has. */
+  readonly covered?: number;
 }
 
-export interface TakerOptions extends ThresholdOptions {
+export interface TakerOptions extends ThresholdOptions, EarlyOptions {
   readonly retainedEntries: number;
 }
+
+export type SnapshotKind = 'full' | 'early' | 'checkpoint';
 
 export interface TakerHost extends Omit<CheckpointPolicyHost, 'due'> {
   readonly logger: Logger;
@@ -53,9 +62,11 @@ export interface TakerHost extends Omit<CheckpointPolicyHost, 'due'> {
    */
   staggerFraction(from: 'common' | 'leader'): number;
   /** Starts a snapshot of the applied state. Must be called between batches, after at least one entry is applied. */
-  begin(isCheckpoint: boolean): BegunSnapshot;
+  begin(kind: SnapshotKind): BegunSnapshot;
   createSnapshot(meta: SnapshotMeta): Promise<SnapshotWriter>;
-  taken(meta: SnapshotMeta): void;
+  taken(meta: SnapshotMeta, keepsLog: boolean): void;
+  /** Compacts the log that an early snapshot has kept. */
+  compact(meta: SnapshotMeta): void;
   notTaken(error: unknown): void;
   broken(error: unknown): void;
 }
@@ -65,13 +76,17 @@ type Failure = { readonly kind: 'storage' | 'diskFull' | 'machine'; readonly err
 type Outcome = SnapshotMeta | Failure | 'interrupted' | 'nothing';
 
 /**
- * Takes snapshots of the state machine in the background, one at a time: on request, and when the log has grown enough
- * (paper, section 7). If the state machine has `sync`, those that nobody requested are checkpoints.
+ * Takes snapshots of the state machine in the background, one at a time: on request, when the log has grown enough
+ * (paper, section 7), and early to shorten a restart. If the state machine has `sync`, those that nobody requested are
+ * checkpoints.
  */
 export class SnapshotTaker {
   readonly #host: TakerHost;
   readonly #options: TakerOptions;
   readonly #policy: CheckpointPolicy;
+  readonly #early: EarlyPolicy;
+  /** Whether the work in progress began as an early snapshot. */
+  #isEarly = false;
   /** Whether the work in progress is a checkpoint. It does not settle the callers, who need a full snapshot. */
   #isCheckpointing = false;
   /** Number of {@link withoutCheckpoints} calls in progress. */
@@ -85,9 +100,11 @@ export class SnapshotTaker {
   #interrupt: () => void = () => {};
   #isInterrupted = false;
   #isStopped = false;
-  /** Number and total bytes of entries applied since the latest snapshot. */
+  /** Number and total bytes of entries applied since the latest snapshot that compacted the log. */
   #entries = 0;
   #bytes = 0;
+  /** Entries that early snapshots kept before this node started. They count too, or restarts would let the log grow. */
+  #inherited: number;
   /** The starting point of those counters, or undefined if it is this member's own scheduled snapshot. */
   #countedFrom: 'common' | 'leader' | undefined;
   #isDiskFull = false;
@@ -102,12 +119,19 @@ export class SnapshotTaker {
     this.#entries = baseline.entries;
     this.#bytes = baseline.bytes;
     this.#policy = new CheckpointPolicy({ ...host, due: () => this.#beginIfDue() });
+    this.#early = new EarlyPolicy({ ...host, due: () => this.#beginIfDue() }, options);
+    this.#inherited = options.allowsEarly ? Math.max(0, (baseline.covered ?? 0) - options.retainedEntries) : 0;
     if (baseline.stored !== undefined) this.#stored(baseline.stored);
   }
 
   /** Whether the storage holds a checkpoint, or is about to. */
   get hasCheckpoint(): boolean {
     return this.#policy.hasCheckpoint || this.#isCheckpointing;
+  }
+
+  /** Whether a snapshot at a clean stop would shorten the restart. */
+  get isDueAtStop(): boolean {
+    return this.#early.isDueAtStop;
   }
 
   /** Starts no checkpoint during `task`, so that it can open a full snapshot before that is replaced. */
@@ -134,6 +158,7 @@ export class SnapshotTaker {
   applied(entries: number, bytes: number): void {
     this.#entries += entries;
     this.#bytes += bytes;
+    this.#early.applied(entries, bytes);
     this.#beginIfDue();
   }
 
@@ -162,33 +187,44 @@ export class SnapshotTaker {
     this.#interrupt();
   }
 
-  installed(meta: SnapshotMeta): void {
-    this.#policy.stored(undefined);
+  /** `stored` is undefined if the snapshot was not restored, because the state is already newer. */
+  installed(meta: SnapshotMeta, stored: StoredSnapshot | undefined): void {
+    if (stored === undefined) this.#policy.stored(undefined);
+    else this.#stored(stored);
     this.#latest = meta;
     this.#countedFrom = 'leader';
     this.#error = undefined;
-    this.#entries = 0;
-    this.#bytes = 0;
+    this.#early.entries = 0;
+    this.#discount(this.#entries, this.#bytes);
   }
 
   /** Resolves once all storage writes have finished. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#retry?.cancel();
+    this.#early.cancel();
     this.interrupt();
     for (const caller of this.#callers.splice(0)) caller.reject(new NodeStoppedError('the node is stopped'));
     await this.#work;
     this.#policy.keep();
   }
 
-  #stored({ bytes, stateIndex }: StoredSnapshot, at: number = Number.NEGATIVE_INFINITY): void {
+  #discount(entries: number, bytes: number): void {
+    this.#entries -= entries;
+    this.#bytes -= bytes;
+    this.#inherited = 0;
+  }
+
+  #stored({ bytes, stateIndex }: StoredSnapshot, at: number = Number.NEGATIVE_INFINITY, pauseMs?: number): void {
     this.#policy.stored(stateIndex);
+    this.#early.stored(bytes, pauseMs);
     // The thresholds weigh the cost of the next compaction, which a snapshot of the other kind does not predict.
     if (this.#policy.hasCheckpoint === this.#host.canSync) this.#previous = { bytes, at };
   }
 
   #beginIfDue(): void {
-    if (this.#isDue && this.#retry === undefined) this.#begin();
+    if (this.#isStopped || this.#work !== undefined || this.#retry !== undefined) return;
+    if (this.#isDue || (!this.#isDiskFull && this.#early.check())) this.#begin();
   }
 
   get #isDue(): boolean {
@@ -198,9 +234,11 @@ export class SnapshotTaker {
     // A log that cannot grow would never reach a threshold.
     const { thresholdEntries, thresholdBytes, retainedEntries } = this.#options;
     const isAutomatic = Number.isFinite(Math.min(thresholdEntries, thresholdBytes));
-    if (this.#isDiskFull && isAutomatic && this.#entries > retainedEntries) return true;
+    const logEntries = this.#entries + this.#inherited;
+    const logBytes = this.#bytes * (1 + this.#inherited / Math.max(this.#entries, MIN_SAMPLE));
+    if (this.#isDiskFull && isAutomatic && logEntries > retainedEntries) return true;
     const share = this.#countedFrom === undefined ? 1 : this.#host.staggerFraction(this.#countedFrom);
-    return this.#entries >= entries * share || this.#bytes >= bytes * share;
+    return logEntries >= entries * share || logBytes >= bytes * share;
   }
 
   #begin(): void {
@@ -252,6 +290,7 @@ export class SnapshotTaker {
       },
     );
     this.#error = detail;
+    this.#early.failed();
     notTaken(error);
     for (const caller of callers) caller.reject(error);
     if (kind === 'storage') broken(error);
@@ -263,8 +302,7 @@ export class SnapshotTaker {
     const at = clock.now() + RETRY_MS * 2 ** this.#failures;
     if (++this.#failures > MAX_RETRIES) {
       this.#failures = 0;
-      this.#entries = 0;
-      this.#bytes = 0;
+      this.#discount(this.#entries, this.#bytes);
       if (!this.#policy.isDue) return;
     }
     this.#retry = clock.setTimer(at, () => {
@@ -276,16 +314,19 @@ export class SnapshotTaker {
   async #take(): Promise<Outcome> {
     const begun = await this.#beginBetweenBatches();
     if (typeof begun === 'string' || !('bytes' in begun)) return begun;
-    const [entries, bytes] = [this.#entries, this.#bytes];
-    const isEarly = this.#policy.isDue;
+    const [entries, bytes, replayed] = [this.#entries, this.#bytes, this.#early.entries];
+    const isUnscheduled = this.#policy.isDue;
     const outcome = await this.#write(begun);
     if (typeof outcome === 'string' || 'kind' in outcome) return outcome;
     this.#latest = outcome;
-    this.#countedFrom = this.#callers.length > 0 || isEarly ? 'common' : undefined;
     this.#error = undefined;
-    this.#entries -= entries;
-    this.#bytes -= bytes;
-    this.#host.taken(outcome);
+    this.#early.entries -= replayed;
+    const keepsLog = this.#isEarly && this.#callers.length === 0;
+    if (!keepsLog) {
+      this.#countedFrom = this.#callers.length > 0 || isUnscheduled ? 'common' : undefined;
+      this.#discount(entries, bytes);
+    }
+    this.#host.taken(outcome, keepsLog);
     return outcome;
   }
 
@@ -306,15 +347,23 @@ export class SnapshotTaker {
     const latest = this.#latest;
     // A snapshot was just installed, and the applied index follows in the next step.
     if (latest !== undefined && latest.index > appliedIndex) return isCheckpoint ? 'nothing' : latest;
-    if (latest?.index === appliedIndex && !this.hasCheckpoint) return latest;
+    if (latest?.index === appliedIndex && !this.hasCheckpoint) {
+      this.#early.entries = 0;
+      this.#discount(this.#entries, this.#bytes);
+      this.#host.compact(latest);
+      return latest;
+    }
+    this.#isEarly = this.#callers.length === 0 && !this.#isDue && this.#options.allowsEarly && this.#failures === 0;
     try {
-      return this.#host.begin(isCheckpoint);
+      return this.#host.begin(isCheckpoint ? 'checkpoint' : this.#isEarly ? 'early' : 'full');
     } catch (error) {
       return { kind: 'machine', error };
     }
   }
 
-  async #write({ meta, bytes, checkpoint }: BegunSnapshot): Promise<Outcome> {
+  async #write({ meta, bytes, checkpoint, pauseMs = 0 }: BegunSnapshot): Promise<Outcome> {
+    const { clock } = this.#host;
+    let longestMs = pauseMs;
     let step: 'storage' | 'machine' = 'machine';
     let writer: SnapshotWriter | undefined;
     let written = 0;
@@ -323,9 +372,11 @@ export class SnapshotTaker {
       if (checkpoint !== undefined) await checkpoint.synced;
       step = 'storage';
       writer = await this.#host.createSnapshot(meta);
-      for (const slice = new TimeSlice(this.#host.clock, SLICE_BYTES); ;) {
+      for (const slice = new TimeSlice(clock, SLICE_BYTES); ;) {
         step = 'machine';
+        const askedAt = clock.now();
         const next = this.#isInterrupted ? undefined : await this.#nextOf(bytes);
+        longestMs = Math.max(longestMs, clock.now() - askedAt);
         step = 'storage';
         if (next === undefined || this.#isInterrupted) {
           await writer.abort();
@@ -337,7 +388,7 @@ export class SnapshotTaker {
         await slice.worked(next.value.length);
       }
       await writer.commit();
-      this.#stored({ bytes: written, stateIndex: checkpoint?.stateIndex }, this.#host.clock.now());
+      this.#stored({ bytes: written, stateIndex: checkpoint?.stateIndex }, clock.now(), longestMs);
       return meta;
     } catch (error) {
       await this.#abort(writer);

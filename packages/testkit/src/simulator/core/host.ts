@@ -117,14 +117,14 @@ export class Host {
   }
 
   /** Takes a snapshot of the applied state. It is durable immediately and is reported in the next step. */
-  takeSnapshot(chunks: readonly Uint8Array[] = []): void {
+  takeSnapshot(chunks: readonly Uint8Array[] = [], keepsLog: boolean = false): void {
     const index = this.appliedIndex;
     const term = this.raft.termAt(index);
     if (term === undefined || index <= (this.disk.snapshot?.meta.index ?? 0)) return;
     const { configuration, index: configurationIndex } = this.raft.configurationAt(index);
     const meta = { index, term, configuration, configurationIndex };
     this.disk.snapshot = { meta, chunks };
-    this.calls.push((raft, now) => raft.snapshotTaken(meta, now));
+    this.calls.push((raft, now) => raft.snapshotTaken(meta, now, keepsLog));
   }
 
   /**

@@ -141,7 +141,8 @@ export class Member {
   takeSnapshot(): void {
     if (!this.isUp) return;
     const before = this.disk.snapshot;
-    this.host.takeSnapshot();
+    // Some are early snapshots, which keep the log.
+    this.host.takeSnapshot([], this.host.appliedIndex % 4 === 0);
     if (this.disk.snapshot !== before) this.#world.coverage.counts.snapshotsTaken++;
     this.#planTurn();
   }
