@@ -87,7 +87,9 @@ export class Health {
     try {
       await state.admit(probeMs);
       await service.barrier('linearizable', { timeoutMs: Math.max(1, deadline - realTime.now()) });
-      return undefined;
+      // A sole voter keeps leading and serving reads while its disk hangs.
+      const { role, healthy, diskFull } = this.#context.node.status();
+      return role === 'leader' && !healthy && !diskFull ? 'this member is stalled' : undefined;
     } catch (error) {
       if (!(error instanceof RaftError || error instanceof EtcdError))
         service.logger('error', 'internal error in a health check', { event: 'internal_error', error });

@@ -52,7 +52,9 @@ export class Readiness {
     try {
       await this.#node.barrier({ timeoutMs: readTimeoutMs });
       // Only a node that has caught up can tell from its log that it once had other storage.
-      const { awaitsReadmission } = this.#node.status();
+      const { awaitsReadmission, role, healthy, diskFull } = this.#node.status();
+      // A sole voter keeps leading and serving reads while its disk hangs.
+      if (role === 'leader' && !healthy && !diskFull) return 'the disk or the state machine is stalled';
       return awaitsReadmission === true ? 'the node has lost its data, and its vote does not count yet' : undefined;
     } catch (error) {
       const { appliedIndex, commitIndex } = this.#node.status();

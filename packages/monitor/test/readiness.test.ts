@@ -27,3 +27,8 @@ it('is ready with discovery only between joining and stopping, although reads su
   expect(await check({ phase: 'member' })).toBeUndefined();
   expect(await check({ phase: 'stopping' })).toBe('the node is stopping');
 });
+
+it('is not ready while it leads with a hung disk, although reads succeed', async () => {
+  const status = { state: 'running', role: 'leader', leaderId: '1', healthy: false } as NodeStatus;
+  expect(await new Readiness({ status: () => status, barrier: async () => {} }).check()).toContain('stalled');
+});

@@ -1,5 +1,5 @@
 import type { AppendEntriesResponse } from '../messages.js';
-import { isSoleVoter } from './extensions/sole-voter.js';
+import { isIrreplaceable, isSoleVoter } from './extensions/sole-voter.js';
 import { quorumOf } from './followers.js';
 import type { RoundLease } from './heartbeat-times.js';
 import type { Progress } from './progress.js';
@@ -72,6 +72,8 @@ export function holdsLease(state: Leader): boolean {
 export function leaseRemainingMs(state: Leader, now: number, wallNow: number): number {
   const { leader, log, options } = state;
   if (!options.checkQuorum || leader.isLeaseRevoked || log.commitIndex < leader.emptyEntryIndex) return 0;
+  // The lease is finite, because another thread may rely on it while voters are added.
+  if (isIrreplaceable(state)) return longestLeaseMs(state);
   const ownMs = remainingMs(state, leader.heartbeats.leaseFrom(leader.round, longestLeaseMs(state)), now, wallNow);
   return quorumOf(state, ownMs, ({ lease }) => remainingMs(state, lease, now, wallNow));
 }

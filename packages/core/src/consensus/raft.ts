@@ -289,6 +289,11 @@ export class Raft extends RaftStatus {
     this.state.mayContinueAlone = isAllowed;
   }
 
+  /** Declares that learners may found a successor cluster while this node is paused, even if it is the only voter. */
+  expectHealing(): void {
+    this.state.mayBeHealed = true;
+  }
+
   /** Steps down, and does not campaign until this is called without a reason. The node still votes and follows. */
   forbidLeading(reason: string | undefined, now: number): void {
     const state = this.#at(now);

@@ -108,6 +108,8 @@ export class RaftState {
   expectedClusterUuid = '';
   /** See `Raft.allowContinuingAlone`. */
   mayContinueAlone = false;
+  /** See `Raft.expectHealing`. */
+  mayBeHealed = false;
   /** See `Raft.forbidLeading`. */
   mayLead = true;
 

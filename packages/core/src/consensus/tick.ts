@@ -4,6 +4,7 @@ import { diskRetryAt } from './extensions/disk-health.js';
 import { continueFounding } from './extensions/founding.js';
 import { leavesCampaignToOthers } from './extensions/priority.js';
 import { announceIfIdle, isQuiescent, nextProbeAt } from './extensions/quiescence.js';
+import { isIrreplaceable } from './extensions/sole-voter.js';
 import { continueAlone } from './extensions/two-voters.js';
 import { askForLeader, needsLeader, probeUnreachable } from './extensions/wake-up.js';
 import { startHeartbeatRound } from './leader.js';
@@ -85,6 +86,7 @@ export function startStep(state: RaftState, now: number, wallNow: number): void 
   state.now = Math.max(state.now, now);
   state.wallNow = wallNow;
   if (!isLate) return;
+  if (state.isLeader() && isIrreplaceable(state)) return;
   if (state.isLeader()) stepDown(state, 'this node paused for more than an election timeout', 'paused');
   // Reset the timer, so that messages received during the pause are handled before this node campaigns.
   else state.drawElectionTimeout();

@@ -5,6 +5,7 @@ import { stepDown, campaignImmediately } from './election.js';
 import { handoverTarget } from './extensions/apply-health.js';
 import { preferredLeader } from './extensions/priority.js';
 import { isReachable } from './extensions/quiescence.js';
+import { isSoleVoter } from './extensions/sole-voter.js';
 import type { Progress } from './progress.js';
 import type { Leader, RaftState } from './state.js';
 
@@ -92,6 +93,8 @@ export function diskTimeoutAt(state: Leader): number {
   const { disk, electionTimeoutsMs, options, transfer } = state;
   if (transfer?.mustStepDown === true || disk.pendingSince === Number.POSITIVE_INFINITY)
     return Number.POSITIVE_INFINITY;
+  // No other node can take over, so stepping down would only fail the writes that are waiting.
+  if (state.configuration.voters.length === 1 && isSoleVoter(state)) return Number.POSITIVE_INFINITY;
   const { max } = options.electionTimeoutMs;
   const isAlone = electionTimeoutsMs.max > max && bestSuccessor(state) === undefined;
   return disk.pendingSince + (isAlone ? electionTimeoutsMs.max : max);

@@ -16,8 +16,9 @@ describe('a leader whose disk stalls', () => {
   });
 
   it('steps down if no voter can take over, and does not campaign until the write completes', () => {
-    const cluster = new Cluster({ nodes: 1 });
+    const cluster = new Cluster({ checkQuorum: false });
     cluster.elect('1');
+    cluster.isolate('1');
     cluster.holdDisk('1');
     cluster.propose('1');
     cluster.beat('1', ELECTION_MS.max);
@@ -26,8 +27,11 @@ describe('a leader whose disk stalls', () => {
     expect(cluster.raft('1').deadline).toBe(Number.POSITIVE_INFINITY);
     cluster.sync('1');
     expect(cluster.raft('1').deadline).toBeGreaterThanOrEqual(cluster.now + ELECTION_MS.min);
+    cluster.heal();
     cluster.timeout('1');
+    cluster.settle();
     cluster.sync('1');
+    cluster.settle();
     expect(cluster.raft('1').role).toBe('leader');
   });
 

@@ -61,3 +61,42 @@ describe('a sole voter', () => {
     expect(waitMs(cluster)).toBe(0);
   });
 });
+
+describe('after a pause', () => {
+  function withLearner(): Cluster {
+    const cluster = new Cluster({ configuration: { voters: ['1'], learners: ['2'] } });
+    cluster.elect('1');
+    return cluster;
+  }
+
+  function pause(cluster: Cluster): { hasLease: boolean; role: string } {
+    cluster.pass(10 * ELECTION_MS.max);
+    const hasLease = cluster.raft('1').jobLeaseMs(cluster.now, cluster.now) > 0;
+    cluster.turn('1', {});
+    return { hasLease, role: cluster.raft('1').role };
+  }
+
+  it('a sole voter keeps leading, unless its learners may have healed the cluster', () => {
+    const cluster = withLearner();
+    expect(pause(cluster)).toEqual({ hasLease: true, role: 'leader' });
+    cluster.raft('1').expectHealing();
+    expect(pause(cluster)).toEqual({ hasLease: false, role: 'follower' });
+  });
+
+  it('a leader that has begun to add a voter steps down', () => {
+    const cluster = withLearner();
+    expect(cluster.change('1', { add: ['2'] })).toBeTypeOf('number');
+    expect(pause(cluster)).toEqual({ hasLease: false, role: 'follower' });
+  });
+
+  it('a leader steps down if the demotion of the other voter is not committed', () => {
+    const cluster = new Cluster({ nodes: 2 });
+    cluster.elect('1');
+    cluster.raft('1').allowContinuingAlone(true);
+    cluster.isolate('2');
+    cluster.holdDisk('1');
+    cluster.beat('1', ELECTION_MS.max);
+    expect(cluster.raft('1')).toMatchObject({ role: 'leader', configuration: { voters: ['1'] } });
+    expect(pause(cluster)).toEqual({ hasLease: false, role: 'follower' });
+  });
+});

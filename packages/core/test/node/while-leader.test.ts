@@ -202,6 +202,22 @@ describe('a leader keeps its job running', () => {
     expect(cluster.network.stats.sent).toBe(sent);
   });
 
+  test('through a pause and a hung disk if it is the only voter, and reports the disk', async () => {
+    const { node, storage } = await withJobs(0, { ids: ['1'] });
+    const { term } = node.status();
+    storage.hold();
+    const write = watch(node.propose('a', { timeoutMs: 60_000 }));
+    await cluster.clock.settle();
+    cluster.clock.stall(3000);
+    expect(runs[0]?.isHeld()).toBe(true);
+    await cluster.clock.advance(3000);
+    expect(node.status()).toMatchObject({ role: 'leader', healthy: false });
+    storage.release();
+    await cluster.clock.settle();
+    expect(node.status()).toMatchObject({ term, healthy: true });
+    expect([write.end, ...runs.map((run) => run.isHeld())]).toEqual(['done', true]);
+  });
+
   test('if the heartbeat interval is raised beyond the lease', async () => {
     await withJobs(0);
     for (const { node } of cluster.members)
@@ -237,7 +253,7 @@ describe('runs', () => {
   });
 
   test('never overlap on one node, and get a new token within the same term', async () => {
-    const { node } = await withJobs(600, { ids: ['1'] });
+    const { node } = await withJobs(600);
     const { term } = node.status();
     cluster.clock.stall(190);
     expect(runs[0]?.isHeld()).toBe(false);

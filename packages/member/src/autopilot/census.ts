@@ -28,12 +28,15 @@ export class Census {
   readonly #currentSince = new Map<NodeId, number>();
   /** When an instance last arrived or announced its departure. */
   #changedAt: number;
+  #observedAt: number;
+  /** When this process last resumed. A sole voter keeps its term through a pause, which says nothing about the others. */
+  #resumedAt = Number.NEGATIVE_INFINITY;
 
   constructor(context: Context, members: Members, fence: Fence, previousId: NodeId | undefined) {
     this.#context = context;
     this.#members = members;
     this.#fence = fence;
-    this.#since = this.#changedAt = context.clock.now();
+    this.#since = this.#changedAt = this.#observedAt = context.clock.now();
     // After a long outage, the previous leader gets time to reconnect like any other voter.
     const contactAt = Math.max(context.control.raft.leaderContactAt, this.#since - context.timing.idleMs);
     this.#previous = previousId === undefined ? undefined : { id: previousId, contactAt };
@@ -96,6 +99,8 @@ export class Census {
 
   observe(now: number): void {
     const { control, timing } = this.#context;
+    if (now - this.#observedAt >= timing.deadMs) this.#resumedAt = now;
+    this.#observedAt = now;
     const ids = idsOf(control.raft.configuration);
     for (const [id, { at }] of this.#reporters) {
       if (now - at > timing.alarmMs && !ids.includes(id)) this.#reporters.delete(id);
@@ -104,7 +109,7 @@ export class Census {
     for (const id of ids) {
       const reportedAt = this.#reporters.get(id)?.at ?? this.#since;
       const contactAt = control.raft.progress.get(id)?.contactAt ?? reportedAt;
-      if (contactAt - reportedAt > timing.alarmMs) {
+      if (contactAt - Math.max(reportedAt, this.#resumedAt) > timing.alarmMs) {
         this.#members.forget(id);
         this.#reporters.delete(id);
       }
@@ -176,7 +181,8 @@ export class Census {
     // The previous leader has been silent since before the election, unless it has responded to this one.
     const silentSince = !hasAnswered && id === this.#previous?.id ? this.#previous.contactAt : contactAt;
     const isDead = now - silentSince >= deadMs || state === 'stopped';
-    const hasTimedOut = silentMs >= settings.removeAfterMs && this.#fence.mayForget(contactAt);
+    const hasTimedOut =
+      Math.min(silentMs, now - this.#resumedAt) >= settings.removeAfterMs && this.#fence.mayForget(contactAt);
     const hasAddress = ({ report, at }: Reporter): boolean =>
       report.id !== id && report.address === addresses[id] && at > contactAt;
     const isExpired = isDead && (hasTimedOut || [...this.#reporters.values()].some(hasAddress));

@@ -66,6 +66,7 @@ export class Fence {
     if (!this.isEnabled) return;
     const { context, lookups, members, occupants } = this.#sources;
     const { control, settings, timing } = context;
+    control.expectHealing();
     for (const [address, at] of this.#heardAt) if (now - at > timing.goneMs) this.#heardAt.delete(address);
     if (control.raft.lastIndex === 0) return this.reset(now);
     for (const [id, { hasAnswered, contactAt }] of control.raft.progress)

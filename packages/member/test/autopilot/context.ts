@@ -17,6 +17,7 @@ export function fakeContext(rest: Partial<Context> = {}) {
       configuration,
     },
     suspension: undefined as string | undefined,
+    expectHealing() {},
     forbidLeading: (reason?: string): void => void (control.suspension = reason),
   };
   const context = {

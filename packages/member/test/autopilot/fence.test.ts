@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { resolveAutopilotSettings } from '../../src/autopilot/api.js';
 import type { Context } from '../../src/autopilot/context.js';
 import { Fence } from '../../src/autopilot/fence.js';
@@ -40,7 +40,7 @@ function start(rest: Partial<Context> = {}) {
     }
     return context.control.suspension === undefined;
   }
-  return { dns, events, fence, occupants, time, mayLeadAfter };
+  return { context, dns, events, fence, occupants, time, mayLeadAfter };
 }
 
 it.each<[string, string[] | 'failing']>([
@@ -145,4 +145,11 @@ it('looks up every 500 ms while a member is missing', async () => {
   dns.lookups = 0;
   await mayLeadAfter(5000, [b], all);
   expect(dns.lookups).toBe(10);
+});
+
+it.each([true, false])('tells the Raft core to expect healing only if ephemeral (%s)', (ephemeral) => {
+  const { context, fence } = start({ ephemeral });
+  const expectHealing = vi.spyOn(context.control, 'expectHealing');
+  fence.step(0);
+  expect(expectHealing).toHaveBeenCalledTimes(Number(ephemeral));
 });

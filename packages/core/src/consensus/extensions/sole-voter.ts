@@ -17,6 +17,12 @@ export function isSoleVoter({ configurations, id, isVoter, log }: RaftState): bo
   );
 }
 
+/** Whether a leader is still the only one after a pause of any length. */
+export function isIrreplaceable(state: RaftState): boolean {
+  const { voters, learners } = state.configuration;
+  return voters.length === 1 && !(state.mayBeHealed && learners.length > 0) && isSoleVoter(state);
+}
+
 /**
  * Called at startup. A node that did not vote for itself in its current term waits for an election timeout:
  *

@@ -179,6 +179,11 @@ export class MembershipControl {
     this.#host.raft.allowContinuingAlone(isAllowed);
   }
 
+  /** See `Raft.expectHealing`. */
+  expectHealing(): void {
+    this.#host.raft.expectHealing();
+  }
+
   /** See `Raft.forbidLeading`. */
   forbidLeading(reason: string | undefined): void {
     const { raft, steps } = this.#host;
