@@ -14,7 +14,7 @@ export interface AdapterOptions {
   readonly prefix?: string | undefined;
   /**
    * A fixed timeout for each call to the cluster. By default, a call waits up to 30 seconds through load and elections,
-   * and fails quickly once the cluster has had no leader for 5 seconds.
+   * and fails quickly once the cluster has had no leader, or has been stalled, for 5 seconds.
    */
   readonly timeoutMs?: number | undefined;
 }

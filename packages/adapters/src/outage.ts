@@ -27,20 +27,27 @@ export function callUnlessDown(kv: object): Call {
 }
 
 /**
- * Tells a cluster that is down from one that is busy, which a timeout cannot do. While calls wait and none succeeds, it
- * asks the servers for their leader. Once they have had none for `outageMs`, each further check aborts the waiting calls.
- * Calls are always sent, so the first one after an outage succeeds.
+ * Tells a cluster that is down from one that is busy, which a timeout cannot do. While calls wait, it asks the servers
+ * for their status. Once they have had no leader or have been stalled for `outageMs`, each further check aborts the
+ * waiting calls. Calls are always sent, so the first one after an outage succeeds.
  */
 class OutageDetector {
   readonly #kv: KvClient;
   readonly #dispatcher: ClientDispatcher;
   /** Shared, because only commands with the same signal can be batched. */
   #controller = new AbortController();
+  #olderCalls: AbortController | undefined;
   #waiting = 0;
+  #round = 0;
+  /** The number of waiting calls that began before the current round of `#watch`. */
+  #slowCalls = 0;
   #successes = 0;
   #isWatching = false;
   /** Adds up the nominal durations of the checks. A clock would also count the time that the application blocks its member. */
   #leaderlessMs = 0;
+  #stalledMs = 0;
+  /** Each server's applied index at its latest check. */
+  readonly #positions = new Map<string, number>();
 
   constructor(kv: KvClient, dispatcher: ClientDispatcher) {
     this.#kv = kv;
@@ -49,6 +56,7 @@ class OutageDetector {
 
   async call<Result>(send: (options: CallOptions) => Promise<Result>): Promise<Result> {
     const { signal } = this.#controller;
+    const round = this.#round;
     this.#waiting++;
     if (!this.#isWatching) void this.#watch();
     try {
@@ -63,6 +71,7 @@ class OutageDetector {
       throw error.code === 'RAFT_ABORTED' ? new TimeoutError(reason, { reason, cause: error }) : error;
     } finally {
       this.#waiting--;
+      if (round < this.#round) this.#slowCalls--;
     }
   }
 
@@ -70,35 +79,74 @@ class OutageDetector {
     this.#isWatching = true;
     while (this.#waiting > 0) {
       const successes = this.#successes;
+      this.#round++;
+      this.#slowCalls = this.#waiting;
       await this.#dispatcher.pause(checkIntervalMs);
-      if (this.#waiting === 0 || this.#successes > successes) continue;
-      const errors = await this.#findLeader();
+      const isServing = this.#waiting === 0 || (this.#successes > successes && this.#slowCalls === 0);
+      if (isServing && this.#stalledMs === 0) continue;
+      const problems = await this.#findProblems();
       // The client was closed, which ends its calls.
-      if (errors?.some(({ code }) => code === 'RAFT_ABORTED')) break;
-      if (errors === undefined || this.#successes > successes) this.#leaderlessMs = 0;
-      else this.#noteNoLeader(errors);
+      if (problems?.some(({ code }) => code === 'RAFT_ABORTED')) break;
+      if (problems === undefined) this.#leaderlessMs = this.#stalledMs = 0;
+      else this.#note(problems, this.#successes > successes);
     }
     this.#isWatching = false;
   }
 
-  /** Resolves with undefined as soon as a server knows a leader, and otherwise with an error for each server. */
-  #findLeader(): Promise<RaftError[] | undefined> {
-    const checks = this.#dispatcher.servers.addresses.map(async (address) => {
-      const status = await this.#kv.status(address, { timeoutMs: statusTimeoutMs });
-      if (status.leaderId === undefined) throw new RaftError('RAFT_NOT_LEADER', `node ${status.id} has no leader`);
-    });
-    return Promise.any(checks).then(
+  /** Resolves with undefined as soon as one server works, and otherwise with the problem of each server. */
+  #findProblems(): Promise<RaftError[] | undefined> {
+    const { addresses } = this.#dispatcher.servers;
+    for (const address of this.#positions.keys()) if (!addresses.includes(address)) this.#positions.delete(address);
+    return Promise.any(addresses.map((address) => this.#check(address))).then(
       () => undefined,
       ({ errors }: AggregateError) => errors as RaftError[],
     );
   }
 
-  #noteNoLeader(errors: readonly RaftError[]): void {
-    this.#leaderlessMs += checkIntervalMs + (errors.some(({ code }) => code === 'RAFT_TIMEOUT') ? statusTimeoutMs : 0);
-    if (this.#leaderlessMs < outageMs) return;
-    const details = this.#dispatcher.missingCluster.reason(outageMs) ?? errors.map(({ message }) => message).join('; ');
-    const controller = this.#controller;
+  async #check(address: string): Promise<void> {
+    const status = await this.#kv.status(address, { timeoutMs: statusTimeoutMs });
+    if (status.leaderId === undefined) throw new RaftError('RAFT_NOT_LEADER', `node ${status.id} has no leader`);
+    // A busy server can be unhealthy or have uncommitted entries at every check, but it keeps applying entries.
+    const hasAdvanced = this.#positions.get(address) !== status.appliedIndex;
+    this.#positions.set(address, status.appliedIndex);
+    if (!hasAdvanced && (!status.healthy || status.commitIndex < status.lastIndex)) throw new Stall(status);
+  }
+
+  #note(problems: readonly RaftError[], hasSucceeded: boolean): void {
+    const checkMs = checkIntervalMs + (problems.some(({ code }) => code === 'RAFT_TIMEOUT') ? statusTimeoutMs : 0);
+    const stalls = problems.filter((problem) => problem instanceof Stall);
+    const isLeaderless = stalls.length === 0 && !hasSucceeded;
+    // A stalled cluster can still serve reads, so a success counts only if it may have come from a leader that was too
+    // busy to report its status.
+    const isStalled = stalls.some(({ isLeader }) => isLeader || !hasSucceeded || stalls.length === problems.length);
+    this.#leaderlessMs = isLeaderless ? this.#leaderlessMs + checkMs : 0;
+    // An election interrupts the count, but does not repair a disk.
+    if (!isLeaderless) this.#stalledMs = isStalled ? this.#stalledMs + checkMs : 0;
+    const details = problems.map(({ message }) => message).join('; ');
+    if (this.#leaderlessMs >= outageMs) {
+      const reason = `no leader has been reachable for over ${outageMs} ms: ${this.#dispatcher.missingCluster.reason(outageMs) ?? details}`;
+      this.#abortOlderCalls(reason);
+      this.#olderCalls?.abort(reason);
+    } else if (this.#stalledMs >= outageMs)
+      this.#abortOlderCalls(`writes have been stalled for over ${outageMs} ms: ${details}`);
+  }
+
+  /** Spares the calls that began since the previous time, so that reads can complete during a stall. */
+  #abortOlderCalls(reason: string): void {
+    const older = this.#olderCalls;
+    this.#olderCalls = this.#controller;
     this.#controller = new AbortController();
-    controller.abort(`no leader has been reachable for over ${outageMs} ms: ${details}`);
+    older?.abort(reason);
+  }
+}
+
+/** A server knows a leader, but has applied nothing since the previous check although it has work to do. */
+class Stall extends RaftError {
+  readonly isLeader: boolean;
+
+  constructor({ id, role, healthy, diskFull }: Awaited<ReturnType<KvClient['status']>>) {
+    const fault = diskFull ? 'has a full disk' : 'is waiting for its disk or state machine';
+    super('RAFT_OVERLOADED', `node ${id} ${healthy ? 'is waiting for a quorum to store its entries' : fault}`);
+    this.isLeader = role === 'leader';
   }
 }

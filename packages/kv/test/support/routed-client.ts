@@ -3,6 +3,7 @@ import { kvV1 } from '@raft/proto';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { expect, onTestFinished } from 'vitest';
+import { tappedStorage } from '../../../core/test/node/support/tapped-storage.js';
 import { virtualClock } from '../../../../tests/support/virtual-clock.js';
 import { KvClient, kvService, KvStateMachine } from '../../src/index.js';
 import { watch } from './outcome.js';
@@ -18,12 +19,21 @@ interface Setup {
   readonly roundTripMs?: number;
   /** How long every command seems to have waited in the server's queue, which makes the node shed those with less time. */
   readonly waitedMs?: number;
+  /** Whether every address leads to the first server, so that the client cannot fail over. */
+  readonly isPinned?: boolean;
 }
 
 /** Three nodes in virtual time, and a client. An embedded client has one server, which forwards its writes. */
 export async function start(
   where: 'remote' | 'leader' | 'follower',
-  { maxUncommittedBytes = 2 ** 26, maxValueBytes = 2 ** 20, bytesPerMs, roundTripMs = 4, waitedMs }: Setup = {},
+  {
+    maxUncommittedBytes = 2 ** 26,
+    maxValueBytes = 2 ** 20,
+    bytesPerMs,
+    roundTripMs = 4,
+    waitedMs,
+    isPinned = false,
+  }: Setup = {},
 ) {
   const time = virtualClock();
   const clock: Clock = { ...time, defer: (task) => void time.setTimer(time.now(), task) };
@@ -34,12 +44,13 @@ export async function start(
     expect(outcome.settled).toBe(true);
     return promise;
   }
+  const disks = new Map(Object.keys(members).map((id) => [id, tappedStorage(memoryStorage(), { hasIdentity: true })]));
   const starting = Object.keys(members).map((id) =>
     startNode({
       id,
       clock,
       random: seededRandom(Number(id)),
-      storage: memoryStorage(),
+      storage: disks.get(id)!,
       transport: network.transport({ nodeId: id, address: id }),
       stateMachine: new KvStateMachine(),
       service(node) {
@@ -66,7 +77,7 @@ export async function start(
   const silent = new Set<string>();
   const connector: Connector = {
     connect(address) {
-      const channel = network.connector().connect(address);
+      const channel = network.connector().connect(isPinned ? peers[0]! : address);
       const send = channel.request.bind(channel);
       channel.request = async (payload, options) => {
         // Requests to a silent server are accepted, and time out.
@@ -91,6 +102,7 @@ export async function start(
   const client = new KvClient({ peers, connector, clock, random: seededRandom(1), refreshMs: 0 });
   onTestFinished(async () => {
     client.close();
+    for (const disk of disks.values()) disk.release();
     await run(Promise.all(nodes.map((node) => node.stop())));
   });
 
@@ -103,5 +115,5 @@ export async function start(
     }
     return (await run(Promise.all(writes))).map(({ revision }) => revision);
   }
-  return { client, network, nodes, leader, follower, time, run, overlap, sent, silent };
+  return { client, disks, network, nodes, leader, follower, time, run, overlap, sent, silent };
 }
