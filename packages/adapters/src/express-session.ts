@@ -1,7 +1,8 @@
 import session, { type Store } from 'express-session';
-import { sessionStore as plainStore, type SessionStore } from './fastify-session.js';
+import { sessionStore as plainStore, type SessionCallback, type SessionStore } from './fastify-session.js';
+import { HeldResponses, type SessionRequest } from './held-responses.js';
 import type { AdapterKv } from './options.js';
-import { noteCopy, type SessionStoreOptions } from './sessions.js';
+import { noteCopy, type SessionStoreOptions, warnOfFailure } from './sessions.js';
 
 export type { SessionStore, SessionStoreOptions };
 
@@ -9,7 +10,40 @@ export type { SessionStore, SessionStoreOptions };
 export function sessionStore(kv: AdapterKv, options: SessionStoreOptions = {}): SessionStore & Store {
   // The middleware needs the methods of its base class, which is abstract only in the type declarations.
   const base = Reflect.construct(session.Store, []) as Store;
-  base.createSession = (request, data) =>
-    noteCopy(data, session.Store.prototype.createSession.call(base, request, data));
-  return Object.assign(base, plainStore(kv, options));
+  const plain = plainStore(kv, options);
+  const responses = new HeldResponses();
+  base.createSession = (request, data) => {
+    responses.attach(request);
+    return noteCopy(data, session.Store.prototype.createSession.call(base, request, data));
+  };
+  // The middleware assigns `generate`, and calls it instead of `createSession` for a request without a stored session.
+  let generate: ((request: SessionRequest) => void) | undefined;
+  Object.defineProperty(base, 'generate', {
+    configurable: true,
+    get: () => generate,
+    set(assigned: (request: SessionRequest) => void) {
+      generate = (request) => {
+        responses.attach(request);
+        assigned.call(base, request);
+      };
+    },
+  });
+
+  function holding(
+    owner: SessionRequest | string | undefined,
+    callback: SessionCallback = warnOfFailure,
+  ): SessionCallback {
+    const release = responses.startWrite(owner);
+    return (error) => {
+      release();
+      callback(error);
+    };
+  }
+
+  const store: SessionStore = {
+    ...plain,
+    set: (id, data: { req?: SessionRequest }, callback) => plain.set(id, data, holding(data.req, callback)),
+    destroy: (id, callback) => plain.destroy(id, holding(id, callback)),
+  };
+  return Object.assign(base, store);
 }

@@ -1,5 +1,5 @@
 import type { AdapterKv } from './options.js';
-import { type SessionStoreOptions, WebSessions } from './sessions.js';
+import { type SessionStoreOptions, warnOfFailure, WebSessions } from './sessions.js';
 
 export type { AdapterKv, AdapterOptions } from './options.js';
 export type { SessionStoreOptions } from './sessions.js';
@@ -41,9 +41,4 @@ export function sessionStore(kv: AdapterKv, options: SessionStoreOptions = {}): 
 
 function settle(call: Promise<unknown>, callback: SessionCallback = warnOfFailure): void {
   void call.then((result) => callback(null, result), callback);
-}
-
-/** Applications often call `session.destroy()` without a callback. An outage must not crash them. */
-function warnOfFailure(error: unknown): void {
-  if (error instanceof Error) process.emitWarning(error);
 }

@@ -30,8 +30,8 @@ const allSessions = '';
 const decoder = new TextDecoder();
 
 /**
- * Reads and writes session records. A read waits for this store's earlier writes of its session, because express-session
- * sends a redirect while it is still saving, and the client lets reads overtake writes.
+ * Reads and writes session records. A read waits for this store's earlier writes of its session, because a streamed
+ * response reaches the browser before the save, and the client lets reads overtake writes.
  */
 export class SessionRecords {
   readonly #kv: AdapterKv;

@@ -21,6 +21,11 @@ export function noteCopy<Copy extends object>(loaded: object, copy: Copy): Copy 
   return copy;
 }
 
+/** Applications often call `session.destroy()` without a callback. An outage must not crash them. */
+export function warnOfFailure(error: unknown): void {
+  if (error instanceof Error) process.emitWarning(error);
+}
+
 /** Stores web sessions, independently of the framework. */
 export class WebSessions {
   readonly #records: SessionRecords;

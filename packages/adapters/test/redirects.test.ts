@@ -1,0 +1,116 @@
+import { randomBytes } from 'node:crypto';
+import type { Socket } from 'node:net';
+import { setImmediate as nextIteration } from 'node:timers/promises';
+import { fastifyCookie } from '@fastify/cookie';
+import { fastifySession } from '@fastify/session';
+import compression from 'compression';
+import express, { type NextFunction, type Request, type Response } from 'express';
+import session from 'express-session';
+import { fastify } from 'fastify';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { sessionStore } from '../src/express-session.js';
+import { serve, startKv } from './support.js';
+
+const kv = await startKv();
+const options = { secret: 's'.repeat(32), saveUninitialized: false, cookie: { secure: false } };
+const logIn = (request: { session: object }): object => Object.assign(request.session, { user: 'ada' });
+const visit = (url: string, cookie = '') => fetch(url, { redirect: 'manual', headers: { cookie } });
+const flushedBytes = (socket: Socket): number => socket.bytesWritten - socket.writableLength;
+
+/** Records how many bytes of the response have been sent by the end of each write to the store. */
+function observeWrites() {
+  let sentBytes: () => number;
+  const observer = {
+    sent: [] as number[],
+    failure: undefined as Error | undefined,
+    watch(socket: Socket): void {
+      const before = flushedBytes(socket);
+      sentBytes = () => flushedBytes(socket) - before;
+      observer.sent = [];
+    },
+  };
+  for (const method of ['set', 'delete'] as const) {
+    const write = kv[method].bind(kv);
+    const spy = vi.spyOn(kv, method).mockImplementation(async (...args: unknown[]) => {
+      await nextIteration();
+      if (observer.failure !== undefined) throw observer.failure;
+      const result: unknown = await Reflect.apply(write, undefined, args);
+      observer.sent.push(sentBytes());
+      return result as never;
+    });
+    onTestFinished(() => spy.mockRestore());
+  }
+  return observer;
+}
+
+describe.each(['session', 'compression, session', 'session, compression'])('Express with %s', (order) => {
+  async function start(handle: (request: Request, response: Response) => unknown, unset: 'destroy' | 'keep' = 'keep') {
+    const writes = observeWrites();
+    const errors: unknown[] = [];
+    const sessions = session({ ...options, resave: false, unset, store: sessionStore(kv) });
+    const app = express()
+      .use(order.split(', ').map((name) => (name === 'session' ? sessions : compression({ threshold: 0 }))))
+      .use((request: Request, response: Response) => {
+        writes.watch(request.socket);
+        if (request.url !== '/login') return handle(request, response);
+        logIn(request);
+        return response.redirect('/');
+      })
+      .use((error: unknown, _request: Request, _response: Response, _next: NextFunction) => void errors.push(error));
+    return { url: await serve(app), writes, errors };
+  }
+
+  test.each<[string, (request: Request) => unknown]>([
+    ['a change', (request) => Object.assign(request.session, { user: null })],
+    ['save without a callback', (request) => Object.assign(request.session, { user: null }).save()],
+    ['destroy without waiting', (request) => request.session.destroy(() => {})],
+    ['unsetting the session', (request) => Object.assign(request, { session: null })],
+    ['regenerate', (request) => new Promise((resolve) => request.session.regenerate(() => resolve(logIn(request))))],
+  ])('a redirect waits for a login, and for %s', async (name, change) => {
+    const { url, writes } = await start(
+      async (request, response) => {
+        await change(request);
+        response.redirect('/');
+      },
+      name === 'unsetting the session' ? 'destroy' : 'keep',
+    );
+    const login = await visit(`${url}/login`);
+    await login.text();
+    expect(writes.sent).toEqual([0]);
+    const response = await visit(url, login.headers.get('set-cookie')!.split(';')[0]);
+    expect(await response.text()).toBe('Found. Redirecting to /');
+    expect(writes.sent).toEqual(name === 'regenerate' ? [0, 0] : [0]);
+  });
+
+  test('a failed save releases the response, and reaches the error handler', async () => {
+    const { url, writes, errors } = await start(() => {});
+    writes.failure = new Error('outage');
+    expect(await (await visit(`${url}/login`)).text()).toBe('Found. Redirecting to /');
+    await expect.poll(() => errors).toEqual([writes.failure]);
+  });
+
+  test.each([200, 302])('a large body with status %i survives backpressure', async (status) => {
+    const body = randomBytes(200_000).toString('hex');
+    const { url } = await start((request, response) => {
+      logIn(request);
+      response.status(status).send(body);
+    });
+    expect(await (await visit(url)).text()).toBe(body);
+  });
+});
+
+test('Fastify saves before it redirects, and reports a failed save', async () => {
+  const writes = observeWrites();
+  const app = fastify({ forceCloseConnections: true });
+  onTestFinished(() => app.close());
+  await app.register(fastifyCookie).register(fastifySession, { ...options, store: sessionStore(kv) });
+  app.get('/', (request, reply) => {
+    writes.watch(request.socket);
+    logIn(request);
+    return reply.redirect('/');
+  });
+  const url = await app.listen({ host: '127.0.0.1', port: 0 });
+  expect([(await visit(url)).status, writes.sent]).toEqual([302, [0]]);
+  writes.failure = new Error('outage');
+  expect((await visit(url)).status).toBe(500);
+});
