@@ -11,6 +11,7 @@ export { deepEqual } from './serializer/deep-equal.js';
 export { Heap } from './util/heap.js';
 export { packageVersion, requireCoreVersion } from './util/package-version.js';
 export { realTime } from './util/real-time.js';
+export { TransferWindow } from './util/transfer-window.js';
 export { shellWord } from './util/shell-word.js';
 export { describeSuggestion } from './util/suggestion.js';
 export type { Suggestion } from './util/suggestion.js';

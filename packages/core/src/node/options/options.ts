@@ -139,7 +139,7 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    */
   readonly maxInflightMessages?: number | undefined;
   /**
-   * Maximum bytes of in-flight entries per follower.
+   * Maximum bytes of in-flight entries or snapshot chunks per follower.
    * @defaultValue 16 MiB: saturates a 1 Gbit/s link with a 130 ms round trip.
    */
   readonly maxInflightBytes?: number | undefined;
@@ -187,7 +187,7 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    */
   readonly retainedBytes?: number | undefined;
   /**
-   * Maximum bytes of snapshot data per message.
+   * Maximum bytes of snapshot data per message. Up to 16 chunks are in flight, within `maxInflightBytes`.
    * @defaultValue 256 KiB: a chunk delays other messages by 20 ms at 100 Mbit/s.
    */
   readonly snapshotChunkBytes?: number | undefined;

@@ -89,6 +89,7 @@ export function resolveOptions(
   checkType('random', random, 'function');
   const heartbeatIntervalMs = positive('heartbeatIntervalMs', options.heartbeatIntervalMs ?? 100);
   const electionTimeoutMs = electionTimeout(options.electionTimeoutMs ?? { min: 500, max: 1000 }, heartbeatIntervalMs);
+  const maxInflightBytes = count('maxInflightBytes', options.maxInflightBytes ?? 16 * MiB);
   const retainedEntries = wholeNumber('retainedEntries', options.retainedEntries ?? 10_000);
   return {
     clusterId: name('clusterId', options.clusterId ?? 'raft'),
@@ -121,7 +122,7 @@ export function resolveOptions(
       commitNoticeDelayMs: heartbeatIntervalMs / 20,
       maxMessageBytes: count('maxMessageBytes', options.maxMessageBytes ?? MiB),
       maxInflightMessages: count('maxInflightMessages', options.maxInflightMessages ?? 256),
-      maxInflightBytes: count('maxInflightBytes', options.maxInflightBytes ?? 16 * MiB),
+      maxInflightBytes,
       maxUncommittedBytes: count('maxUncommittedBytes', options.maxUncommittedBytes ?? 64 * MiB),
       cacheBytes: count('cacheBytes', options.cacheBytes ?? 32 * MiB),
       retainedEntries,
@@ -147,6 +148,7 @@ export function resolveOptions(
       adaptsEntries: options.snapshotThresholdEntries === undefined,
       adaptsBytes: options.snapshotThresholdBytes === undefined,
       chunkBytes: count('snapshotChunkBytes', options.snapshotChunkBytes ?? 256 * KiB),
+      maxInflightBytes,
       maxStreams: count('maxSnapshotStreams', options.maxSnapshotStreams ?? 2),
       bytesPerSecond:
         options.maxSnapshotBytesPerSecond === undefined

@@ -8,8 +8,11 @@ import { crc32 } from './crc32.js';
 import { FrameCheck } from './frame-check.js';
 import { VERSION } from './framing.js';
 
-/** Maximum chunks queued for writing. This exceeds the leader's window, and any further chunks are dropped. */
-const MAX_WAITING = 16;
+/**
+ * Maximum chunks queued for writing. Further chunks are dropped, so this also limits the leader's window. Followers do
+ * not report it, and a higher value would overflow the queue of an earlier release.
+ */
+export const MAX_WAITING = 16;
 
 export interface ReceiverHost {
   readonly clock: Clock;

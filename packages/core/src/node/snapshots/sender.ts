@@ -19,6 +19,7 @@ const MAX_REPLACEMENTS = 3;
 
 export interface SenderOptions {
   readonly chunkBytes: number;
+  readonly maxInflightBytes: number;
   readonly maxStreams: number;
   /** Infinity means no limit. */
   readonly bytesPerSecond: number;
@@ -223,7 +224,7 @@ export class SnapshotSender {
 
   #stream(job: Job, reader: SnapshotReader): Promise<End> {
     const { clock, send } = this.#host;
-    const { chunkBytes, silenceMs } = this.#options;
+    const { chunkBytes, maxInflightBytes, silenceMs } = this.#options;
     job.meta = reader.meta;
     job.streamId = undefined;
     const streamId = this.#streamIdOf(reader.meta);
@@ -231,6 +232,7 @@ export class SnapshotSender {
       clock,
       reader,
       chunkBytes,
+      maxInflightBytes,
       silenceMs,
       rateLimit: this.#rateLimit,
       send: (chunk) => {

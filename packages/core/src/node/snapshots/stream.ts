@@ -2,11 +2,15 @@ import type { Clock } from '../../clock.js';
 import { StorageError } from '../../errors.js';
 import type { InstallSnapshotResponse } from '../../messages.js';
 import type { SnapshotReader } from '../../storage.js';
+import { TransferWindow } from '../../util/transfer-window.js';
 import { resized } from './chunks.js';
 import type { RateLimit } from './rate-limit.js';
+import { MAX_WAITING } from './receiver.js';
 
-/** Maximum chunks in flight. */
-const WINDOW = 4;
+/** Chunks in flight at the start, after a loss and on a slow link. */
+const MIN_WINDOW = 4;
+/** The share of `silenceMs`, which is the election timeout, by which a larger window may delay other traffic. */
+const QUEUE_SHARE = 0.1;
 /** Maximum consecutive retransmissions without progress before the stream ends. */
 const MAX_RETRANSMITS = 10;
 
@@ -14,6 +18,8 @@ export interface StreamOptions {
   readonly clock: Clock;
   readonly reader: SnapshotReader;
   readonly chunkBytes: number;
+  /** One chunk is sent even if it is larger. */
+  readonly maxInflightBytes: number;
   /** Milliseconds without a response before unacknowledged chunks are retransmitted. */
   readonly silenceMs: number;
   readonly rateLimit: RateLimit;
@@ -36,6 +42,10 @@ export type StreamResponse = Pick<InstallSnapshotResponse, 'offset' | 'outcome'>
  */
 export class SnapshotStream {
   readonly #options: StreamOptions;
+  readonly #window: TransferWindow;
+  /** Chunks in flight that were sent only once. The response to any other may belong to either copy. */
+  #timed: { readonly end: number; readonly sentAt: number; readonly inFlight: number }[] = [];
+  #highestSent = 0;
   /** Offset of the next byte to send. */
   sent = 0;
   /** Offset of the next byte that the follower expects. */
@@ -69,6 +79,8 @@ export class SnapshotStream {
 
   constructor(options: StreamOptions) {
     this.#options = options;
+    const maxChunks = Math.max(1, Math.floor(options.maxInflightBytes / options.chunkBytes));
+    this.#window = new TransferWindow(MIN_WINDOW, Math.min(maxChunks, MAX_WAITING), QUEUE_SHARE * options.silenceMs);
   }
 
   /** The follower has acknowledged every byte. It may still be restoring the snapshot. */
@@ -121,11 +133,18 @@ export class SnapshotStream {
     if (offset > this.#furthest) this.#retransmits = 0;
     this.#furthest = Math.max(this.#furthest, offset);
     this.acked = offset;
+    const chunk = this.#timed.find(({ end }) => end === offset);
+    if (chunk !== undefined) this.#window.delivered(chunk.inFlight, now - chunk.sentAt);
+    this.#timed = this.#timed.filter(({ end }) => end > offset);
     // Skip ahead, because the follower already has these bytes from an earlier attempt.
     if (offset > this.sent) this.#mustRewind = true;
   }
 
   #rewind(offset: number): void {
+    this.#window.lost();
+    this.#timed = [];
+    // The follower has lost its partial snapshot, and the window must be able to grow while it is sent again.
+    if (offset < this.acked) this.#highestSent = offset;
     this.acked = offset;
     this.#mustRewind = true;
     this.#rewoundTo = offset;
@@ -146,6 +165,10 @@ export class SnapshotStream {
       this.sent += data.length;
       if (start <= this.acked) this.#respondedAt = clock.now();
       this.#advancedAt ||= clock.now();
+      if (this.sent > this.#highestSent) {
+        this.#highestSent = this.sent;
+        this.#timed.push({ end: this.sent, sentAt: clock.now(), inFlight: (this.sent - this.acked) / chunkBytes });
+      }
       rateLimit.spend(data.length, clock.now());
       send({ offset: start, data, done: this.sent === reader.size });
     }
@@ -162,7 +185,7 @@ export class SnapshotStream {
   async #waitForWindow(): Promise<boolean> {
     const { clock, chunkBytes, rateLimit } = this.#options;
     while (this.#end === undefined && !this.#mustRewind) {
-      const windowIsOpen = this.sent - this.acked < WINDOW * chunkBytes;
+      const windowIsOpen = this.sent - this.acked < this.#window.size * chunkBytes;
       if (windowIsOpen && rateLimit.freeAt <= clock.now()) return true;
       await this.#pause(windowIsOpen ? rateLimit.freeAt : Number.POSITIVE_INFINITY);
     }

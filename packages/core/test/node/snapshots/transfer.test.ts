@@ -26,7 +26,7 @@ test('a snapshot is sent in chunks of bounded size, and visible only once comple
   expect([link.failed, link.broken]).toEqual([[], []]);
 });
 
-test('at most four chunks are in flight', async () => {
+test('at most four chunks are in flight before the first response', async () => {
   link = await snapshotLink(2000);
   link.lose = (message) => message.type === 'installSnapshotResponse';
   link.sender.start('2', 3);

@@ -95,6 +95,7 @@ export async function snapshotLink(
     },
     {
       chunkBytes: CHUNK_BYTES,
+      maxInflightBytes: 2 ** 24,
       maxStreams: 2,
       bytesPerSecond: Number.POSITIVE_INFINITY,
       silenceMs: SILENCE_MS,
