@@ -5465,6 +5465,9 @@ export namespace kv {
             /** BackupResponse done. */
             done: boolean;
 
+            /** BackupResponse sequence. */
+            sequence: number;
+
             /**
              * Encodes the specified BackupResponse message. Does not implicitly {@link kv.v1.BackupResponse.verify|verify} messages.
              * @param message BackupResponse message or plain object to encode
@@ -5497,6 +5500,9 @@ export namespace kv {
 
                 /** BackupResponse done */
                 done?: (boolean|null);
+
+                /** BackupResponse sequence */
+                sequence?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

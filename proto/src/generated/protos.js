@@ -7225,6 +7225,7 @@ export const kv = $root.kv = (() => {
             BackupResponse.prototype.id = 0;
             BackupResponse.prototype.data = $util.newBuffer([]);
             BackupResponse.prototype.done = false;
+            BackupResponse.prototype.sequence = 0;
 
             BackupResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -7236,6 +7237,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(18).bytes(message.data);
                 if (message.done != null && $hasOwn.call(message, "done") && message.done !== false)
                     writer.uint32(24).bool(message.done);
+                if (message.sequence != null && $hasOwn.call(message, "sequence") && (typeof message.sequence === "object" ? message.sequence.low || message.sequence.high : message.sequence !== 0))
+                    writer.uint32(32).uint64(message.sequence);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -7288,6 +7291,15 @@ export const kv = $root.kv = (() => {
                                 message.done = value;
                             else
                                 delete message.done;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.sequence = value;
+                            else
+                                delete message.sequence;
                             continue;
                         }
                     }

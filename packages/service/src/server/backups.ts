@@ -17,12 +17,22 @@ const maxOpen = 4;
 const maxIdleMs = 60_000;
 /** A server cannot tell a dead client from a slow one. At the limit, a new backup replaces one that is idle this long. */
 const evictAfterMs = 3000;
+/** A slow link must deliver a response within `maxIdleMs`, whatever the size of the node's chunks. */
+const maxChunkBytes = 512 * 1024;
 
 interface OpenBackup {
   readonly chunks: AsyncIterator<Uint8Array>;
   timer?: Timer;
   /** Infinity during a request. */
   idleSince: number;
+  requests: number;
+}
+
+/** Limits the size of chunks without copying. As a generator, it also serves concurrent calls of `next` in order. */
+async function* split(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  for await (const chunk of chunks) {
+    for (let at = 0; at < chunk.length; at += maxChunkBytes) yield chunk.subarray(at, at + maxChunkBytes);
+  }
 }
 
 /** Serves backups, one chunk per request, so that the client's speed limits the server's. */
@@ -50,15 +60,19 @@ export class Backups {
       );
     backup.timer?.cancel();
     backup.idleSince = Infinity;
+    const sequence = ++backup.requests;
     let next: IteratorResult<Uint8Array> | undefined;
     try {
       if (!request.cancel) next = await backup.chunks.next();
     } finally {
-      backup.idleSince = realTime.now();
-      if (next?.done === false) backup.timer = realTime.setTimeout(() => this.#close(id), maxIdleMs, { ref: false });
-      else this.#close(id);
+      if (next?.done !== false) this.#close(id);
+      // Requests finish in order, so the backup is idle after the latest one.
+      else if (sequence === backup.requests) {
+        backup.idleSince = realTime.now();
+        backup.timer = realTime.setTimeout(() => this.#close(id), maxIdleMs, { ref: false });
+      }
     }
-    return { backup: next?.done === false ? { id, data: next.value } : { id, done: true } };
+    return { backup: next?.done === false ? { id, sequence, data: next.value } : { id, sequence, done: true } };
   }
 
   /** Returns whether another backup can start. */
@@ -81,8 +95,7 @@ export class Backups {
     signal?.addEventListener('abort', abort);
     const onProgress = (): void => signal?.removeEventListener('abort', abort);
     const stream = node.backup({ timeoutMs, signal: preparing.signal, onProgress, ...(stale && { stale }) });
-    const chunks = stream[Symbol.asyncIterator]();
-    this.#open.set(++this.#lastId, { chunks, idleSince: Infinity });
+    this.#open.set(++this.#lastId, { chunks: split(stream), idleSince: Infinity, requests: 0 });
     return this.#lastId;
   }
 

@@ -56,7 +56,11 @@ export function clusterRoutes(context: ServiceContext): Routes {
   });
   const backups = new Backups(context);
   const operation: Operation = (_, body, options) => backups.respond(body, options);
-  const backup = routeOf({ tag: 0x13a, role: 'admin', kind: 'read', at: 'here', operation });
+  const backup: Route<ResponseBody> = {
+    ...routeOf({ tag: 0x13a, role: 'admin', kind: 'read', at: 'here', operation }),
+    // Chunks wait for space in the connection, so that a window of them does not exceed `maxClientReplyBytes`.
+    bytesOf: (response) => response.backup?.data?.length ?? 0,
+  };
   return { status, backup, ...Object.fromEntries(Object.entries(requests).map(([name, one]) => [name, routeOf(one)])) };
 }
 

@@ -26,7 +26,13 @@ export type ClusterResponse =
   | { readonly type: 'members' | 'changeMembers'; readonly membership: Membership }
   | { readonly type: 'previewMembers'; readonly preview: MembershipPreview }
   | ({ readonly type: 'snapshot' } & SnapshotInfo)
-  | { readonly type: 'backup'; readonly id: number; readonly data: Uint8Array; readonly done: boolean }
+  | {
+      readonly type: 'backup';
+      readonly id: number;
+      readonly data: Uint8Array;
+      readonly done: boolean;
+      readonly sequence: number;
+    }
   | { readonly type: 'check'; readonly result: CheckResult }
   | { readonly type: 'configure'; readonly settings: NodeSettings };
 
@@ -56,8 +62,8 @@ export function clusterResponseFrom(response: ResponseBody): ClusterResponse | E
     return { type: 'configure', settings: settingsFromProto(response.configure.settings) as NodeSettings };
   }
   if (response.backup) {
-    const { id, data, done } = response.backup as kvV1.BackupResponse;
-    return { type: 'backup', id, data, done };
+    const { id, data, done, sequence } = response.backup as kvV1.BackupResponse;
+    return { type: 'backup', id, data, done, sequence };
   }
   if (response.check) return { type: 'check', result: checkFrom(response.check) };
   if (response.previewMembers) return { type: 'previewMembers', preview: previewFrom(response.previewMembers) };
