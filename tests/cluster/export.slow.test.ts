@@ -7,7 +7,7 @@ import { HistoryGoneError, KvClient, kvService, KvStateMachine } from '@raft/kv'
 import type { KvItem } from '@raft/kv';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { exportStore } from '../../apps/client/src/backup/export.js';
 import { importStore } from '../../apps/client/src/backup/import.js';
 import { EntryReader } from '../../apps/client/src/backup/reader.js';
@@ -101,8 +101,23 @@ test('export and import round-trip every key and value exactly', async () => {
   expect(await contents(to)).toEqual(await contents(from));
 });
 
-test('an export is consistent at one revision despite concurrent writes', async () => {
+test('an export makes one call per page, and another only after a change', async () => {
+  const client = await startMap();
+  for (let n = 0; n < 5; n++) await client.set(`key-${n}`, 'x'.repeat(600_000));
+  // This log entry has no revision.
+  await client.delete('missing');
+  const [pages, changes] = [vi.spyOn(client, 'listPage'), vi.spyOn(client, 'changes')];
+  const text = await exported(client, async () => {
+    if (pages.mock.calls.length === 2) await client.set('key-0', 'changed');
+  });
+  expect(text.includes('"key-0","value":"changed"')).toBe(true);
+  expect([pages.mock.calls.length, changes.mock.calls.length]).toEqual([5, 2]);
+});
+
+test.for(['current', 'older'])('an export is consistent at one revision despite writes: %s server', async (server) => {
   const [from, to] = [await startMap(), await startMap()];
+  const listPage = from.listPage.bind(from);
+  if (server === 'older') from.listPage = async (...args) => ({ ...(await listPage(...args)), revision: 0 });
   const written = new Map<number, readonly [key: string, value: string | undefined]>();
   const key = (n: number): string => `key-${n + 100}`;
   const set = async (n: number, value: string): Promise<void> => {

@@ -47,10 +47,14 @@ export async function exportStore(
     entries++;
     text += `${entryLine(entry, revision, encoding)}\n`;
   };
+  const flush = async (): Promise<void> => {
+    await stdout(text);
+    text = '';
+  };
   const ticker = setInterval(() => progress?.(`${count} keys`), 1000);
   try {
     for (let hasMore = true; hasMore;) {
-      const { items, more } = await client.listPage(prefix, { after });
+      const { items, more, revision } = await client.listPage(prefix, { after });
       hasMore = more;
       after = items.at(-1)?.key ?? after;
       count += items.length;
@@ -61,16 +65,20 @@ export async function exportStore(
         } else if (item.ephemeral) omitted++;
         else print(item, item.revision);
       }
-      // An upper bound on the revision of the page.
-      const last = (await client.changes(select, 0)).next;
+      // Nothing has changed. A lower revision can mean that the cluster was replaced, which `changes` detects.
+      if (revision && revision + 1 === next) {
+        await flush();
+        continue;
+      }
+      // Older servers do not report the revision of the page, so ask them for an upper bound.
+      const last = revision ? revision + 1 : (await client.changes(select, 0)).next;
       do {
         const found = await client.changes(select, next);
         ({ next } = found);
         const changes = found.changes.filter(({ key }) => !more || Buffer.compare(key, after!) <= 0);
         const changed = await Promise.all(changes.map(async (change) => entryOfChange(change, client)));
         changed.forEach((entry, at) => print(entry, changes[at]!.revision));
-        await stdout(text);
-        text = '';
+        await flush();
       } while (next < last);
     }
   } catch (error) {
