@@ -36,6 +36,7 @@ const benchmarks = {
   micro: 'the Raft core, the message codec and the log encoder in isolation',
   storage: 'append rate and recovery time of a storage backend',
   sqlite: 'compaction, a backup, a new member and a restore with a large SQLite database',
+  transfers: 'a snapshot, a backup and an export over a link with a long round trip',
   connections: 'write latency next to thousands of idle and stalled connections',
   'idle-groups': 'CPU time, memory and messages of thousands of idle Raft groups',
 };
