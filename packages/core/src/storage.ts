@@ -145,8 +145,10 @@ export interface SnapshotReader {
    * Reads verified chunks starting at `offset` (bytes, default 0). Throws {@link StorageError} `RAFT_STORAGE_CORRUPT`
    * on corruption. The storage remains usable, and the node replaces the snapshot by taking a new one or getting the
    * leader's.
+   *
+   * With `mayReuse`, the caller is done with each chunk when it requests the next, so one buffer can serve them all.
    */
-  chunks(offset?: number): AsyncIterable<Uint8Array>;
+  chunks(offset?: number, mayReuse?: boolean): AsyncIterable<Uint8Array>;
   /** Closes the reader, after which `chunks` throws `RAFT_STORAGE_CLOSED`. Idempotent. */
   close(): Promise<void>;
 }

@@ -82,7 +82,7 @@ export class StallWatch {
     return {
       meta: reader.meta,
       size: reader.size,
-      chunks: (offset) => this.#wrapChunks(reader.chunks(offset)),
+      chunks: (...args) => this.#wrapChunks(reader.chunks(...args)),
       close: () => this.#track('close a snapshot', reader.close()),
     };
   }

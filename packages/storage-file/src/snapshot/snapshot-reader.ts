@@ -51,11 +51,12 @@ export class SnapshotFileReader implements SnapshotReader {
     return this.#snapshot.size;
   }
 
-  async *chunks(offset = 0): AsyncIterable<Uint8Array> {
+  async *chunks(offset = 0, mayReuse = false): AsyncIterable<Uint8Array> {
     const { size, record, endCorruption } = this.#snapshot;
     if (endCorruption) throw endCorruption;
+    const reused = mayReuse ? Buffer.allocUnsafeSlow(frameBytes(Math.min(record.chunkBytes, size))) : undefined;
     for (let at = offset - (offset % record.chunkBytes); at < size; at += record.chunkBytes) {
-      const chunk = await this.#chunk(at, Math.min(record.chunkBytes, size - at));
+      const chunk = await this.#chunk(at, Math.min(record.chunkBytes, size - at), reused);
       yield offset > at ? chunk.subarray(offset - at) : chunk;
     }
   }
@@ -89,11 +90,11 @@ export class SnapshotFileReader implements SnapshotReader {
     return start + (at / record.chunkBytes) * frameBytes(record.chunkBytes);
   }
 
-  async #chunk(at: number, bytes: number): Promise<Uint8Array> {
+  async #chunk(at: number, bytes: number, reused?: Buffer): Promise<Uint8Array> {
     const { file, path, salt } = this.#snapshot;
     if (this.#closed) throw new StorageError('RAFT_STORAGE_CLOSED', `the snapshot reader for ${path} is closed`);
     const offset = this.#offsetOf(at);
-    const buffer = Buffer.allocUnsafeSlow(frameBytes(bytes));
+    const buffer = reused?.subarray(0, frameBytes(bytes)) ?? Buffer.allocUnsafeSlow(frameBytes(bytes));
     try {
       await file.read(buffer, offset);
     } catch (error) {

@@ -3,7 +3,6 @@ import { callOptionNames, checkCallOptions, checkOptions } from '../../util/chec
 import type { Clock, Random } from '../../clock.js';
 import { AbortedError, StorageError } from '../../errors.js';
 import type { BackupOptions, RaftNode, SnapshotInfo } from '../api.js';
-import { resized } from '../snapshots/chunks.js';
 import { isCorrupt } from '../snapshots/restore.js';
 import type { Snapshots } from '../snapshots/snapshots.js';
 import { TimeSlice } from '../snapshots/time-slice.js';
@@ -75,9 +74,8 @@ export async function* createBackup(
     const source = await backupContents(reader, origin, snapshots.attachment, clock);
     yield encodeHeader({ id, index, commandVersion: configuration.commandVersion ?? 0, snapshotBytes: source.size });
     const slice = new TimeSlice(clock, CHUNK_BYTES);
-    for await (const chunk of resized(source.chunks(), CHUNK_BYTES)) {
-      // In-memory storage returns its own buffers, which the consumer must not be able to change.
-      yield new Uint8Array(chunk);
+    for await (const chunk of copied(source.chunks(), Math.min(CHUNK_BYTES, source.size))) {
+      yield chunk;
       await slice.worked(chunk.length);
     }
   } catch (error) {
@@ -87,4 +85,21 @@ export async function* createBackup(
   } finally {
     await reader.close();
   }
+}
+
+/** Copies a stream into chunks of `size` bytes, which the consumer may keep or change. The last may be smaller. */
+async function* copied(chunks: AsyncIterable<Uint8Array>, size: number): AsyncGenerator<Uint8Array> {
+  let copy = new Uint8Array(0);
+  let filled = 0;
+  for await (const chunk of chunks) {
+    for (let at = 0; at < chunk.length;) {
+      if (filled === 0) copy = new Uint8Array(size);
+      const part = chunk.subarray(at, at + size - filled);
+      copy.set(part, filled);
+      at += part.length;
+      filled = (filled + part.length) % size;
+      if (filled === 0) yield copy;
+    }
+  }
+  if (filled > 0) yield copy.slice(0, filled);
 }

@@ -74,6 +74,7 @@ export class FrameCheck {
     if (!isSmall) this.#checksum = crc32(this.#last, this.#checksum);
     const end = Math.max(0, bytes.length - CHECKSUM_BYTES);
     this.#checksum = crc32(bytes.subarray(0, end), this.#checksum);
-    this.#last = bytes.slice(end);
+    // The caller may reuse the chunk, and `slice` would not copy a Buffer.
+    this.#last = new Uint8Array(bytes.subarray(end));
   }
 }

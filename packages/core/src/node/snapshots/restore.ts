@@ -8,7 +8,7 @@ import type { SessionTable } from '../sessions/table.js';
 import { attachmentOf } from './attachment.js';
 import { readStateIndex, StaleStateError } from './checkpoint.js';
 import { TimeSlice } from './time-slice.js';
-import { unframeSnapshot } from './unframing.js';
+import { unframeSnapshot, verifiedChunks } from './unframing.js';
 
 /** Bytes to verify, or to restore into the session table, before yielding to the event loop. */
 const SLICE_BYTES = 64 * 1024;
@@ -85,8 +85,7 @@ export async function restoreSnapshot(
 /** A persistent state machine may delete its state when a restore begins, and that state may be the only intact copy. */
 async function verify(reader: SnapshotReader, clock: Clock): Promise<void> {
   const slice = new TimeSlice(clock, SLICE_BYTES);
-  const skip = (block: Uint8Array): Promise<void> => slice.worked(block.length);
-  for await (const chunk of await unframeSnapshot(reader.chunks(), skip)) await skip(chunk);
+  for await (const chunk of verifiedChunks(reader, true)) await slice.worked(chunk.length);
 }
 
 /**

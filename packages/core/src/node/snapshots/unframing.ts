@@ -1,6 +1,8 @@
 import { StorageError } from '../../errors.js';
+import type { SnapshotReader } from '../../storage.js';
 import { joined } from './chunks.js';
 import { crc32 } from './crc32.js';
+import { FrameCheck } from './frame-check.js';
 import { CHECKPOINT_VERSION, CHECKSUM_BYTES, readUint32, VERSION } from './framing.js';
 
 /** Larger blocks indicate corruption, because the session table is written in blocks of about 64 KiB. */
@@ -27,6 +29,16 @@ export async function unframeSnapshot(
     await iterator.return?.();
     throw error;
   }
+}
+
+/** Yields a stored snapshot with its framing, and throws at the end if it is corrupt. See `SnapshotReader.chunks`. */
+export async function* verifiedChunks(reader: SnapshotReader, mayReuse: boolean): AsyncGenerator<Uint8Array, void> {
+  const check = new FrameCheck();
+  for await (const chunk of reader.chunks(0, mayReuse)) {
+    check.add(chunk);
+    yield chunk;
+  }
+  if (!check.isWhole) throw corruptionError('is corrupt: checksum mismatch');
 }
 
 /** Returns the checksum of all bytes up to the end of the table. */
