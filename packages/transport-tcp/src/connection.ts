@@ -7,6 +7,7 @@ import { DecodeError } from '@raft/proto';
 import { FrameError, frameHeaderBytes, writeFrameHeader } from './frame.js';
 import type { FrameKind } from './frame.js';
 import { FrameReader } from './frame-reader.js';
+import { freeBuffer } from './free-buffer.js';
 
 /**
  * Payloads up to this size are copied into one buffer with the header. For larger ones, a vectored write is cheaper.
@@ -96,7 +97,7 @@ export class Connection {
    * Sends a frame. The payload must not be modified afterward. `taken` is called once the operating system has accepted
    * the frame, which may never happen.
    */
-  write(kind: FrameKind, payload: Uint8Array = noBytes, taken?: () => void): void {
+  write(kind: FrameKind, payload: Uint8Array = noBytes, taken?: (error?: Error | null) => void): void {
     if (payload.length > copiedPayloadBytes) return this.writeParts(kind, noBytes, [payload], taken);
     if (!this.#isWritable()) return;
     this.#socket.write(withHeader(kind, payload), taken);
@@ -264,7 +265,8 @@ export class Connection {
     this.#bytesInIteration += chunk.length;
     if (this.#bytesInIteration >= this.maxBytesPerIteration && !this.#isYielding) this.#yieldToEventLoop();
     try {
-      this.#reader.push(chunk);
+      // Another listener, such as a tracer, may have kept the chunk.
+      if (this.#reader.push(chunk) && this.#socket.listenerCount('data') === 1) freeBuffer(chunk);
       this.#checkWriteStall();
       if (!this.#reading || !this.#reader.isPartial) return;
       this.#checkFrameTime();

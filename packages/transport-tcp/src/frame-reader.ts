@@ -1,4 +1,5 @@
 import { FrameError, frameChecksum, frameHeaderBytes, readUint32 } from './frame.js';
+import { bulkFrameBytes, freeBuffer } from './free-buffer.js';
 
 /** The first four bytes of an HTTP/1 response or request, or of an HTTP/2 connection. */
 const httpStart = /^(?:HTTP|GET |HEAD|POST|PUT |PATC|DELE|OPTI|PRI )/;
@@ -21,6 +22,7 @@ export class FrameReader {
   #payload: Uint8Array = new Uint8Array(0);
   #payloadReceived = 0;
   #stopped = false;
+  #canFree = false;
 
   constructor(maxFrameBytes: number, onFrame: (kind: number, payload: Uint8Array) => void) {
     this.maxFrameBytes = maxFrameBytes;
@@ -32,12 +34,17 @@ export class FrameReader {
     return this.#headerReceived > 0;
   }
 
-  /** Consumes a chunk, which must not be modified afterward. Throws {@link FrameError} or any error from `onFrame`. */
-  push(chunk: Uint8Array): void {
+  /**
+   * Consumes a chunk, which must not be modified afterward. Throws {@link FrameError} or any error from `onFrame`.
+   * Returns true if the chunk continued a bulk frame and no emitted frame is a view of it, so that it can be freed.
+   */
+  push(chunk: Uint8Array): boolean {
+    this.#canFree = this.#headerReceived === frameHeaderBytes && readUint32(this.#header, 0) >= bulkFrameBytes;
     let at = 0;
     while (at < chunk.length && !this.#stopped) {
       at = this.#headerReceived === 0 ? this.#readWhole(chunk, at) : this.#readRest(chunk, at);
     }
+    return this.#canFree;
   }
 
   /** Stops calling `onFrame`. */
@@ -53,6 +60,7 @@ export class FrameReader {
       const start = at + frameHeaderBytes;
       const end = start + this.#lengthOf(chunk, at);
       if (end > chunk.length) break;
+      this.#canFree = false;
       this.#emit(chunk, at, chunk.subarray(start, end));
       at = end;
       if (this.#stopped) return at;
@@ -91,6 +99,7 @@ export class FrameReader {
     const least = this.#payload.length === 0 ? firstCapacityBytes : secondCapacityBytes;
     const grown = Buffer.allocUnsafeSlow(Math.min(length, Math.max(least, needed * 2)));
     grown.set(this.#payload.subarray(0, this.#payloadReceived));
+    if (length >= bulkFrameBytes) freeBuffer(this.#payload);
     this.#payload = grown;
   }
 

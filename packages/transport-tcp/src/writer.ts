@@ -2,6 +2,7 @@ import { realTime } from '@raft/core/internal';
 import type { EnvelopeSource, PeerWriter } from '@raft/net/internal';
 import type { Connection } from './connection.js';
 import { FrameKind } from './frame.js';
+import { bulkFrameBytes, freeBuffer } from './free-buffer.js';
 
 /** Runs `write` once after the pending microtasks, so that everything they queue is sent together. */
 export class FrameWriter implements PeerWriter {
@@ -65,7 +66,8 @@ export function envelopeWriter(connection: Connection, source: EnvelopeSource): 
       const chunk = isChunkInFlight ? undefined : source.takeChunk();
       if (chunk === undefined) return;
       isChunkInFlight = true;
-      connection.write(FrameKind.envelope, chunk, () => {
+      connection.write(FrameKind.envelope, chunk, (error) => {
+        if (!error && chunk.length >= bulkFrameBytes) freeBuffer(chunk);
         isChunkInFlight = false;
         writer.flush();
       });

@@ -49,7 +49,7 @@ export interface EnvelopeSource {
   take(): Uint8Array | undefined;
   /** Like `take`, for a vectored write: large runs of entries are separate parts, which all followers share. */
   readonly takeParts?: () => readonly Uint8Array[] | undefined;
-  /** Takes the next envelope with a snapshot chunk. */
+  /** Takes the next envelope with a snapshot chunk. The caller owns its bytes. */
   takeChunk(): Uint8Array | undefined;
   /** @deprecated Use `takeChunk`. */
   takePiece(): Uint8Array | undefined;
