@@ -43,7 +43,27 @@ export interface ErrorResponse {
 }
 
 export function encodeResponse(body: ResponseBody): Uint8Array {
-  return kvV1.Response.encode(body).finish();
+  return body.backup?.data ? encodeBackupChunk(body.backup, body.backup.data) : kvV1.Response.encode(body).finish();
+}
+
+const backupTag = 0x13a;
+const backupDataTag = 0x12;
+
+/** Copies the data once. The generated encoder would copy it whenever its buffer grows, and again when it finishes. */
+function encodeBackupChunk(backup: kvV1.BackupResponse.$Properties, data: Uint8Array): Uint8Array {
+  const fields = kvV1.BackupResponse.encode({ ...backup, data: null })
+    .uint32(backupDataTag)
+    .uint32(data.length)
+    .finish();
+  const head = kvV1.Response.encode({})
+    .uint32(backupTag)
+    .uint32(fields.length + data.length)
+    .finish();
+  const bytes = new Uint8Array(head.length + fields.length + data.length);
+  bytes.set(head);
+  bytes.set(fields, head.length);
+  bytes.set(data, head.length + fields.length);
+  return bytes;
 }
 
 export function encodeError(error: RaftError): Uint8Array {
