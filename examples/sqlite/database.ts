@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
-import { appendFile, rename, rm, writeFile } from 'node:fs/promises';
+import { open, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import type { Applied, StateMachine } from '@raft/core';
@@ -103,15 +103,23 @@ export class Database extends Codecs implements StateMachine<Command, Outcome, S
 }
 
 async function writeDurably(path: string, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-  let batch: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of chunks) {
-    batch.push(chunk);
-    bytes += chunk.length;
-    if (bytes < SYNC_EVERY_BYTES) continue;
-    await appendFile(path, Buffer.concat(batch), { flush: true });
-    batch = [];
-    bytes = 0;
+  const file = await open(path, 'w');
+  let syncing: Promise<void> | undefined;
+  let unsyncedBytes = 0;
+  try {
+    for await (const chunk of chunks) {
+      await file.appendFile(chunk);
+      unsyncedBytes += chunk.length;
+      if (unsyncedBytes < SYNC_EVERY_BYTES) continue;
+      unsyncedBytes = 0;
+      // Keep writing during one fsync.
+      await syncing;
+      syncing = file.datasync();
+      syncing.catch(() => 'the next await throws this error');
+    }
+    await syncing;
+    await file.sync();
+  } finally {
+    await file.close();
   }
-  await appendFile(path, Buffer.concat(batch), { flush: true });
 }

@@ -16,7 +16,7 @@ const node = await startNode({
   listen: addressOf(id),
   // Any other node waits until `raft-client members add` names it.
   ...(id in founders ? { bootstrap: founders } : {}),
-  ...(backup === undefined ? {} : { restoreFrom: () => createReadStream(backup) }),
+  ...(backup === undefined ? {} : { restoreFrom: () => createReadStream(backup, { highWaterMark: 2 ** 20 }) }),
   transport: tcpTransport,
   storage: fileStorage({ directory: `${directory}/log` }),
   stateMachine: database,

@@ -141,7 +141,7 @@ async function* readBackup(path: string): AsyncGenerator<Uint8Array> {
       throw new Error('it is a directory; to start from a data directory, use raft-server storage recover');
     if (path === '-' || !statSync(path).isFile())
       throw new Error('not a regular file; a restore reads the backup twice, so save a pipe to a file first');
-    yield* createReadStream(path);
+    yield* createReadStream(path, { highWaterMark: 256 * 1024 });
   } catch (cause) {
     throw new RaftError('RAFT_INVALID_ARGUMENT', `cannot read the backup ${path}: ${describeThrown(cause)}`, { cause });
   }
