@@ -71,8 +71,14 @@ function validCommand(bytes: Uint8Array | null | undefined, format: ValueFormat)
   if (bytes.length > maxDepth) checkDepth(command, 0, new Set());
   const logged = format.encode(command);
   // The bytes differ only if the client encodes differently from this node.
-  if (logged?.length !== bytes.length || logged.some((byte, at) => byte !== bytes[at])) format.decode(logged);
+  if (logged === null || !isEqual(logged, bytes)) format.decode(logged);
   return command;
+}
+
+function isEqual(a: Uint8Array, b: Uint8Array): boolean {
+  if (a.length !== b.length) return false;
+  for (let at = 0; at < a.length; at++) if (a[at] !== b[at]) return false;
+  return true;
 }
 
 function checkDepth(value: unknown, depth: number, seen: Set<object>): void {

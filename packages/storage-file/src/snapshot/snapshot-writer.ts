@@ -15,7 +15,8 @@ import { createTemporary } from '../disk/leftovers.js';
 import type { Leftovers } from '../disk/leftovers.js';
 import type { SnapshotSpace } from './snapshot-space.js';
 
-const chunkBytes = 256 * 1024;
+/** Each chunk costs a round trip to the I/O thread. Readers take the size from the file's header. */
+const chunkBytes = 1024 * 1024;
 const chunkFrameBytes = frameBytes(chunkBytes);
 /** Bytes written between syncs. Syncs must be short because log appends share the disk. */
 const syncEveryBytes = 1024 * 1024;
