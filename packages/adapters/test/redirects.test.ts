@@ -62,7 +62,7 @@ describe.each(['session', 'compression, session', 'session, compression'])('Expr
 
   test.each<[string, (request: Request) => unknown]>([
     ['a change', (request) => Object.assign(request.session, { user: null })],
-    ['save without a callback', (request) => Object.assign(request.session, { user: null }).save()],
+    ['save without a callback', (request) => Object.assign(request.session, { user: null } as object).save()],
     ['destroy without waiting', (request) => request.session.destroy(() => {})],
     ['unsetting the session', (request) => Object.assign(request, { session: null })],
     ['regenerate', (request) => new Promise((resolve) => request.session.regenerate(() => resolve(logIn(request))))],

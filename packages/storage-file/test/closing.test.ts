@@ -69,7 +69,7 @@ describe('storage-file: closing while a snapshot is being written', () => {
     const storage = make(fileSystem, output);
     await storage.open(identity);
     const writer = await storage.createSnapshot(metaOf(5));
-    const committed = writer.write(new Uint8Array(600_000)).then(() => writer.commit());
+    const committed = writer.write(new Uint8Array(2_400_000)).then(() => writer.commit());
     const outcome = committed.then(
       () => 'committed',
       (error: { code?: string }) => error.code,

@@ -268,11 +268,11 @@ describe('storage-file: corruption', () => {
     await storage.open(identity);
     await storage.append({ entries: [entry(1, 1)] });
     const writer = await storage.createSnapshot({ index: 1, term: 1, configuration, configurationIndex: 1 });
-    await writer.write(new Uint8Array(700_000).fill(1));
+    await writer.write(new Uint8Array(2_800_000).fill(1));
     await writer.commit();
     const path = join(directory, '0000000001.snapshot');
     const whole = readFileSync(path);
-    for (let at = 1000; at < whole.length; at += 50_001) {
+    for (let at = 1000; at < whole.length; at += 200_001) {
       const damaged = Buffer.from(whole);
       damaged[at] = (damaged[at] as number) ^ 1;
       writeFileSync(path, damaged);
@@ -296,7 +296,7 @@ describe('storage-file: corruption', () => {
     await storage.append({ entries: [entry(1, 1)] });
     const meta = { index: 1, term: 1, configuration, configurationIndex: 1 };
     const writer = await storage.createSnapshot(meta);
-    await writer.write(new Uint8Array(300_000).fill(1));
+    await writer.write(new Uint8Array(1_200_000).fill(1));
     await writer.commit();
     await storage.close();
     const path = join(directory, '0000000001.snapshot');

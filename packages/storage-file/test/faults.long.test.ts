@@ -31,7 +31,7 @@ function scenario(): Step[] {
   steps.push({
     type: 'snapshot',
     meta: { index: 9, term: 1, configuration, configurationIndex: 1 },
-    data: new Uint8Array(300_000).fill(9),
+    data: new Uint8Array(1_200_000).fill(9),
   });
   steps.push({ type: 'compact', through: 8 });
   append({ truncateFrom: 18, entries: [] });

@@ -30,7 +30,7 @@ async function makeLog(options: { snapshot?: number; compact?: number } = {}): P
   if (options.snapshot !== undefined) {
     const meta = { index: options.snapshot, term: 1, configuration, configurationIndex: 1 };
     const writer = await storage.createSnapshot(meta);
-    await writer.write(new Uint8Array(600_000).fill(7));
+    await writer.write(new Uint8Array(2_400_000).fill(7));
     await writer.commit();
   }
   if (options.compact !== undefined) await storage.compact(options.compact);
@@ -281,7 +281,7 @@ describe('storage-file: repair', () => {
   test('starts empty when the log is lost and the snapshot is corrupt', async () => {
     await makeLog({ snapshot: 30 });
     rmSync(join(directory, '0000000001.log'));
-    change('0000000001.snapshot', (bytes) => (bytes[400_000]! ^= 1));
+    change('0000000001.snapshot', (bytes) => (bytes[1_600_000]! ^= 1));
     const plan = await inspecting((inspector) => inspector.repair({ apply: true, copyTo: join(root, 'copy') }));
     assert.deepEqual([plan.lost, plan.forgets, plan.left], [{ from: 1, to: 60 }, true, []]);
     assert.deepEqual((await verify()).problems, []);
@@ -404,7 +404,7 @@ describe('storage-file: repair', () => {
 
   test('removes a corrupt snapshot that the log does not need, and keeps one that it does', async () => {
     await makeLog({ snapshot: 30 });
-    change('0000000001.snapshot', (bytes) => (bytes[400_000]! ^= 1));
+    change('0000000001.snapshot', (bytes) => (bytes[1_600_000]! ^= 1));
     assert.deepEqual(
       (await verify()).problems.map(({ kind, file }) => [kind, file]),
       [['snapshot', '0000000001.snapshot']],
@@ -414,7 +414,7 @@ describe('storage-file: repair', () => {
     assert.equal((await open()).restored.snapshot, undefined);
     rmSync(directory, { recursive: true });
     await makeLog({ snapshot: 30, compact: 20 });
-    change('0000000001.snapshot', (bytes) => (bytes[400_000]! ^= 1));
+    change('0000000001.snapshot', (bytes) => (bytes[1_600_000]! ^= 1));
     const plan = await inspecting((inspector) => inspector.repair({ apply: true, copyTo: join(root, 'copy2') }));
     assert.deepEqual([plan.steps, plan.left.length], [[], 1]);
     assert.match(plan.left[0]!, /0000000001\.snapshot/);

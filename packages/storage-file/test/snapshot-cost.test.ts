@@ -7,8 +7,8 @@ import { SimulatedDisk } from './support/simulated-disk.js';
 const MiB = 2 ** 20;
 const configuration = { voters: ['1'], outgoing: [], learners: [], addresses: {}, stores: {}, returning: [] };
 
-async function store(data: Uint8Array, freeMiB = 2000) {
-  const freeBytes = vi.fn(async () => freeMiB * MiB);
+async function store(data: Uint8Array) {
+  const freeBytes = vi.fn(async () => 2000 * MiB);
   const fileSystem = { ...new SimulatedDisk(seededRandom(1)).fileSystem(), freeBytes };
   const storage = fileStorage({ directory: '/data', segmentBytes: 128 * 1024, fileSystem });
   await storage.open({ clusterId: 'c', nodeId: '1', groupId: 'g' });
@@ -21,18 +21,15 @@ async function store(data: Uint8Array, freeMiB = 2000) {
   return { storage, measurements };
 }
 
-test.each([
-  [2000, 2],
-  [500, 20],
-])('with %i MiB free, a snapshot of 5 MiB measures the free space %i times', async (freeMiB, expected) => {
-  expect((await store(new Uint8Array(5 * MiB), freeMiB)).measurements).toBe(expected);
+test('a snapshot measures the free space once per MiB', async () => {
+  expect((await store(new Uint8Array(5 * MiB))).measurements).toBe(5);
 });
 
 test.each([
   [true, 1],
   [undefined, 3],
 ])('with mayReuse %s, three chunks use %i buffers', async (mayReuse, expected) => {
-  const data = randomBytes(600_000);
+  const data = randomBytes(2.5 * MiB);
   const reader = (await (await store(data)).storage.openSnapshot())!;
   const buffers = new Set();
   const copies = [];

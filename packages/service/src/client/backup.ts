@@ -57,7 +57,7 @@ class Download {
   #largestBytes = 0;
   #requestedAt = 0;
   #hasEnded = false;
-  #error: unknown;
+  #error: Error | undefined;
   #wake: () => void = () => {};
 
   constructor(dispatcher: Dispatcher<never>, address: string, first: Chunk) {
@@ -107,7 +107,7 @@ class Download {
       this.#hasEnded ||= chunk.done;
       this.#window.delivered(inFlight, clock.now() - sentAt);
     } catch (error) {
-      this.#error ??= error;
+      this.#error ??= error as Error;
       this.#hasEnded = true;
     }
     this.#inFlight--;

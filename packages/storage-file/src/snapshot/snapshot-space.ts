@@ -3,9 +3,6 @@ import type { FileSystem, Lane } from '../disk/file-system.js';
 
 /** Space for a small segment, and for a state machine with files on the same disk. A failed write there stops the node. */
 const stateReserveBytes = 8 * 1024 * 1024;
-/** While this much is free, one measurement covers several chunks. */
-const ampleBytes = 1024 * 1024 * 1024;
-const measureEveryBytes = 4 * 1024 * 1024;
 
 export interface SnapshotSpaceOptions {
   readonly fileSystem: FileSystem;
@@ -24,8 +21,6 @@ export interface SnapshotSpaceOptions {
 export class SnapshotSpace {
   readonly #options: SnapshotSpaceOptions;
   #reserveBytes: number | undefined;
-  /** The size that the snapshot may reach without another measurement. */
-  #grantedBytes = 0;
 
   constructor(options: SnapshotSpaceOptions) {
     this.#options = options;
@@ -34,10 +29,8 @@ export class SnapshotSpace {
   /** Throws `RAFT_STORAGE_FULL` unless a snapshot of `writtenBytes` may grow by `bytes`. */
   async check(writtenBytes: number, bytes: number, lane: Lane): Promise<void> {
     const { fileSystem, directory, segmentBytes, replacesLog } = this.#options;
-    if (writtenBytes + bytes <= this.#grantedBytes) return;
     const free = await fileSystem.freeBytes?.(directory, lane);
     if (free === undefined) return;
-    if (free >= ampleBytes) this.#grantedBytes = writtenBytes + measureEveryBytes;
     this.#reserveBytes ??=
       replacesLog || free < segmentBytes / 3 ? Math.min(stateReserveBytes, Math.floor(free / 8)) : stateReserveBytes;
     const reserve = Math.min(this.#reserveBytes, writtenBytes + bytes);

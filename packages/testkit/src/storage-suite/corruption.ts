@@ -64,7 +64,7 @@ export const damageCases: readonly StorageCase[] = [
     needs: 'damage',
     async run(world) {
       const { storage } = await opened(world);
-      const whole = noise(1_000_000);
+      const whole = noise(3_000_000);
       await storage.append(batch(commands(1, 5, 3)));
       await takeSnapshot(storage, 3, [whole]);
       // A backend may not move the snapshot data to its final file until the next open, so reopen first.

@@ -9,7 +9,7 @@ import type { DiskFault, FaultyDisk, StorageCase, StorageWorld } from './world.j
 
 type DiskStep = { readonly append: LogBatch } | { readonly compact: number } | { readonly snapshot: number };
 
-const snapshotBytes = 300_000;
+const snapshotBytes = 1_200_000;
 
 /** Covers every kind of write. The list is short because it is rerun for each disk operation that can fail. */
 const steps: readonly DiskStep[] = [

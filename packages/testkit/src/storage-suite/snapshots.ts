@@ -46,7 +46,7 @@ async function assertMeta(storage: Storage, meta: SnapshotMeta): Promise<void> {
  * restart from an offset.
  */
 async function assertStaysReadable(storage: Storage, meanwhile: () => Promise<void>): Promise<void> {
-  const whole = pattern(900_000, 1);
+  const whole = pattern(2_900_000, 1);
   await takeSnapshot(storage, 3, [whole.subarray(0, 300_000), whole.subarray(300_000)]);
   const reader = await storage.openSnapshot();
   assert.ok(reader);
@@ -58,7 +58,7 @@ async function assertStaysReadable(storage: Storage, meanwhile: () => Promise<vo
   assert.ok(bytes(...seen).equals(whole), 'the data read differs from the data written');
   const end = await readAll(reader.chunks(200_000));
   assert.ok(end.equals(whole.subarray(200_000)), 'the data reread from an offset differs from the data written');
-  assert.deepEqual([reader.meta.index, reader.size], [3, 900_000]);
+  assert.deepEqual([reader.meta.index, reader.size], [3, 2_900_000]);
   await reader.close();
 }
 
