@@ -4,6 +4,7 @@ import type { Socket } from 'node:net';
 /** `res` is missing outside Express, and in `store.load`. */
 export interface SessionRequest {
   readonly sessionID?: string;
+  readonly httpVersionMajor?: number;
   readonly res?: ServerResponse | undefined;
 }
 
@@ -30,45 +31,61 @@ export class HeldResponses {
   /** Must be called after express-session has wrapped `end`, and before the next middleware runs. */
   attach(request: SessionRequest): void {
     const response = request.res;
+    // In HTTP/2, other responses share the socket.
+    if (request.httpVersionMajor === 2) return;
     if (typeof response?.socket?.cork !== 'function' || this.#attached.has(response)) return;
     this.#attached.add(response);
     const [write, end] = [response.write.bind(response), response.end.bind(response)];
-    const pendingWrite = () => this.#writes.get(request.sessionID ?? '') ?? this.#writes.get(request);
-    let corked: Socket | null = null;
-    const cork = (): void => {
-      if (corked === null) (corked = response.socket)?.cork();
-    };
-    const uncork = (): void => {
-      corked?.uncork();
-      corked = null;
-    };
-    const saveAndEnd = (args: unknown[]): ServerResponse => {
-      cork();
-      try {
-        return Reflect.apply(end, undefined, args) as ServerResponse;
-      } finally {
-        const saving = pendingWrite();
-        if (saving === undefined) uncork();
-        else void saving.then(uncork);
-      }
+    let release: (() => void) | undefined;
+    let hasEnded = false;
+    const hold = (): void => void (release ??= response.socket ? holdSocket(response.socket) : undefined);
+    const flush = (): void => {
+      release?.();
+      release = undefined;
     };
 
     // A later middleware, such as `compression`, can write a redirect's body before `end` starts the save.
     response.write = (...args: unknown[]) => {
-      if (response.statusCode >= 300 && response.statusCode < 400) cork();
+      if (!hasEnded && response.statusCode >= 300 && response.statusCode < 400) hold();
       const hasCapacity = Reflect.apply(write, undefined, args) as boolean;
-      // The writer now waits for `drain`, which a corked socket never emits.
-      if (!hasCapacity) uncork();
+      // The writer may wait for `drain` or its callback before it calls `end`, and a held socket triggers neither.
+      if (!hasEnded && (!hasCapacity || typeof args.at(-1) === 'function')) flush();
       return hasCapacity;
     };
     response.end = (...args: unknown[]) => {
-      const earlier = pendingWrite();
-      if (earlier === undefined) return saveAndEnd(args);
-      // The application has not waited for `save` or `destroy`. Node.js uncorks in `end`, so that call must wait.
-      // `writeHead` sends nothing, but shows other handlers that the request has a response.
-      if (!response.headersSent) response.writeHead(response.statusCode);
-      earlier.then(() => saveAndEnd(args)).catch((error: Error) => response.destroy(error));
-      return response;
+      hasEnded = true;
+      hold();
+      try {
+        return Reflect.apply(end, undefined, args) as ServerResponse;
+      } finally {
+        const writes = [request, request.sessionID ?? ''].flatMap((owner) => this.#writes.get(owner) ?? []);
+        if (writes.length === 0) flush();
+        else void Promise.all(writes).then(flush);
+      }
     };
   }
+}
+
+/** The sockets that have been held, and whether they are now. */
+const isHeld = new WeakMap<Socket, boolean>();
+
+/** Buffers a socket's output until the returned function is called. `cork` is not enough, because `response.end` undoes it. */
+function holdSocket(socket: Socket): () => void {
+  const release = (): void => {
+    if (isHeld.get(socket) !== true) return;
+    isHeld.set(socket, false);
+    for (let corks = socket.writableCorked; corks > 0; corks--) socket.uncork();
+  };
+  if (!isHeld.has(socket)) {
+    const [uncork, destroy] = [socket.uncork.bind(socket), socket.destroy.bind(socket)];
+    socket.uncork = () => void (isHeld.get(socket) === true || uncork());
+    // Express destroys the socket if a handler throws after it has responded. The client should still get that response.
+    socket.destroy = (...args) => {
+      release();
+      return destroy(...args);
+    };
+  }
+  isHeld.set(socket, true);
+  socket.cork();
+  return release;
 }

@@ -89,6 +89,11 @@ describe.each(['session', 'compression, session', 'session, compression'])('Expr
     await expect.poll(() => errors).toEqual([writes.failure]);
   });
 
+  test('a redirect can wait for the callback of a write', async () => {
+    const { url } = await start((_, response) => response.status(302).write('a', () => response.end('b')));
+    expect(await (await visit(url)).text()).toBe('ab');
+  });
+
   test.each([200, 302])('a large body with status %i survives backpressure', async (status) => {
     const body = randomBytes(200_000).toString('hex');
     const { url } = await start((request, response) => {
@@ -97,6 +102,19 @@ describe.each(['session', 'compression, session', 'session, compression'])('Expr
     });
     expect(await (await visit(url)).text()).toBe(body);
   });
+});
+
+test('a held response counts as ended, and is sent if the handler then throws', async () => {
+  let hasEnded = false;
+  const app = express()
+    .use(session({ ...options, resave: false, store: sessionStore(kv) }))
+    .use((request, response) => {
+      request.session.destroy(() => {});
+      hasEnded = response.end('bye').writableEnded;
+      throw new Error('too late');
+    });
+  const response = await visit(await serve(app));
+  expect([await response.text(), response.headers.get('content-length'), hasEnded]).toEqual(['bye', '3', true]);
 });
 
 test('Fastify saves before it redirects, and reports a failed save', async () => {
