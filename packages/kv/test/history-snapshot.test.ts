@@ -133,7 +133,7 @@ it('lets a watch resume after a restart, in a cluster whose history limits diffe
 });
 
 describe('the recent history in the attachment', () => {
-  const saved = (machine: KvStateMachine): Uint8Array => attachmentOf(machine)!.save()!;
+  const saved = (machine: KvStateMachine): Uint8Array => Buffer.concat([...attachmentOf(machine)!.save()!.parts]);
   const plain = (machine: KvStateMachine, from: number) => changesOf(machine, from, 'changes');
 
   async function restarted(machine: KvStateMachine, bytes = saved(machine), options?: KvStateMachineOptions) {
@@ -159,9 +159,17 @@ describe('the recent history in the attachment', () => {
     const bytes = new Uint8Array(1024 * 1024);
     for (const revision of [1, 1, 1, 3, 3, 3, 5, 5, 5])
       history.add(revision, bytes, 0, 1, bytes, 0, bytes.length, revision === 5);
-    const copy = decodeRecentHistory(encodeRecentHistory(history)!, defaultHistoryLimits)!;
+    const copy = decodeRecentHistory(Buffer.concat([...encodeRecentHistory(history)!.parts]), defaultHistoryLimits)!;
     expect(copy.oldest).toBe(2);
     expect([...copy.from(2, () => false)]).toEqual([...history.from(2, () => false)]);
+  });
+
+  it.each([1, 3])('is not affected by writes that evict it while it is streamed, at version %i', (version) => {
+    const machine = machineAt(version, { maxHistoryChanges: 30 });
+    write(machine, 1, 50);
+    const [expected, { length, parts }] = [saved(machine), attachmentOf(machine)!.save()!];
+    write(machine, 51, 150);
+    expect([length, Buffer.concat([...parts]).equals(expected)]).toEqual([expected.length, true]);
   });
 
   it('is ignored if it is stale, truncated or of an unknown format', async () => {

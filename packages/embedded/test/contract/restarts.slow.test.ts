@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import * as current from '@raft/embedded';
 import type { JoinOptions } from '@raft/embedded';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { freeBasePort } from '../../../../tests/support/ports.js';
 import { temporaryDirectory } from '../../../../tests/support/cleanup.js';
 import { variants } from '../../../../tests/support/tier.js';
@@ -89,24 +89,29 @@ describe('a reload of the key-value store with `shared`', () => {
     return [host, worker];
   }
 
-  it('does not replay a long log, and keeps the watch history', async () => {
+  it.each([
+    [12, true],
+    [34, false],
+  ])('keeps %i MB of watch history, with a snapshot instead of a replay: %s', async (megabytes, hasSnapshot) => {
     const [host, worker] = await start();
     const from = await write(worker);
+    for (let left = 2 * megabytes; left > 0; left--) await host.kv.set('large', new Uint8Array(500_000));
     // Calls with different signals are not batched.
     const hit = () => host.kv.increment('hits', 1, { signal: new AbortController().signal });
-    for (let round = 0; round < 20; round++) await Promise.all(Array.from({ length: 500 }, hit));
+    for (let round = 0; round < 2 * megabytes + 2; round++) await Promise.all(Array.from({ length: 500 }, hit));
     await host.close();
     await expectChanges(worker, from);
-    expect((await worker.kv.status('1')).snapshotIndex).toBeGreaterThan(10_000);
+    expect((await worker.kv.status('1')).snapshotIndex > 10_000).toBe(hasSnapshot);
   });
 });
 
 it('a leader records the elapsed time for TTLs before it stops', async () => {
   const { kv, node, close } = await current.joinCluster({ directory: temporaryDirectory(), logger() {} });
   await kv.set('code', 'x', { ttlMs: 60_000 });
-  const { appliedIndex } = node.status();
+  const propose = vi.spyOn(node, 'propose');
   await close();
-  expect(node.status().appliedIndex).toBeGreaterThan(appliedIndex);
+  expect(propose).toHaveBeenCalledWith(expect.any(Uint8Array), { timeoutMs: 250 });
+  expect(propose).toHaveResolved();
 });
 
 describe.each(modes({ alone: 'plain' }))('$name', ({ start }) => {

@@ -28,14 +28,19 @@ export interface HistoryView {
 }
 
 /** The `count` changes without details that follow the revision `after`. Their keys and values have `dataBytes`. */
-interface PlainTail {
+export interface PlainTail {
   readonly after: LogIndex;
   readonly count: number;
   readonly dataBytes: number;
-  copyData(out: Uint8Array, to: number): void;
-  each(
-    visit: (revision: LogIndex, keyBytes: number, dataBytes: number, isDeletion: boolean, isEphemeral: boolean) => void,
-  ): void;
+  describe(nth: number): {
+    revision: LogIndex;
+    keyBytes: number;
+    bytes: number;
+    isDeletion: boolean;
+    isEphemeral: boolean;
+  };
+  /** Copies the key and value of a change, which have `bytes`, to `out[to]`. */
+  copyData(nth: number, bytes: number, out: Uint8Array, to: number): void;
 }
 
 /**
@@ -65,7 +70,7 @@ const overheadBytes = 2 * fields * Float64Array.BYTES_PER_ELEMENT;
  */
 export class History {
   readonly #limits: HistoryLimits;
-  readonly #data = new ByteQueue();
+  #data = new ByteQueue();
   /** A ring of `#count` changes that starts at the element `#head`. Its length is a power of two. */
   #index = new Float64Array(fields);
   #head = 0;
@@ -234,17 +239,29 @@ export class History {
     return { after, data: this.#data.view(), start: this.#startOf(this.#find(after + 1)) };
   }
 
+  /** Returns a history that later changes and evictions do not affect, without copying the data. Do not add to it. */
+  frozen(): History {
+    const copy = new History(this.#droppedTo, this.#limits);
+    copy.#data = this.#data.view();
+    copy.#index = this.#index.slice();
+    copy.#head = this.#head;
+    copy.#count = this.#count;
+    copy.#latest = this.#latest;
+    copy.#detailedAfter = this.#detailedAfter;
+    return copy;
+  }
+
   /**
-   * Returns the latest whole revisions up to `last` that fit in `maxBytes` without their details, if each change needs
-   * `headerBytes` besides its key and value. The result is valid until the history changes.
+   * Returns the latest whole revisions up to `last` without their details, for as long as they fit in `maxBytesAt` their
+   * first revision. Each change needs `headerBytes` besides its key and value. The result is valid until the history changes.
    */
-  plainTail(last: LogIndex, maxBytes: number, headerBytes: number): PlainTail {
+  plainTail(last: LogIndex, maxBytesAt: (revision: LogIndex) => number, headerBytes: number): PlainTail {
     const end = this.#find(last + 1);
     let first = end;
     let dataBytes = 0;
     for (let nth = end - 1, bytes = 0; nth >= 0; nth--) {
       bytes += this.#plainBytesOf(nth);
-      if (bytes + (end - nth) * headerBytes > maxBytes) break;
+      if (bytes + (end - nth) * headerBytes > maxBytesAt(this.#field(nth, revisionField))) break;
       if (this.#revisionBefore(nth) === this.#field(nth, revisionField)) continue;
       first = nth;
       dataBytes = bytes;
@@ -253,25 +270,16 @@ export class History {
       after: this.#revisionBefore(first),
       count: end - first,
       dataBytes,
-      copyData: (out, to) => {
-        // Changes without details are contiguous.
-        const firstDetailed = Math.max(first, Math.min(end, this.#find(this.#detailedAfter + 1)));
-        this.#data.copy(this.#startOf(first), this.#startOf(firstDetailed), out, to);
-        let at = to + this.#startOf(firstDetailed) - this.#startOf(first);
-        for (let nth = firstDetailed; nth < end; nth++) {
-          const start = this.#keyStartOf(nth);
-          const bytes = this.#plainBytesOf(nth);
-          this.#data.copy(start, start + bytes, out, at);
-          at += bytes;
-        }
-      },
-      each: (visit) => {
-        for (let nth = first; nth < end; nth++) {
-          const revision = this.#field(nth, revisionField);
-          const kind = this.#field(nth, kindField);
-          const bytes = this.#plainBytesOf(nth);
-          visit(revision, this.#field(nth, keyLengthField), bytes, kind === deletion, kind === ephemeralPut);
-        }
+      describe: (nth) => ({
+        revision: this.#field(first + nth, revisionField),
+        keyBytes: this.#field(first + nth, keyLengthField),
+        bytes: this.#plainBytesOf(first + nth),
+        isDeletion: this.#field(first + nth, kindField) === deletion,
+        isEphemeral: this.#field(first + nth, kindField) === ephemeralPut,
+      }),
+      copyData: (nth, bytes, out, to) => {
+        const start = this.#keyStartOf(first + nth);
+        this.#data.copy(start, start + bytes, out, to);
       },
     };
   }

@@ -1,5 +1,5 @@
 import type { LogIndex } from '@raft/core';
-import { History, type HistoryLimits } from './history.js';
+import { History, type HistoryLimits, type PlainTail } from './history.js';
 
 // The store's snapshot lacks the changes up to `KvStore.savedAfter`. The node stores the most recent of those, without
 // details, as the snapshot's `Attachment`. Numbers are little-endian.
@@ -14,28 +14,61 @@ const changeBytes = 17;
 const Offset = { keyBytes: 8, dataBytes: 12, flags: 16 } as const;
 const Flag = { deletion: 1, ephemeral: 2 } as const;
 
-/** Bounds what the history adds to a snapshot, and the pause for copying it. */
-const maxBytes = 8 * 1024 * 1024;
+/** Bounds what the history adds to a snapshot. */
+const recentBytes = 8 * 1024 * 1024;
+/** The largest attachment that every release can read. It applies to the changes that the caller asks for. */
+const maxBytes = 32 * 1024 * 1024;
+const partBytes = 64 * 1024;
+const changesPerPart = Math.floor(partBytes / changeBytes);
 
-/** Returns undefined if there is no change up to the revision `last` to store. */
-export function encodeRecentHistory(history: History, last: LogIndex = history.latest): Uint8Array | undefined {
-  const tail = history.plainTail(last, maxBytes - headerBytes, changeBytes);
+function tailOf(history: History, last: LogIndex, from: LogIndex): PlainTail {
+  return history.plainTail(last, (revision) => (revision >= from ? maxBytes : recentBytes) - headerBytes, changeBytes);
+}
+
+/** Whether all changes that the history has between these revisions fit. */
+export function canEncodeHistory(history: History, last: LogIndex, from: LogIndex): boolean {
+  return history.bytes <= maxBytes || tailOf(history, last, from).after < Math.max(from, history.oldest);
+}
+
+/** Returns undefined if there is no change up to the revision `last` to store. Later changes do not affect the result. */
+export function encodeRecentHistory(
+  history: History,
+  last: LogIndex = history.latest,
+  from: LogIndex = Infinity,
+): { length: number; parts: Iterable<Uint8Array> } | undefined {
+  const tail = tailOf(history.frozen(), last, from);
   if (tail.count === 0) return undefined;
-  const out = new Uint8Array(headerBytes + tail.count * changeBytes + tail.dataBytes);
-  const view = new DataView(out.buffer);
-  out[0] = format;
-  view.setFloat64(1, tail.after, true);
-  view.setUint32(9, tail.count, true);
-  let at = headerBytes;
-  tail.each((revision, keyBytes, bytes, isDeletion, isEphemeral) => {
-    view.setFloat64(at, revision, true);
-    view.setUint32(at + Offset.keyBytes, keyBytes, true);
-    view.setUint32(at + Offset.dataBytes, bytes, true);
-    out[at + Offset.flags] = (isDeletion ? Flag.deletion : 0) | (isEphemeral ? Flag.ephemeral : 0);
-    at += changeBytes;
-  });
-  tail.copyData(out, at);
-  return out;
+  return { length: headerBytes + tail.count * changeBytes + tail.dataBytes, parts: partsOf(tail) };
+}
+
+function* partsOf(tail: PlainTail): Generator<Uint8Array> {
+  const header = new DataView(new ArrayBuffer(headerBytes));
+  header.setUint8(0, format);
+  header.setFloat64(1, tail.after, true);
+  header.setUint32(9, tail.count, true);
+  yield new Uint8Array(header.buffer);
+
+  const sizes = new Uint32Array(tail.count);
+  for (let nth = 0; nth < tail.count;) {
+    const view = new DataView(new ArrayBuffer(Math.min(changesPerPart, tail.count - nth) * changeBytes));
+    for (let at = 0; at < view.byteLength; at += changeBytes) {
+      const { revision, keyBytes, bytes, isDeletion, isEphemeral } = tail.describe(nth);
+      sizes[nth++] = bytes;
+      view.setFloat64(at, revision, true);
+      view.setUint32(at + Offset.keyBytes, keyBytes, true);
+      view.setUint32(at + Offset.dataBytes, bytes, true);
+      view.setUint8(at + Offset.flags, (isDeletion ? Flag.deletion : 0) | (isEphemeral ? Flag.ephemeral : 0));
+    }
+    yield new Uint8Array(view.buffer);
+  }
+
+  for (let nth = 0; nth < tail.count;) {
+    const out = new Uint8Array(Math.max(partBytes, sizes[nth]!));
+    let at = 0;
+    for (; nth < tail.count && at + sizes[nth]! <= out.length; at += sizes[nth++]!)
+      tail.copyData(nth, sizes[nth]!, out, at);
+    yield out.subarray(0, at);
+  }
 }
 
 /** Returns undefined for an unknown format or malformed data, because the store works without its history. */

@@ -29,7 +29,7 @@ import { defaultHistoryLimits } from './history.js';
 import { type KvMemory, trackedStores } from './memory.js';
 import { attachPurger } from './purger.js';
 import { runQuery } from './queries.js';
-import { decodeRecentHistory, encodeRecentHistory } from './recent-history.js';
+import { canEncodeHistory, decodeRecentHistory, encodeRecentHistory } from './recent-history.js';
 import { resultCodec } from './result-codec.js';
 import {
   type Contents,
@@ -90,7 +90,8 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
     if (options.memory) trackedStores.set(options.memory, this.#store);
     this.#store.onFreed = () => this.#reportFreed();
     const attachment: Attachment = {
-      save: () => encodeRecentHistory(this.#store.history, this.#store.savedAfter),
+      covers: (from) => canEncodeHistory(this.#store.history, this.#store.savedAfter, from),
+      save: (from) => encodeRecentHistory(this.#store.history, this.#store.savedAfter, from),
       offer: (bytes) => void (this.#offered = bytes),
       // A subclass may write another format.
       measureInline: async (chunks) =>

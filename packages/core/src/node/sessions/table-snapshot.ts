@@ -22,17 +22,27 @@ const ATTACHMENT_INDEX = 0;
 /** Approximate block size in bytes. Encoding a block takes a few hundred microseconds. */
 export const BLOCK_BYTES: number = 64 * 1024;
 
+/** Bytes that are produced part by part, so that copying them does not block the event loop. */
+export interface StreamedBytes {
+  readonly length: number;
+  readonly parts: Iterable<Uint8Array>;
+}
+
 /** Encodes a point-in-time view of the table as blocks. The table may be modified while they are read. */
-export function encodeSessions(table: SessionTable, attachment?: Uint8Array): Iterator<Uint8Array, undefined> {
+export function encodeSessions(table: SessionTable, attachment?: StreamedBytes): Iterator<Uint8Array, undefined> {
   return table.size === 0 && attachment === undefined ? [].values() : blocksOf(table.view(), attachment);
 }
 
-function* withAttachment(results: TableView['results'], attachment: Uint8Array): TableView['results'] {
-  yield [ATTACHMENT_INDEX, attachment];
+/** A part has no index, because it continues the result before it. */
+function* withAttachment(
+  results: TableView['results'],
+  attachment: StreamedBytes,
+): Iterable<readonly [LogIndex | undefined, Uint8Array]> {
+  for (const part of attachment.parts) yield [undefined, part];
   yield* results;
 }
 
-function* blocksOf({ sessions, results }: TableView, attachment?: Uint8Array): Generator<Uint8Array, undefined> {
+function* blocksOf({ sessions, results }: TableView, attachment?: StreamedBytes): Generator<Uint8Array, undefined> {
   const newBlock = (): VarintWriter => new VarintWriter(BLOCK_BYTES + 1024);
   let block = newBlock().number(VERSION);
   for (const session of sessions) {
@@ -41,8 +51,9 @@ function* blocksOf({ sessions, results }: TableView, attachment?: Uint8Array): G
     yield block.finish();
     block = newBlock();
   }
+  if (attachment) block.number(Kind.result).number(ATTACHMENT_INDEX).number(attachment.length);
   for (const [index, result] of attachment ? withAttachment(results, attachment) : results) {
-    block.number(Kind.result).number(index).number(result.length);
+    if (index !== undefined) block.number(Kind.result).number(index).number(result.length);
     for (let at = 0; at < result.length || block.length >= BLOCK_BYTES;) {
       const part = result.subarray(at, at + Math.max(0, BLOCK_BYTES - block.length));
       at += part.length;

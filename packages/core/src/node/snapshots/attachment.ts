@@ -1,3 +1,6 @@
+import type { LogIndex } from '../../types.js';
+import type { StreamedBytes } from '../sessions/table-snapshot.js';
+
 export const ATTACHMENT: unique symbol = Symbol.for('raft.snapshotAttachment');
 
 /**
@@ -5,8 +8,10 @@ export const ATTACHMENT: unique symbol = Symbol.for('raft.snapshotAttachment');
  * it in the snapshots that it takes to avoid a replay (see `table-snapshot.ts`). Digests and backups omit it.
  */
 export interface Attachment {
-  /** Called together with `snapshot`. The result must not exceed `MAX_RESULT_BYTES`. */
-  save(): Uint8Array | undefined;
+  /** Whether `save(from)` would keep everything that a replay from that index rebuilds. */
+  covers(from: LogIndex): boolean;
+  /** Called together with `snapshot`. Without `from`, it keeps only recent data. The limit is `MAX_RESULT_BYTES`. */
+  save(from?: LogIndex): StreamedBytes | undefined;
   /**
    * Called before `restore` if the snapshot has an attachment. The bytes may belong to an earlier state, because
    * earlier releases copy them from the snapshot that they restored to those that they take.

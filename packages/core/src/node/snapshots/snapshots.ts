@@ -122,6 +122,7 @@ export class Snapshots {
         canSync: host.machine.sync !== undefined,
         stateIndex: host.stateIndex,
         isSending: () => this.#sender.isSending,
+        canReplaceReplay: () => this.#canReplaceReplay(),
         begin: (kind) => this.#begin(kind),
         createSnapshot: (meta) => storage.createSnapshot(meta),
         taken: (meta, keepsLog) => this.#taken(meta, keepsLog),
@@ -230,7 +231,7 @@ export class Snapshots {
   async takeFinal(): Promise<void> {
     const { applier, raft } = this.#host;
     const kind = this.#options.isTakenAtStop ? 'full' : 'early';
-    const isDue = kind === 'full' || (this.#taker.isDueAtStop && !applier.isMidBatch);
+    const isDue = kind === 'full' || (this.#taker.isDueAtStop && !applier.isMidBatch && this.#canReplaceReplay());
     if (!isDue || this.commandIndex <= this.latestIndex) return;
     // In these cases, a snapshot from another node replaces the state.
     if (this.#isInstalling || this.#isInconsistent || raft.isSwitchingCluster) return;
@@ -318,11 +319,16 @@ export class Snapshots {
     return { index, term, configuration, configurationIndex };
   }
 
+  #canReplaceReplay(): boolean {
+    return this.attachment?.covers(this.#host.raft.firstIndex) !== false;
+  }
+
   #begin(kind: SnapshotKind): BegunSnapshot {
     const { clock, raft, machine, sessions } = this.#host;
     const meta = raft.initialSnapshot ?? this.#appliedMeta();
     if (kind !== 'checkpoint') {
-      const attachment = kind === 'early' || this.#options.avoidsReplay ? this.attachment?.save() : undefined;
+      const from = kind === 'early' ? raft.firstIndex : undefined;
+      const attachment = kind === 'early' || this.#options.avoidsReplay ? this.attachment?.save(from) : undefined;
       const startedAt = clock.now();
       const bytes = frameSnapshot(encodeSessions(sessions, attachment), machine.snapshot());
       return { meta, bytes, pauseMs: clock.now() - startedAt };

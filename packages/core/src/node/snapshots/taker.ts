@@ -61,6 +61,8 @@ export interface TakerHost extends Omit<CheckpointPolicyHost, 'due'> {
    * which all members may have at the same index, or `leader` for a snapshot received from the leader.
    */
   staggerFraction(from: 'common' | 'leader'): number;
+  /** Whether an early snapshot would lose nothing that a replay rebuilds (see `Attachment`). */
+  canReplaceReplay(): boolean;
   /** Starts a snapshot of the applied state. Must be called between batches, after at least one entry is applied. */
   begin(kind: SnapshotKind): BegunSnapshot;
   createSnapshot(meta: SnapshotMeta): Promise<SnapshotWriter>;
@@ -354,6 +356,10 @@ export class SnapshotTaker {
       return latest;
     }
     this.#isEarly = this.#callers.length === 0 && !this.#isDue && this.#options.allowsEarly && this.#failures === 0;
+    if (this.#isEarly && !this.#host.canReplaceReplay()) {
+      this.#early.failed();
+      return 'interrupted';
+    }
     try {
       return this.#host.begin(isCheckpoint ? 'checkpoint' : this.#isEarly ? 'early' : 'full');
     } catch (error) {

@@ -1,4 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
+import { ATTACHMENT } from '../../../src/node/snapshots/attachment.js';
 import { INCREMENTAL_SNAPSHOTS } from '../../../src/node/snapshots/early-policy.js';
 import { type Shop, startShop } from '../support/shop.js';
 
@@ -79,6 +80,7 @@ const slowly = () => new Promise<void>((resolve) => shop.clock.setTimer(shop.clo
 test.each<[string, number, Setup]>([
   ['a short log', 9000, {}],
   ['an explicit threshold', 12_000, { snapshotThresholdEntries: 100_000 }],
+  ['a watch history that does not fit', 12_000, { members: { [ATTACHMENT]: { covers: () => false, save() {} } } }],
   ['on-disk state', 12_000, { members: { appliedIndex: () => 0 } }],
   ['a state machine that pauses', 12_000, { onSnapshot: slowly }],
   ['a state that takes longer to load than the log', 12_000, { stateBytes: 13 * MiB }],

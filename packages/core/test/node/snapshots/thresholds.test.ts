@@ -42,6 +42,7 @@ async function write(
         async abort() {},
       }),
       taken: (meta) => void indexes.push(meta.index),
+      canReplaceReplay: () => true,
       compact: unexpected,
       notTaken: unexpected,
       broken: unexpected,
