@@ -12,6 +12,7 @@ export { Heap } from './util/heap.js';
 export { packageVersion, requireCoreVersion } from './util/package-version.js';
 export { realTime } from './util/real-time.js';
 export { TransferWindow } from './util/transfer-window.js';
+export { describeWipe } from './util/remedies.js';
 export { shellWord } from './util/shell-word.js';
 export { describeSuggestion } from './util/suggestion.js';
 export type { Suggestion } from './util/suggestion.js';

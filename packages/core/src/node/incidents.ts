@@ -2,9 +2,10 @@ import { membersOf } from '../consensus/configuration.js';
 import type { Effects, Laggard, MissingVotes, Stranger } from '../consensus/effects.js';
 import type { Raft } from '../consensus/raft.js';
 import type { Logger } from '../logger.js';
+import { describeWipe } from '../util/remedies.js';
 import { describeSuggestion } from '../util/suggestion.js';
 import type { Suggestion } from '../util/suggestion.js';
-import type { Configuration, LogIndex, NodeId } from '../types.js';
+import type { Configuration, GroupId, LogIndex, NodeId } from '../types.js';
 import type { EventEmitter } from './event-emitter.js';
 
 /** Maximum number of nodes from other clusters to remember, so that each is logged only once. */
@@ -17,6 +18,7 @@ const RELOG_FACTOR = 1.25;
 export class Incidents {
   readonly #id: NodeId;
   readonly #logger: Logger;
+  readonly #groupId: GroupId;
   readonly #events: EventEmitter;
   readonly #isManaged: () => boolean;
   readonly #foreignNodes = new Set<string>();
@@ -33,9 +35,10 @@ export class Incidents {
   #isApplyStalled = false;
 
   /** `isManaged` returns whether membership is automatic. */
-  constructor(id: NodeId, logger: Logger, events: EventEmitter, isManaged: () => boolean) {
+  constructor(id: NodeId, groupId: GroupId, logger: Logger, events: EventEmitter, isManaged: () => boolean) {
     this.#isManaged = isManaged;
     this.#id = id;
+    this.#groupId = groupId;
     this.#logger = logger;
     this.#events = events;
   }
@@ -172,7 +175,7 @@ export class Incidents {
     if (this.#foreignNodes.size >= MAX_FOREIGN_NODES) this.#foreignNodes.clear();
     this.#foreignNodes.add(key);
     const message = `dropping messages from node ${id}: it belongs to another cluster (${clusterUuid})`;
-    const remedy = ownUuid === '' ? 'join that cluster, start this node' : 'add it to this cluster, start it';
-    this.#logger('error', `${message}; to ${remedy} with an empty data directory`, { event: 'other_cluster' });
+    const goal = ownUuid === '' ? 'add this node to that cluster' : 'add that node to this cluster';
+    this.#logger('error', `${message}; to ${goal}, ${describeWipe(this.#groupId)}`, { event: 'other_cluster' });
   }
 }

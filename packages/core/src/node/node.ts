@@ -160,6 +160,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#attach = bindContext(() => options.stateMachine.attach?.({ node: this, clock, logger }));
     this.#incidents = new Incidents(
       this.id,
+      this.#options.groupId,
       logger,
       this.#events,
       () => this.#isManaged || this.#driver?.control.manager !== undefined,

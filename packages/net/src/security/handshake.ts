@@ -1,4 +1,5 @@
 import type { ChannelFailure, NodeId } from '@raft/core';
+import { describeWipe } from '@raft/core/internal';
 import { PROTOCOL_VERSION } from '@raft/proto';
 import type { GroupIdentity, Hello, HelloReply } from '@raft/proto';
 import { isSame } from './cluster-secret.js';
@@ -68,7 +69,7 @@ function validateClusterUuid(who: string, one: Identified, whom: string, other: 
   if (first === undefined || common.some(({ theirs, ours }) => theirs === ours)) return undefined;
   const where = first.groupId === 'default' ? '' : `, in group ${JSON.stringify(first.groupId)}`;
   const both = `${who} belongs to cluster ${first.theirs}, but ${whom} belongs to cluster ${first.ours}${where}`;
-  return `${both}; a node needs an empty data directory to join a different cluster`;
+  return `${both}; to move a node to a different cluster, ${describeWipe(first.groupId)}`;
 }
 
 /** Classifies a reply that {@link validateReply} has rejected. */

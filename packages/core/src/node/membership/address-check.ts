@@ -4,6 +4,7 @@ import type { RaftError } from '../../errors.js';
 import { validateMemberVersion } from '../commands/command-versions.js';
 import type { MemberIdentity, Transport } from '../../transport.js';
 import type { Address, Configuration, GroupId, NodeId } from '../../types.js';
+import { describeWipe } from '../../util/remedies.js';
 
 /** How long to wait for a starting node to listen. The wait is also capped at half of the caller's timeout. */
 const MAX_WAIT_MS = 5000;
@@ -114,7 +115,7 @@ export class AddressCheck {
     const isMember = membersOf(this.#configuration).has(id);
     if (isMember || identity?.hasLog !== true || identity.clusterUuid !== '') return undefined;
     if (this.#configuration.clusterUuid === undefined) return undefined;
-    return `${address} has data from a cluster created by an earlier version; start it with an empty data directory`;
+    return `${address} has data from a cluster created by an earlier version; ${describeWipe(this.#host.groupId)}`;
   }
 
   /**
