@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { sep } from 'node:path';
 import { RaftError } from '@raft/core';
 import type { StorageInspector } from '@raft/core';
 import { UsageError } from '../usage-error.js';
@@ -40,7 +41,7 @@ export async function runStorage(options: StorageOptions, print: Print): Promise
     return await perform(options, open, print);
   } catch (error) {
     const isUsage = error instanceof RaftError && error.code === 'RAFT_INVALID_ARGUMENT';
-    throw isUsage ? new UsageError(error.message, { cause: error }) : error;
+    throw isUsage ? new UsageError(error.message, { cause: error }) : explainCopy(error, options.copyTo);
   } finally {
     try {
       for (const inspector of opened) await inspector.close();
@@ -48,6 +49,16 @@ export async function runStorage(options: StorageOptions, print: Print): Promise
       await restoreOwners();
     }
   }
+}
+
+/** The copy is next to the data by default, but a server's user often cannot write to a parent such as /var/lib. */
+function explainCopy(error: unknown, copyTo: string): unknown {
+  if (!(error instanceof RaftError)) return error;
+  const { path, dest = path } = Object(error.cause) as { path?: string; dest?: string };
+  // The failed path is the copy, one of its files, or a parent that had to be created.
+  const isInCopy = dest?.startsWith(copyTo + sep) === true || (copyTo + sep).startsWith(`${dest}${sep}`);
+  if (isInCopy) error.message += '; to back up the original files elsewhere, pass --copy-to with a new directory';
+  return error;
 }
 
 async function perform(
