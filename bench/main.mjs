@@ -30,6 +30,7 @@ const benchmarks = {
   embedded: 'startup of joinCluster, and its latency on the leader and on a follower by round-trip time',
   cron: 'memory, log entries and start delay of up to 10,000 cron jobs',
   thread: 'a blocked event loop with thread: true, and the cost of that option',
+  maintenance: 'restart and backup time, next to etcd',
   members: 'join time, CPU time and write latency of a discovered cluster as it grows',
   memory: 'peak memory and event-loop pauses with many keys, large values and churn',
   objects: 'snapshots of 100 MB in defineObjects, with viewers and steady writes',

@@ -99,6 +99,7 @@ export async function startCluster(options) {
   await leader();
   return {
     addresses,
+    httpAddresses,
     processes,
     leader,
     client,
@@ -168,6 +169,7 @@ export async function startEtcd(directory) {
   const generator = loadGenerator('etcd-load', {});
   return {
     processes,
+    clientUrls,
     leaderUrl: leader,
     /** @param {Load} load */
     load: (load) => generator.run(leader, load),
