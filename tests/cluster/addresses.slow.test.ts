@@ -183,7 +183,7 @@ test('a node of another cluster with the same name is not added, and the reason 
     await bootstrap(at(0, 1, 2));
     await expect(cluster.change({ add: ['6'], addresses: { 6: `127.0.0.1:${port + 6}` } })).rejects.toMatchObject({
       code: 'RAFT_MEMBER_UNREACHABLE',
-      message: expect.stringMatching(/6 .*it belongs to cluster .*; a node needs an empty data directory/),
+      message: expect.stringMatching(/6 .*it belongs to cluster .*; to move a node .* an empty data directory/),
     });
     await cluster.agree(at(0, 1, 2));
     await otherCluster.writes();
