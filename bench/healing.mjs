@@ -76,7 +76,7 @@ const scenarios = {
 };
 
 export const description = `Measures how a cluster recovers from crashes and deploys without an operator. Each instance is a
-process that follows docs/deploying.md. It writes unique keys and acquires a shared lock at fixed rates, and runs cron
+process that follows docs/operations/deploying-an-application.md. It writes unique keys and acquires a shared lock at fixed rates, and runs cron
 jobs every second. A supervisor models a Kubernetes Deployment with maxSurge 1 and without minReadySeconds. Discovery
 lists every pod that exists, a crashed process restarts after ${restartDelayMs / 1000} s, and a deleted pod's address stops responding.
 

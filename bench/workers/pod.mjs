@@ -1,6 +1,6 @@
 // An application instance for `pnpm bench healing`:
 //   node pod.mjs SETTINGS-AS-JSON
-// It follows the recipe in docs/deploying.md, and reports each success immediately, because it may be killed.
+// It follows the recipe in docs/operations/deploying-an-application.md, and reports each success immediately, because it may be killed.
 import { joinCluster } from '@raft/embedded';
 import { emit, serve } from '../../scripts/child.mjs';
 import { now } from '../harness/processes.mjs';

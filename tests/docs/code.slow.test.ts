@@ -29,7 +29,7 @@ declare global {
 
 /** Each table must have exactly one row for every member of the type. */
 const tables = [
-  ['docs/errors.md', '## Codes', '@raft/core', 'RaftErrorCode'],
+  ['docs/reference/errors.md', '## Codes', '@raft/core', 'RaftErrorCode'],
   ['packages/core/README.md', '## Options', '@raft/core', 'keyof RaftNodeOptions<never, never, never, never>'],
   ['packages/core/README.md', '## Membership', '@raft/core', 'Exclude<keyof MembershipOptions, keyof CallOptions>'],
   ['packages/storage-file/README.md', '## Options', '@raft/storage-file', 'keyof FileStorageOptions'],
@@ -43,10 +43,10 @@ const tables = [
   ],
   ['packages/service/README.md', '## Client options', '@raft/service', 'keyof StateMachineClientOptions<1>'],
   ['packages/service/README.md', '## Server options', '@raft/service', 'keyof ServiceOptions'],
-  ['docs/testing.md', '## A state machine', '@raft/testkit', 'keyof StateMachineSuiteOptions<1, 1, 1, 1>'],
-  ['docs/testing.md', '### Options of `simulate`', '@raft/testkit', 'keyof SimulationOptions'],
+  ['docs/library/testing-components.md', '## A state machine', '@raft/testkit', 'keyof StateMachineSuiteOptions<1, 1, 1, 1>'],
+  ['docs/library/testing-components.md', '### Options of `simulate`', '@raft/testkit', 'keyof SimulationOptions'],
   [
-    'docs/testing.md',
+    'docs/library/testing-components.md',
     '### Options of `simulateMany`',
     '@raft/testkit',
     'Exclude<keyof BatchOptions, keyof SimulationOptions>',

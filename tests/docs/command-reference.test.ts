@@ -3,9 +3,9 @@ import { commandReference } from './command-reference.js';
 import { inline, table } from './markdown.js';
 
 // `pnpm generate` runs this file with --update, which rewrites the page.
-it('docs/commands.md matches the definitions of the commands and flags', async () => {
-  const instruction = 'docs/commands.md is out of date; run "pnpm generate" and commit the result';
-  await expect(commandReference()).toMatchFileSnapshot('../../docs/commands.md', instruction);
+it('docs/reference/command-line.md matches the definitions of the commands and flags', async () => {
+  const instruction = 'docs/reference/command-line.md is out of date; run "pnpm generate" and commit the result';
+  await expect(commandReference()).toMatchFileSnapshot('../../docs/reference/command-line.md', instruction);
 });
 
 it('escapes Markdown in help text, except inside code', () => {

@@ -1,4 +1,4 @@
-// Follows the NestJS recipe of docs/recipes.md.
+// Follows the NestJS recipe of docs/coordination/nestjs-and-pino.md.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -38,7 +38,7 @@ test.for([
   await writeFile(join(cwd, 'package.json'), JSON.stringify({ type }));
   await writeFile(join(cwd, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
   await writeFile(join(cwd, 'app.module.ts'), appModule);
-  for (const { file, text } of blocksOf('docs/recipes.md')) {
+  for (const { file, text } of blocksOf('docs/coordination/nestjs-and-pino.md')) {
     if (file !== undefined) await writeFile(join(cwd, file), text.replace('?? 3000)', "?? 3000, '127.0.0.1')"));
   }
   const nest = ['common', 'core', 'platform-express'].map((name) => `@nestjs/${name}@${version}`).join(' ');

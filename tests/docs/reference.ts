@@ -1,4 +1,4 @@
-// Turns docs/reference.md into TypeScript that compiles only if the page has every method, parameter and option.
+// Turns docs/reference/join-cluster.md into TypeScript that compiles only if the page has every method, parameter and option.
 import { read } from '../repo/files.js';
 
 const prelude = `
@@ -54,7 +54,7 @@ export type Nonexistent = None<Exclude<${union(documented)}, ${actual}>>;\n`;
 
 /** Returns the source of each check by its file name. */
 export function referenceChecks(): [name: string, source: string][] {
-  const sections = sectionsOf('docs/reference.md');
+  const sections = sectionsOf('docs/reference/join-cluster.md');
   const common = listed(sections.get('Common options and errors') ?? '');
   const optionsOf = (name: string): string[] => {
     const text = sections.get(name) ?? '';

@@ -36,11 +36,29 @@ it('every link to a heading resolves', () => {
 });
 
 it('the index links to every page of the manual', () => {
-  // The examples have their own index, and new users have no preview to upgrade from.
-  const pages = manual.filter((path) => !/^(README|docs\/(README|upgrading-previews)|examples\/)/.test(path));
+  // The examples have their own index.
+  const pages = manual.filter((path) => !/^(README|docs\/README|examples\/)/.test(path));
   expect(pages.length).toBeGreaterThan(20);
   const index = prose('docs/README.md');
   expect(pages.filter((path) => !index.includes(`](${posix.relative('docs', path)})`))).toEqual([]);
+});
+
+it('every page links back to the section of the index that lists it', () => {
+  const sections = prose('docs/README.md').split(/^(?=## )/m);
+  const lost = manual.filter((path) => /^docs\/\w+\//.test(path)).filter((path) => {
+    const [heading = ''] = sections.find((text) => text.includes(`](${path.slice('docs/'.length)})`))!.split('\n');
+    return !read(path).includes(`](../README.md#${anchorOf(heading)})`);
+  });
+  expect(lost).toEqual([]);
+});
+
+it('every page that a message, a comment or an alert rule names exists', () => {
+  const files = repositoryFiles();
+  const named = files
+    .filter((path) => /^(apps|bench|examples|packages|scripts)\//.test(path))
+    .flatMap((path) => read(path).match(/\bdocs\/[\w/-]+\.md/g) ?? []);
+  expect(named.length).toBeGreaterThan(10);
+  expect(named.filter((page) => !files.includes(page))).toEqual([]);
 });
 
 it('every test file that the docs mention exists', () => {
@@ -61,7 +79,7 @@ it('every test file that the docs mention exists', () => {
 
 it('no guide imports from @raft/, which the install from Git does not provide', () => {
   const guides = repositoryFiles().filter((path) => isGuide(path) && path.endsWith('.md'));
-  expect(guides).toContain('docs/cron.md');
+  expect(guides).toContain('docs/coordination/cron.md');
   expect(guides.filter((path) => /\b(from|import|require)[ (]+['"`]@raft\//.test(read(path)))).toEqual([]);
 });
 

@@ -21,7 +21,7 @@ function declaredIn(path: string): string[] {
   return names;
 }
 
-it.each(['docs/write-path.md', 'docs/adding-an-operation.md'])(
+it.each(['docs/internals/write-path.md', 'docs/internals/adding-an-operation.md'])(
   '%s names code that exists in the linked file',
   (page) => {
     const text = read(page).replaceAll(/\s+/g, ' ');
@@ -30,7 +30,7 @@ it.each(['docs/write-path.md', 'docs/adding-an-operation.md'])(
     // A link in any other form would escape the check.
     expect(mentions.map(([, , , link]) => link)).toEqual(text.match(/(?<=\]\()[^)]+(\/src\/[^)]+\.ts|\.proto)(?=\))/g));
     const problems = mentions.flatMap(([, list = '', label = '', link = '']) => {
-      const path = posix.join('docs', link);
+      const path = posix.join(posix.dirname(page), link);
       if (label.startsWith('`') && !`/${path}`.endsWith(`/${label.slice(1, -1)}`)) return [`${label} links to ${path}`];
       const declared = declaredIn(path);
       const names = [...list.matchAll(/`(.+?)`/g)].map(([, name = '']) => name);

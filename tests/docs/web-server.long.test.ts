@@ -1,4 +1,4 @@
-// Runs the web server at the top of docs/deploying.md, and the recipes that build on it, in real processes.
+// Runs the web server at the top of docs/operations/deploying-an-application.md, and the recipes that build on it, in real processes.
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { request } from 'node:http';
@@ -35,7 +35,7 @@ afterAll(async () => rm(cwd, { recursive: true, force: true }));
 
 /** Runs the first code block that contains `part`. */
 function run(part: string, port: number, index: number, edits: Record<string, string> = {}): RunningProgram {
-  const blocks = ['docs/deploying.md', 'docs/deploying-machines.md'].flatMap((path) => blocksOf(path));
+  const blocks = ['docs/operations/deploying-an-application.md', 'docs/operations/application-on-machines.md'].flatMap((path) => blocksOf(path));
   let code = blocks.find((block) => block.text.includes(part))?.text ?? '';
   for (const [from, to] of Object.entries({
     'joinCluster({': `joinCluster({ listen: '127.0.0.1:${port + index}',`,
@@ -69,7 +69,7 @@ const probe = ({ url }: Instance): Promise<number | 'down'> =>
 
 /** Returns the inline code that starts with `prefix`, with which a recipe changes the server. */
 function inlineCode(prefix: string): string {
-  const spans = read('docs/deploying-kubernetes.md').split('`');
+  const spans = read('docs/operations/application-on-kubernetes.md').split('`');
   return spans.find((span) => span.startsWith(prefix)) ?? expect.unreachable(`no code starts with ${prefix}`);
 }
 

@@ -57,7 +57,7 @@ test("the manual's stale backup from one survivor goes through gzip, is inspecte
       },
     );
   const manual = /## Without a quorum[^]*?```sh\n([^]*?)```/.exec(
-    readFileSync(join(root, 'docs/backups.md'), 'utf8'),
+    readFileSync(join(root, 'docs/operations/backups.md'), 'utf8'),
   )![1]!;
   expect((await shell(manual)).stdout).toMatch(/^time +20.*^node +2$.*^stale +yes.*is intact/ms);
   for (const [script, message] of [

@@ -10,7 +10,7 @@ import { read } from '../repo/files.js';
 import { temporaryDirectory } from '../support/cleanup.js';
 import { isLong } from '../support/tier.js';
 
-const page = 'docs/testing-applications.md';
+const page = 'docs/coordination/testing-applications.md';
 
 const typedSpec = `
 import * as wire from 'raft-for-typescript/proto/wire';

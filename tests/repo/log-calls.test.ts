@@ -22,12 +22,12 @@ describe('log calls', () => {
   const serious = new Set(['new_cluster', ...calls.flatMap(({ event, isSerious }) => (isSerious && event) || [])]);
 
   it('use exactly the warning and error events of the troubleshooting page', () => {
-    expect(eventsIn('docs/troubleshooting.md')).toEqual([...serious].sort());
+    expect(eventsIn('docs/operations/troubleshooting.md')).toEqual([...serious].sort());
   });
 
   it('use exactly the other events of the logging page', () => {
     const others = new Set(calls.flatMap(({ event }) => (event === undefined || serious.has(event) ? [] : event)));
-    expect(eventsIn('docs/logging.md')).toEqual([...others].sort());
+    expect(eventsIn('docs/reference/log-events.md')).toEqual([...others].sort());
   });
 
   // A new helper would hide its events from the tests above. Teach `logCalls` to find its callers, then add it here.

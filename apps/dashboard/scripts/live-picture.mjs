@@ -1,5 +1,5 @@
 // node apps/dashboard/scripts/live-picture.mjs
-// Writes docs/dashboard.svg, a screenshot of the built dashboard. It runs three instances on ports 7461-7463 of the
+// Writes docs/images/dashboard.svg, a screenshot of the built dashboard. It runs three instances on ports 7461-7463 of the
 // loopback interface, with real jobs and locks.
 import { once } from 'node:events';
 import { createServer } from 'node:http';

@@ -1,5 +1,5 @@
 // node apps/dashboard/scripts/picture.mjs [LINK]
-// Writes docs/page.svg, the manual's screenshot of the built playground.
+// Writes docs/images/page.svg, the manual's screenshot of the built playground.
 import { writePicture } from './svg.mjs';
 
 const link = process.argv[2] ?? '#s=commit-figure-8&n=82';

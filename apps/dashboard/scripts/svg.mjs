@@ -13,7 +13,7 @@ if (executablePath === undefined) {
 const args = ['background-networking', 'component-update', 'sync', 'gpu', 'quic'].map((name) => `--disable-${name}`);
 
 /**
- * Writes `file` in docs/ once the selector `ready` matches. The picture ends above the selector `end`.
+ * Writes `file` in docs/images once the selector `ready` matches. The picture ends above the selector `end`.
  * @param {{ url: string, file: string, width: number, ready: string, end: string }} options
  */
 export async function writePicture({ url, file, width, ready, end }) {
@@ -24,7 +24,7 @@ export async function writePicture({ url, file, width, ready, end }) {
     // Almost every system has one of these fonts, and they all have the same metrics.
     await page.addStyleTag({ content: ":root { font-family: Helvetica, Arial, 'Liberation Sans', sans-serif }" });
     await page.locator(ready).first().waitFor({ timeout: 90_000 });
-    writeFileSync(new URL(`../../../docs/${file}`, import.meta.url), await page.evaluate(trace, end));
+    writeFileSync(new URL(`../../../docs/images/${file}`, import.meta.url), await page.evaluate(trace, end));
   } finally {
     await browser.close();
   }

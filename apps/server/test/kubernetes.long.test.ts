@@ -10,11 +10,11 @@ import { freeBasePort } from '../../../tests/support/ports.js';
 import { environmentOf, mountedFiles, podOf, read } from './kubernetes-manifests.js';
 import type { Kustomization } from './kubernetes-manifests.js';
 
-// Runs the commands of docs/kubernetes.md. This file plays the part of Kubernetes: each container is a real process with
+// Runs the commands of docs/operations/raft-server-on-kubernetes.md. This file plays the part of Kubernetes: each container is a real process with
 // the command, environment and files from the manifests. Only paths and addresses are replaced.
 
 const root = join(import.meta.dirname, '../../..');
-const guide = readFileSync(join(root, 'docs/kubernetes.md'), 'utf8');
+const guide = readFileSync(join(root, 'docs/operations/raft-server-on-kubernetes.md'), 'utf8');
 const five = ['raft-0', 'raft-1', 'raft-2', 'raft-3', 'raft-4'];
 const three = five.slice(0, 3);
 const timeoutMs = 60_000;

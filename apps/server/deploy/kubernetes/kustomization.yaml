@@ -1,4 +1,4 @@
-# Three nodes as a StatefulSet. See docs/kubernetes.md for how to create the secrets and operate the cluster.
+# Three nodes as a StatefulSet. See docs/operations/raft-server-on-kubernetes.md for how to create the secrets and operate the cluster.
 #   kubectl apply -k apps/server/deploy/kubernetes
 resources:
   - service.yaml

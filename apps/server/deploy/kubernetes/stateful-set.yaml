@@ -5,7 +5,7 @@ metadata:
   labels: { app: raft }
 spec:
   serviceName: raft
-  # Changing this number does not change the membership. Follow "Scale" in docs/kubernetes.md.
+  # Changing this number does not change the membership. Follow "Scale" in docs/operations/raft-server-on-kubernetes.md.
   replicas: 3
   # Start the pods in parallel, because a new cluster bootstraps only when all of its nodes are up.
   # A rollout still replaces one pod at a time. It needs no minReadySeconds, which Kubernetes can ignore with Parallel:

@@ -90,7 +90,7 @@ groups:
           ) > 0
         labels: { severity: critical }
         annotations:
-          summary: 'The members of {{ $labels.job }} have different states. Fix the cause, then run raft-client check --repair. See docs/changing-state-machines.md.'
+          summary: 'The members of {{ $labels.job }} have different states. Fix the cause, then run raft-client check --repair. See docs/library/changing-state-machines.md.'
       - alert: RaftSnapshotsFail
         expr: increase(raft_snapshot_failures_total[15m]) > 0
         labels: { severity: warning }

@@ -20,7 +20,7 @@ function usually<Bounds>(defaultDescription: string, bounds: Bounds): Bounds & {
   return { ...bounds, defaultDescription };
 }
 
-/** docs/transports.md explains these limits. */
+/** docs/library/transports.md explains these limits. */
 export const limitFlags: Readonly<Record<keyof ConnectionLimits, Flag<number | undefined>>> = {
   maxClients: integer(
     'max-clients',

@@ -27,7 +27,7 @@ import type { Timing } from './timing.js';
 // safer: the voters change after the partition, and the survivors do not learn of it.
 //
 // Survivors of earlier releases also wait `goneMs` for the voters. Voters of earlier releases do not stop, so one of them
-// can lead until the partition ends. docs/healing.md lists the other cases in which the argument does not hold.
+// can lead until the partition ends. docs/operations/healing.md lists the other cases in which the argument does not hold.
 
 export interface Evidence {
   /** When each member that could heal the cluster last responded. */
