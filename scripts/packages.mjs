@@ -10,7 +10,7 @@ import { join, resolve } from 'node:path';
  * @property {boolean} [private]
  * @property {object} [repository]
  * @property {Record<string, string>} [bin]
- * @property {Record<string, { types?: string, default: string }>} [exports]
+ * @property {Record<string, { '@raft/source'?: string, types?: string, default: string }>} [exports]
  * @property {Record<string, string>} [dependencies]
  * @property {Record<string, string>} [peerDependencies]
  */
