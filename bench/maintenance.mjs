@@ -11,7 +11,10 @@ export const description = `Fills three servers and three members of the etcd on
 for a second, kills a follower, and measures the time until the restarted process serves a linearizable read. It then measures
 raft-client backup or etcdctl snapshot save, including the start of that command. Figures are medians.`;
 
-export const flags = { keys: count(300_000, 'number of keys'), rounds: count(3, 'restarts and backups of each cluster') };
+export const flags = {
+  keys: count(300_000, 'number of keys'),
+  rounds: count(3, 'restarts and backups of each cluster'),
+};
 
 /**
  * @param {import('./harness/flags.mjs').Values<typeof flags>} values
@@ -38,7 +41,14 @@ export async function run({ keys, rounds }, directory) {
     follower: theirFollower,
     load: etcd.load,
     read: () => fetch(`${etcd.clientUrls[theirFollower]}/v3/kv/range`, { method: 'POST', body: '{"key":"aw=="}' }),
-    backup: () => promisify(execFile)('etcdctl', ['--endpoints', etcd.leaderUrl, 'snapshot', 'save', join(directory, 'etcd.backup')]),
+    backup: () =>
+      promisify(execFile)('etcdctl', [
+        '--endpoints',
+        etcd.leaderUrl,
+        'snapshot',
+        'save',
+        join(directory, 'etcd.backup'),
+      ]),
     samples: newSamples(),
   };
 

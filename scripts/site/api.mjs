@@ -10,7 +10,8 @@ const sharedPackages = /^@raft\/(cli|net|proto|storage-common)/;
 const order = [/^@raft\/core/, /^@raft\/service/, mainPackages, /^@raft\/embedded/];
 
 /** @param {string} name */
-const rankOf = (name) => (sharedPackages.test(name) ? order.length + 1 : [...order, /./].findIndex((one) => one.test(name)));
+const rankOf = (name) =>
+  sharedPackages.test(name) ? order.length + 1 : [...order, /./].findIndex((one) => one.test(name));
 
 /** The name to import, by source file. A subpath without a source only forwards to another package. */
 const modules = new Map(

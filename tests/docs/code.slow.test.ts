@@ -43,7 +43,12 @@ const tables = [
   ],
   ['packages/service/README.md', '## Client options', '@raft/service', 'keyof StateMachineClientOptions<1>'],
   ['packages/service/README.md', '## Server options', '@raft/service', 'keyof ServiceOptions'],
-  ['docs/library/testing-components.md', '## A state machine', '@raft/testkit', 'keyof StateMachineSuiteOptions<1, 1, 1, 1>'],
+  [
+    'docs/library/testing-components.md',
+    '## A state machine',
+    '@raft/testkit',
+    'keyof StateMachineSuiteOptions<1, 1, 1, 1>',
+  ],
   ['docs/library/testing-components.md', '### Options of `simulate`', '@raft/testkit', 'keyof SimulationOptions'],
   [
     'docs/library/testing-components.md',

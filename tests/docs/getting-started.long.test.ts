@@ -8,7 +8,9 @@ import { installFromBuild } from './install.js';
 it('the getting-started application keeps its sessions, its job and its dashboard through a crash', async () => {
   const cwd = temporaryDirectory();
   await installFromBuild(cwd, ['express', 'express-session']);
-  const { text: printed } = blocksOf('docs/coordination/getting-started.md').find(({ text }) => text.includes('joinCluster'))!;
+  const { text: printed } = blocksOf('docs/coordination/getting-started.md').find(({ text }) =>
+    text.includes('joinCluster'),
+  )!;
   expect(printed).toContain('env.PORT ?? 3000');
   const code = printed.replace('env.PORT ?? 3000', "env.PORT, '127.0.0.1'");
   const port = await freeBasePort();

@@ -45,10 +45,12 @@ it('the index links to every page of the manual', () => {
 
 it('every page links back to the section of the index that lists it', () => {
   const sections = prose('docs/README.md').split(/^(?=## )/m);
-  const lost = manual.filter((path) => /^docs\/\w+\//.test(path)).filter((path) => {
-    const [heading = ''] = sections.find((text) => text.includes(`](${path.slice('docs/'.length)})`))!.split('\n');
-    return !read(path).includes(`](../README.md#${anchorOf(heading)})`);
-  });
+  const lost = manual
+    .filter((path) => /^docs\/\w+\//.test(path))
+    .filter((path) => {
+      const [heading = ''] = sections.find((text) => text.includes(`](${path.slice('docs/'.length)})`))!.split('\n');
+      return !read(path).includes(`](../README.md#${anchorOf(heading)})`);
+    });
   expect(lost).toEqual([]);
 });
 

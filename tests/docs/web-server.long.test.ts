@@ -35,7 +35,9 @@ afterAll(async () => rm(cwd, { recursive: true, force: true }));
 
 /** Runs the first code block that contains `part`. */
 function run(part: string, port: number, index: number, edits: Record<string, string> = {}): RunningProgram {
-  const blocks = ['docs/operations/deploying-an-application.md', 'docs/operations/application-on-machines.md'].flatMap((path) => blocksOf(path));
+  const blocks = ['docs/operations/deploying-an-application.md', 'docs/operations/application-on-machines.md'].flatMap(
+    (path) => blocksOf(path),
+  );
   let code = blocks.find((block) => block.text.includes(part))?.text ?? '';
   for (const [from, to] of Object.entries({
     'joinCluster({': `joinCluster({ listen: '127.0.0.1:${port + index}',`,

@@ -22,7 +22,9 @@ it('has no broken link, image or anchor', () => {
       .map((path) => [join(site, path), readFileSync(join(site, path), 'utf8')]),
   );
   const links = [...pages].flatMap(([from, html]) =>
-    [...html.matchAll(/<(?:a|img) [^>]*?(?:href|src)="([^"]*)"/g)].map(([, link]) => new URL(link!, pathToFileURL(from)).href),
+    [...html.matchAll(/<(?:a|img) [^>]*?(?:href|src)="([^"]*)"/g)].map(
+      ([, link]) => new URL(link!, pathToFileURL(from)).href,
+    ),
   );
   const broken = [...new Set(links)].filter((link) => {
     const url = new URL(link);
@@ -35,15 +37,21 @@ it('has no broken link, image or anchor', () => {
   expect(broken).toEqual([]);
 });
 
-it('documents every public entry point, also in `pnpm docs:api`', async () => {
-  await build('docs:api');
-  const recorded = readdirSync(join(root, 'tests/api')).filter((name) => !/^(programs|status)\./.test(name));
-  for (const folder of [site, join(root, 'reports/api')]) {
-    const modules = readdirSync(join(folder, 'modules')).map((name) => name.replace('_raft_', '').replaceAll('_', '-').replace(/html$/, 'txt'));
-    expect(modules).toEqual(expect.arrayContaining(recorded));
-    expect(existsSync(join(folder, 'functions/_raft_core.startNode.html'))).toBe(true);
-  }
-}, buildMs);
+it(
+  'documents every public entry point, also in `pnpm docs:api`',
+  async () => {
+    await build('docs:api');
+    const recorded = readdirSync(join(root, 'tests/api')).filter((name) => !/^(programs|status)\./.test(name));
+    for (const folder of [site, join(root, 'reports/api')]) {
+      const modules = readdirSync(join(folder, 'modules')).map((name) =>
+        name.replace('_raft_', '').replaceAll('_', '-').replace(/html$/, 'txt'),
+      );
+      expect(modules).toEqual(expect.arrayContaining(recorded));
+      expect(existsSync(join(folder, 'functions/_raft_core.startNode.html'))).toBe(true);
+    }
+  },
+  buildMs,
+);
 
 it('finds the API and the manual by search, fits a phone, and runs the playground', async ({ skip }) => {
   skip(chromiumPath === undefined, 'needs chromium');

@@ -1,4 +1,13 @@
-import { chmodSync, chownSync, existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, realpathSync } from 'node:fs';
+import {
+  chmodSync,
+  chownSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  realpathSync,
+} from 'node:fs';
 import { renameSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -78,17 +87,20 @@ describe.each([
     },
   );
 
-  it.each([[['repair']], [recover]])('%j --apply names --copy-to if the user cannot write to the parent', async (args) => {
-    const directory = await stopped();
-    if (args[0] === 'repair') writeFileSync(join(directory, superblock), 'corrupt');
-    chownSync(directory, uid, gid);
-    chmodSync(root, 0o755);
-    // The other user may be unable to read the checkout, so load the backend first.
-    await tool(directory, args);
-    process.seteuid!(uid);
-    const result = tool(directory, [...args, '--apply']).finally(() => process.seteuid!(0));
-    await expect(result).rejects.toThrow(/EACCES.*pass --copy-to/);
-  });
+  it.each([[['repair']], [recover]])(
+    '%j --apply names --copy-to if the user cannot write to the parent',
+    async (args) => {
+      const directory = await stopped();
+      if (args[0] === 'repair') writeFileSync(join(directory, superblock), 'corrupt');
+      chownSync(directory, uid, gid);
+      chmodSync(root, 0o755);
+      // The other user may be unable to read the checkout, so load the backend first.
+      await tool(directory, args);
+      process.seteuid!(uid);
+      const result = tool(directory, [...args, '--apply']).finally(() => process.seteuid!(0));
+      await expect(result).rejects.toThrow(/EACCES.*pass --copy-to/);
+    },
+  );
 
   it('diff leaves no file to root in either directory', async () => {
     const [one, other] = [await stopped(), await stopped()];

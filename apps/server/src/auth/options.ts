@@ -69,7 +69,8 @@ function readClusterToken(
       throw new UsageError(`${source} is empty: it must contain a long random secret that is the same on all nodes`);
     }
     const risk = describeUpgradeRisk(content, tokens);
-    if (risk !== undefined) warn?.(`${source} ${risk}; see "Cluster token files" in docs/operations/upgrading-previews.md`);
+    if (risk !== undefined)
+      warn?.(`${source} ${risk}; see "Cluster token files" in docs/operations/upgrading-previews.md`);
     return { tokens, optional };
   };
 }
