@@ -292,8 +292,10 @@ describe('keys with a TTL or a lease', () => {
       changes: (...args) => kv.changes(...args),
       async listPage(...args) {
         const page = await kv.listPage(...args);
+        if (page.items.length === 0) return page;
         await kv.set('g', 'v', { ttlMs: 60_000 });
-        return page;
+        // An export can end at the revision of its last page, so another page has to follow the write.
+        return { ...page, more: true };
       },
     };
     let out = '';
@@ -348,10 +350,13 @@ describe('a backup', () => {
   }
 
   it('keeps a once record that is written during the export', async () => {
+    // The second page starts after this key, so only the changes have the new record.
+    await kv.once('b/z', () => {});
     const { last } = await exportOnce('b/', async (...args) => {
       const page = await kv.listPage(...args);
+      if (page.items.length === 0) return page;
       await kv.once('b/late', () => {}, { rememberMs: 90_000 });
-      return page;
+      return { ...page, more: true };
     });
     expect(last).toMatchObject({ key: '__once/b/late', ttlMs: 90_000 });
   });
