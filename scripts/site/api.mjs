@@ -4,14 +4,19 @@ import { packages, root } from '../packages.mjs';
 
 /** @import { Application } from './typedoc.js' */
 
-/** These come first, because TypeDoc documents a symbol in the first module that exports it. */
-const mainPackages = /^@raft\/(core|transport-|storage-(file|level|memory)|service|kv)/;
-const sharedPackages = /^@raft\/(cli|net|proto|storage-common)/;
-const order = [/^@raft\/core/, /^@raft\/service/, mainPackages, /^@raft\/embedded/];
+/** A package takes the position of its first match. TypeDoc documents a symbol in the first module that exports it. */
+const order = [
+  /core/,
+  /service/,
+  /kv/,
+  /embedded/,
+  /storage-(?!common)|transport/,
+  /adapters|etcd|monitor|testkit/,
+  /./,
+];
 
 /** @param {string} name */
-const rankOf = (name) =>
-  sharedPackages.test(name) ? order.length + 1 : [...order, /./].findIndex((one) => one.test(name));
+const rankOf = (name) => order.findIndex((pattern) => pattern.test(name));
 
 /** The name to import, by source file. A subpath without a source only forwards to another package. */
 const modules = new Map(
@@ -34,6 +39,18 @@ function nameModules({ converter }) {
   });
 }
 
+/**
+ * A method can inherit its comment from an interface of `@raft/core`, with links to names that only that package has.
+ * @param {Application} app
+ */
+function resolveLinksInCore({ converter }) {
+  converter.addUnknownSymbolResolver(({ symbolReference }, { project }, link) => {
+    const names = symbolReference?.path?.map(({ path }) => path);
+    const target = link && names && project.getChildByName(['@raft/core', ...names]);
+    return target && { target };
+  });
+}
+
 export default {
   name: 'Raft for TypeScript',
   // TypeDoc reads these as glob patterns, which need forward slashes on Windows too.
@@ -44,12 +61,15 @@ export default {
   skipErrorChecking: true,
   excludeInternal: true,
   excludeExternals: true,
+  // The .proto files document the generated messages, whose hundreds of classes would crowd out other search results.
+  externalPattern: ['**/node_modules/**', '**/proto/src/generated/**'],
   // A link to a source file needs a hosted repository.
   disableSources: true,
+  externalSymbolLinkMappings: { '@types/node': { '"tls".connect': 'https://nodejs.org/api/tls.html' } },
   readme: 'none',
   navigation: { includeGroups: true, includeFolders: false },
   searchInComments: true,
   treatWarningsAsErrors: true,
-  plugin: [nameModules],
+  plugin: [nameModules, resolveLinksInCore],
   out: join(root, 'reports/api'),
 };

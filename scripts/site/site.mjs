@@ -5,7 +5,7 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { root } from '../packages.mjs';
 import api from './api.mjs';
 
-/** @import { Application, Reflection } from './typedoc.js' */
+/** @import { Application, MarkdownParser, Reflection } from './typedoc.js' */
 
 const home = join(root, 'README.md');
 const index = join(root, 'docs/README.md');
@@ -60,7 +60,8 @@ function arrangePages({ converter, renderer }) {
     }
   });
   renderer.on('prepareIndex', ({ searchResults, searchFields, searchFieldWeights }) => {
-    searchFieldWeights.headings = 100;
+    // The ranking penalizes fields that are longer than average, and thousands of symbols have no headings or text.
+    Object.assign(searchFieldWeights, { headings: 1000, document: 40 });
     for (const [at, result] of searchResults.entries()) searchFields[at].headings = headings.get(result) ?? '';
   });
 }
@@ -85,6 +86,17 @@ function makeLinksRelative({ renderer }) {
   });
 }
 
+/**
+ * TypeDoc omits code spans from a heading's anchor and from the table of contents. As plain text, they get GitHub's anchors.
+ * @param {MarkdownParser} parser
+ */
+function markdownItLoader(parser) {
+  parser.core.ruler.push('plain-headings', ({ tokens }) => {
+    const spans = tokens.flatMap(({ type }, at) => (type === 'heading_open' ? tokens[at + 1].children : []));
+    for (const span of spans) if (span.type === 'code_inline') span.type = 'text';
+  });
+}
+
 export default {
   ...api,
   readme: home,
@@ -99,7 +111,9 @@ export default {
   ],
   navigationLinks: { Manual: '/documents/Documentation.html', Playground: '/playground/index.html' },
   searchInDocuments: true,
+  searchGroupBoosts: { Examples: 0.3, Packages: 0.3 },
   highlightLanguages: ['bash', 'javascript', 'json', 'sql', 'toml', 'typescript', 'yaml'],
+  markdownItLoader,
   customCss: join(import.meta.dirname, 'site.css'),
   plugin: [...api.plugin, arrangePages, addPlayground, makeLinksRelative],
   out: join(root, 'reports/site'),

@@ -2,17 +2,17 @@
 
 export interface Reflection {
   name: string;
-  relevanceBoost?: number;
+  project: Project;
 }
 
 export interface Page extends Reflection {
   frontmatter: { group?: string };
-  content: { kind: string; text: string; target?: number }[];
 }
 
 export interface Project {
   children: Reflection[];
   documents: Page[];
+  getChildByName(names: string[]): Reflection | undefined;
   groups: { title: string; children: Reflection[] }[];
   files: {
     getReflectionPath(reflection: Reflection): string;
@@ -28,9 +28,27 @@ export interface SearchIndex {
   searchFieldWeights: Record<string, number>;
 }
 
+export interface Token {
+  type: string;
+  children: Token[];
+}
+
+export interface MarkdownParser {
+  core: { ruler: { push(name: string, rule: (state: { tokens: Token[] }) => void): void } };
+}
+
 export interface Application {
   options: { getValue(name: 'out'): string };
-  converter: { on(event: 'resolveBegin' | 'end', listener: (context: { project: Project }) => void): void };
+  converter: {
+    on(event: 'resolveBegin' | 'end', listener: (context: { project: Project }) => void): void;
+    addUnknownSymbolResolver(
+      resolver: (
+        reference: { symbolReference?: { path?: { path: string }[] } },
+        from: Reflection,
+        link?: object,
+      ) => { target: Reflection } | undefined,
+    ): void;
+  };
   renderer: {
     on(event: 'prepareIndex', listener: (index: SearchIndex) => void): void;
     on(event: 'endPage', listener: (page: { url: string; contents: string }) => void): void;

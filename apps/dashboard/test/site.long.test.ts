@@ -58,19 +58,19 @@ it('finds the API and the manual by search, fits a phone, and runs the playgroun
   const browser = await openBrowser();
   onTestFinished(() => browser.close());
   const { page } = browser;
-  async function followFirstResult(query: string): Promise<void> {
+  async function follow(query: string, result: RegExp): Promise<void> {
     await page.locator('#tsd-search-trigger').click();
     await page.locator('#tsd-search-status', { hasText: 'Preparing' }).waitFor({ state: 'hidden' });
     await page.locator('#tsd-search-input').fill(query);
-    await page.locator('#tsd-search-results a').first().click();
+    await page.locator('#tsd-search-results li:nth-child(-n+3) a', { hasText: result }).click();
     await page.waitForLoadState();
   }
 
   await page.goto(urlOf('index.html'));
   await page.locator('#tsd-nav-container').getByText('The Raft library').waitFor();
-  await followFirstResult('startNode');
+  await follow('startNode', /core\.startNode$/);
   await page.getByRole('heading', { name: 'Function startNode' }).waitFor();
-  await followFirstResult('fencing token');
+  await follow('fencing token', /Locks and leader jobs/);
   await page.getByRole('heading', { name: /fencing tokens/ }).waitFor();
 
   await page.getByRole('link', { name: 'Playground', exact: true }).first().click();

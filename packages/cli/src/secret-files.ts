@@ -22,7 +22,7 @@ const ambiguous = /^#(?=.*[\p{L}\p{N}])\S{15,}$/u;
  * Returns the secrets in a text, one per line. Blank lines and lines that start with `#` are skipped, and `\#` starts a
  * secret with a literal `#`.
  *
- * An {@link ambiguous} line is the secret if the text has no other. Next to another secret, a wrong guess would either
+ * An `ambiguous` line is the secret if the text has no other. Next to another secret, a wrong guess would either
  * admit the holder of a revoked secret or lock out the nodes that still use it, so this throws {@link UsageError}. The
  * error begins with `source` and never quotes the text.
  */

@@ -5,7 +5,7 @@ import type { Address, GroupId, LogIndex, NodeId } from './types.js';
  * Carries messages between group members. One transport serves all groups in a process, as well as clients.
  *
  * - **Order.** A group's messages to one peer arrive in `send` order or are lost. However, small messages may overtake
- *   large ones ({@link isBulk}), and any message may overtake snapshot chunks (`installSnapshot`). Messages are not
+ *   large ones (`isBulk`), and any message may overtake snapshot chunks (`installSnapshot`). Messages are not
  *   duplicated unless the transport documents otherwise. The Raft core tolerates loss, duplication and reordering.
  * - **No waiting.** `send` never blocks or throws, and each peer's queue is bounded in bytes. Messages to a slow or
  *   unreachable peer are dropped, newest first. Messages may also be dropped before a connection is established.
