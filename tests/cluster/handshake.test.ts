@@ -95,7 +95,7 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
     const remote = await start({ kind, nodeId: '2', clusterUuid: 'uuid-b', log: otherLog });
     one.setPeers('default', new Map([['2', remote.address]]));
     const reason =
-      'node "1" belongs to cluster uuid-a, but node "2" belongs to cluster uuid-b; to move a node to a different cluster, start it with an empty data directory';
+      'node "1" belongs to cluster uuid-a, but node "2" belongs to cluster uuid-b; to move a node to a different cluster, start it with an empty data directory (if other groups share it, stop the group, call deleteGroup("default") and start it again instead)';
     await until(
       () => log.some((line) => line.includes(reason)) && otherLog.some((line) => line.includes(reason)),
       'both log the reason',

@@ -27,7 +27,7 @@ describe('a peer with the same cluster name', () => {
 
   test('is rejected if its cluster UUID differs, with advice on how to join another cluster', () => {
     expect(refusal({ g: 'b' }, { g: 'a' })).toBe(
-      'node "2" belongs to cluster b, but node "1" belongs to cluster a, in group "g"; to move a node to a different cluster, delete only its data of group "g" (in a shared database, stop the group and call deleteGroup("g"))',
+      'node "2" belongs to cluster b, but node "1" belongs to cluster a, in group "g"; to move a node to a different cluster, delete only that group\'s data (in a shared database, stop the group, call deleteGroup("g") and start it again)',
     );
   });
 });

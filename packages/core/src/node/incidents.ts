@@ -175,7 +175,11 @@ export class Incidents {
     if (this.#foreignNodes.size >= MAX_FOREIGN_NODES) this.#foreignNodes.clear();
     this.#foreignNodes.add(key);
     const message = `dropping messages from node ${id}: it belongs to another cluster (${clusterUuid})`;
-    const goal = ownUuid === '' ? 'add this node to that cluster' : 'add that node to this cluster';
-    this.#logger('error', `${message}; to ${goal}, ${describeWipe(this.#groupId)}`, { event: 'other_cluster' });
+    // Both sides log this, and neither knows which of them is stale.
+    const subject =
+      ownUuid === ''
+        ? 'to add this node to that cluster'
+        : 'decide which cluster to keep, and for each node of the other';
+    this.#logger('error', `${message}; ${subject}, ${describeWipe(this.#groupId)}`, { event: 'other_cluster' });
   }
 }

@@ -113,6 +113,7 @@ test('ignores messages from another cluster that has the same node ids, addresse
   const [own, other] = [await uuidOf(ours.member('1')), await uuidOf(outsider)];
   expect(own).not.toBe(other);
   expect(textOf(outsider)).toContain(`dropping messages from node 1: it belongs to another cluster (${own})`);
+  expect(textOf(outsider)).toMatch(/decide which cluster to keep.*deleteGroup\("default"\)/);
 });
 
 test('a cluster without a UUID gets one only after all members support UUIDs', async () => {
