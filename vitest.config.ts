@@ -22,6 +22,8 @@ const background = [
 ];
 // Each of these keeps two cores busy with processes that must meet the default timeouts.
 const alone = ['packages/embedded/test/shared/pm2.long.test.ts', 'tests/process/full-disk.long.test.ts'];
+// This one runs the build, which other tests must not see half written.
+alone.push('apps/dashboard/test/site.long.test.ts');
 const scheduledApart = [...configDefaults.exclude, ...background, ...alone];
 const exclude = [...scheduledApart, `${commands}/*.{slow,long}.test.ts`, contract];
 // Most tests end before inlining pays off. Without it, they need about a tenth less CPU time.

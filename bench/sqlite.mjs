@@ -18,7 +18,7 @@ export const description = `Runs the database of examples/sqlite in three proces
 and a new member while a client updates random rows of 16 kB, and then restores the backup to a new cluster. Peaks are those
 of the worst member, and diskRatio is its directory's size divided by the database's. Fails after an election, a failed write,
 or a diskRatio of 1.3 while compacting 1,000 MB or more. Needs Linux and Node.js 22.18 or newer.
-cpuSeconds is the total of the members and the client, and fullGCs that of the members. With --against, the builds
+cpuSeconds is the total of the members and the client, and fullGCs counts only the members. With --against, the builds
 alternate, each with its own example and client, and a ratio is the median of the rounds' ratios.`;
 
 export const flags = {

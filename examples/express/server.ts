@@ -30,6 +30,8 @@ cluster.cron('report', '*/2 * * * * *', ({ scheduledAt }) => console.log('sendin
 
 let hasStarted = false;
 const app = express();
+// The number of proxies in front of this server. Without it, their clients would share one rate limit.
+app.set('trust proxy', Number(process.env['PROXIES'] ?? 0));
 app.get('/ready', (_request, response) => void response.sendStatus(hasStarted ? 200 : 503));
 app.use(
   rateLimit({
