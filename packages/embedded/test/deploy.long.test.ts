@@ -46,5 +46,12 @@ it.for(modes)('a rolling deploy adds a command, with a rollback halfway: %o', { 
   for (const id of ['3', '2', '1']) await step(id, 2);
   expect(await propose('3', 'reset')).toBe('0');
   expect(await propose('1', 'add')).toBe('1');
+  // A clean stop takes a snapshot, so the old release does not have to replay the new command.
+  total = 1;
+  await step('1', 1);
+  await step('1', 2);
+  expect(await propose('1', 'reset')).toBe('0');
+  await instances.get('1')!.kill('SIGKILL');
+  instances.delete('1');
   expect(await deploy('1', 1)).toMatch(/cannot start node 1: .* start a version that defines reset/);
 });
