@@ -76,5 +76,5 @@ it.each([true, false])("export warns if it omits the application's state (stateM
   await using cluster = await joinCluster({ ephemeral: true, ...(hasApp && { stateMachine }) });
   const warn = vi.fn();
   await warnOfOmittedState(['local'], cluster.kv, warn);
-  expect(warn.mock.calls).toEqual(hasApp ? [[expect.stringContaining('the export omits the state')]] : []);
+  expect(warn.mock.calls).toEqual(hasApp ? [[expect.stringMatching(/omits the state.*raft-client backup/)]] : []);
 });

@@ -95,13 +95,13 @@ export async function exportStore(
   return { output: `${lastLine(next - 1, entries, omitted)}\n`, exitCode: exitCodes.done };
 }
 
-/** The state of an application's state machine is opaque to this command, so only a copy of a directory has it. */
+/** The state of an application's state machine is opaque to this command, so only a backup has it. */
 export async function warnOfOmittedState(
   addresses: readonly string[],
   client: Pick<KvClient, 'status'>,
   warn: (text: string) => void,
 ): Promise<void> {
-  const advice = 'to back that up, copy the data directory of a stopped instance';
+  const advice = '"raft-client backup" includes that state';
   try {
     const { hasApp } = await Promise.any(addresses.map(async (address) => client.status(address)));
     if (hasApp === true) warn(`the export omits the state of the application's stateMachine; ${advice}`);

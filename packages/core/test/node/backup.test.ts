@@ -196,6 +196,9 @@ describe('the outcome of a restore', () => {
     await wipe(['3'], () => from(bytes));
     await read('3');
     expect([loggedBy('backup_ignored'), loggedBy('backup_restored')]).toEqual([['2', '3'], []]);
+    expect(cluster.member('2').log.map(({ message }) => message)).toContainEqual(
+      expect.stringContaining('deleteGroup'),
+    );
   });
 
   test('is a warning in a restored cluster only for another backup', async () => {
@@ -238,7 +241,7 @@ describe('the outcome of a restore', () => {
       .member('1')
       .log.map(({ message }) => message)
       .join('\n');
-    expect(messages).toMatch(/cannot restore the backup: node 3 .* empty storage/);
+    expect(messages).toMatch(/cannot restore the backup: node 3 .* empty storage .*deleteGroup/);
     expect(messages).not.toContain('members add');
     await wipe(['3'], () => from(bytes));
     expect(await read('3')).toEqual(['a']);

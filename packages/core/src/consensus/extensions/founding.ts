@@ -1,4 +1,5 @@
 import type { Message, RequestVote, RequestVoteResponse } from '../../messages.js';
+import { restoreRemedy } from '../../util/remedies.js';
 import { describeSuggestion } from '../../util/suggestion.js';
 import type { Suggestion } from '../../util/suggestion.js';
 import { EntryType } from '../../types.js';
@@ -256,7 +257,7 @@ function explainWait(state: RaftState, founding: Founding): void {
   if (established !== undefined && founding.backupId !== undefined) {
     state.rareEffects.founding =
       `cannot restore the backup: node ${label(established)} already belongs to a cluster; waiting for its leader; ` +
-      "to replace that cluster's data with the backup, stop all its members and start every founder with empty storage";
+      `to replace that cluster's data with the backup, ${restoreRemedy}`;
     return;
   }
   if (established !== undefined) {

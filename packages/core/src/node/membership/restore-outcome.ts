@@ -1,5 +1,6 @@
 import { isFromBackup } from '../../consensus/extensions/uuid.js';
 import type { RaftStatus } from '../../consensus/status.js';
+import { restoreRemedy } from '../../util/remedies.js';
 import type { VerifiedBackup } from '../backup/restore.js';
 import type { ResolvedOptions } from '../options/resolve-options.js';
 
@@ -42,7 +43,7 @@ export class RestoreOutcome {
       const reason = hadLog ? 'already has a log' : 'has joined an existing cluster';
       logger(
         'warn',
-        `not restoring the backup, because this node ${reason}; to replace the cluster's data with the backup, stop all members and start them with empty storage; to keep the data, remove the restore option`,
+        `not restoring the backup, because this node ${reason}; to replace the cluster's data with the backup, ${restoreRemedy}; to keep the data, remove the restore option`,
         { event: 'backup_ignored', groupId },
       );
     } else if (hadLog && !isReplicated) {
