@@ -2,6 +2,7 @@ import { deserialize, serialize } from 'node:v8';
 import { memoryStorage } from '@raft/storage-memory';
 import { afterEach, expect, test, vi } from 'vitest';
 import { createNode, defineStateMachine, seededRandom, structuredCodec } from '../../src/index.js';
+import type { Message } from '../../src/index.js';
 import { recorder } from './support/recorder.js';
 import { type Shop, shopDefinition, shops, startShop } from './support/shop.js';
 
@@ -107,6 +108,44 @@ test('checks a member that missed a check when it returns, and keeps it listed w
   expect(shop.differing()[0]).toEqual(['3']);
   await shop.run(shop.node('1').changeMembership({ remove: ['3'] }));
   expect(shop.differing()[0]).toEqual([]);
+});
+
+test.each([
+  ['the result of a repair', (message: Message) => 'admin' in message && /"checked"/.test(message.admin ?? '')],
+  ['a whole repair', () => true],
+])('an idle member that missed %s stops reporting the difference', async (_, isLost) => {
+  shop = await startShop({ ids: ['1', '2', '3', '4', '5'] });
+  shop.fees[3] = 2;
+  await shop.order();
+  await shop.clock.advance(15_000);
+  const unblock = shop.cluster.network.block((message) => message.to === '2' && isLost(message));
+  await shop.run(shop.node('1').check({ repair: true }));
+  expect(shop.differing()).toEqual([[], ['3'], [], [], []]);
+  unblock();
+  await shop.clock.advance(60_000);
+  expect(shop.differing()).toEqual([[], [], [], [], []]);
+});
+
+test('checks again when a removal ends a tie', async () => {
+  shop = await startShop({ ids: ['1', '2', '3', '4'] });
+  shop.fees[3] = shop.fees[4] = 2;
+  await shop.order();
+  await shop.clock.advance(15_000);
+  await shop.run(shop.node('1').changeMembership({ remove: ['4'] }));
+  expect(shop.differing()[0]).toEqual(['1', '2', '3']);
+  await shop.clock.advance(60_000);
+  expect(shop.differing()[0]).toEqual(['3']);
+});
+
+test('stays idle while a difference remains, also with a member that checks skip', async () => {
+  const digest = (id: string) => (id === '3' ? Promise.reject(new Error('no digest')) : id);
+  shop = await startShop(withDigest(digest));
+  await shop.order();
+  await shop.clock.advance(HOUR);
+  expect(shop.differing()[2]).toEqual(['1', '2']);
+  const { sent } = shop.cluster.network.stats;
+  await shop.clock.advance(3 * HOUR);
+  expect(shop.cluster.network.stats.sent).toBe(sent);
 });
 
 test.each(['snapshot', 'check'] as const)('a manual %s does not wait for an automatic check', async (method) => {

@@ -383,8 +383,6 @@ export class Driver<Command, Result, Query, Answer> {
     const tooOld = this.#validateVersion(configuration);
     if (tooOld !== undefined) return this.#host.failed('its application version is too old', tooOld);
     incidents.configurationChanged(configuration);
-    // After a tie, the members that remain may agree.
-    if (this.admin.lastCheck?.differing.length) this.admin.autoCheck.changed(this.appliedIndex);
     this.control.updatePeers();
     events.emit('membership', status().membership);
   }
@@ -429,8 +427,10 @@ export class Driver<Command, Result, Query, Answer> {
   #applied(entries: readonly Entry[], outcomes: readonly Outcome<Result>[]): void {
     this.proposals.applied(entries, outcomes, this.#host.options.clock.now());
     this.snapshots.applied(entries);
-    const { commandIndex } = this.snapshots;
-    if (commandIndex >= entries[0]!.index) this.admin.autoCheck.changed(commandIndex);
+    // Any entry can outdate a reported difference: a membership change may end a tie, and a check's marker may belong
+    // to a repair whose result never reaches this member.
+    const changedIndex = this.admin.lastCheck?.differing.length ? entries.at(-1)!.index : this.snapshots.commandIndex;
+    if (changedIndex >= entries[0]!.index) this.admin.autoCheck.changed(changedIndex);
     this.#appliedIndexChanged();
   }
 
