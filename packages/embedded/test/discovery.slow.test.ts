@@ -177,14 +177,15 @@ it('connectCluster reports a failed lookup, and finds the cluster behind many st
     await once(server.listen(Number(address.split(':')[1]), '127.0.0.1'), 'listening');
     onTestFinished(() => void server.close());
   }
-  await start({ id: 1, peers: { 1: listen } });
+  // A server without a leader would make the client fail over to the stale addresses.
+  await (await start({ id: 1, peers: { 1: listen } })).ready(limits);
   const discover = vi.fn<() => Promise<string[]>>().mockRejectedValue(new Error('denied'));
   const kv = await connect({ discover });
   await expect(kv.get('k', { timeoutMs: 300 })).rejects.toThrow('the discover function failed: denied');
 
   discover.mockResolvedValueOnce(stale).mockResolvedValue([...stale, listen]);
   // Trying the stale addresses first would take a second each.
-  await kv.set('k', 'v', { timeoutMs: 8000 });
+  await kv.set('k', 'v', { timeoutMs: 4000 });
   expect(await (await connect({ peers: listen })).get('k')).toBeDefined();
 });
 
