@@ -127,7 +127,7 @@ export type {
   RequestVoteResponse,
   TimeoutNow,
 } from './messages.js';
-export { crc32 } from './node/snapshots/crc32.js';
+export { crc32 } from './node/snapshots/format/crc32.js';
 export { isBulk, messageBytes } from './util/message-bytes.js';
 export { decodeConfiguration, encodeConfiguration } from './consensus/configuration.js';
 export type {

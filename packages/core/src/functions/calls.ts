@@ -3,7 +3,7 @@ import { CommandRejectedError, CommandVersionError, InvalidArgumentError } from 
 import { COMMAND_NAMES, missingCommandMessage } from '../node/commands/command-names.js';
 import type { CommandNames } from '../node/commands/command-names.js';
 import type { CommandVersions } from '../node/commands/command-versions.js';
-import { STATE_TOKEN } from '../node/start/machine-lease.js';
+import { STATE_TOKEN } from '../node/machine/lease.js';
 import { copyThrown, isFlatError } from '../serializer/deep-copy.js';
 import type { FunctionCall, FunctionResult, FunctionsStateMachine, StateFunctions } from './types.js';
 import type { Format } from './format.js';

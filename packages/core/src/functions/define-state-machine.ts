@@ -1,8 +1,8 @@
 import { checkObject } from '../util/check-arguments.js';
 import { InvalidArgumentError } from '../errors.js';
-import { offerAutoCheck } from '../node/snapshots/digest-source.js';
-import type { PauseLimit } from '../node/snapshots/digest-source.js';
-import { joined } from '../node/snapshots/chunks.js';
+import { offerAutoCheck } from '../node/machine/digest-source.js';
+import type { PauseLimit } from '../node/machine/digest-source.js';
+import { joined } from '../node/snapshots/format/chunks.js';
 import { checkFunctions, digestOf, dispatchCalls, missingFieldOf, runCommand, runQuery } from './calls.js';
 import { formatOf } from './format.js';
 import { isObjectsSnapshot } from './keyed/snapshot.js';

@@ -17,7 +17,7 @@ import {
 } from '../../src/index.js';
 import type { Codec } from '../../src/index.js';
 import { commandNamesOf } from '../../src/node/commands/command-names.js';
-import { resized } from '../../src/node/snapshots/chunks.js';
+import { resized } from '../../src/node/snapshots/format/chunks.js';
 
 const v8: Codec<unknown> = { encode: serialize, decode: deserialize };
 const bare = { initial: {}, commands: {}, queries: {} };

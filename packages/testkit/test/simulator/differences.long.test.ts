@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { Reload } from '../../../core/src/node/snapshots/reload.js';
+import { Reload } from '../../../core/src/node/snapshots/transfer/reload.js';
 import { execute } from '../../src/simulator/batch/levels.js';
 import type { Run } from '../../src/simulator/batch/levels.js';
 import { MarkedStore } from '../../src/simulator/node/cluster/marked-store.js';

@@ -1,10 +1,10 @@
 import { checkInteger, checkObject, checkOptional, wrongType } from '../../util/check-arguments.js';
 import { CommandRejectedError, InvalidArgumentError } from '../../errors.js';
-import { Changes, CHANGES } from '../../node/reads/changes.js';
-import type { Scope } from '../../node/reads/changes.js';
-import { offerAutoCheck } from '../../node/snapshots/digest-source.js';
-import type { PauseLimit } from '../../node/snapshots/digest-source.js';
-import { createHash } from '../../node/snapshots/hash.js';
+import { Changes, CHANGES } from '../../node/machine/changes.js';
+import type { Scope } from '../../node/machine/changes.js';
+import { offerAutoCheck } from '../../node/machine/digest-source.js';
+import type { PauseLimit } from '../../node/machine/digest-source.js';
+import { createHash } from '../../node/snapshots/digests/hash.js';
 import { checkFunctions, digestOf, dispatchCalls, missingFieldOf, runCommand, runQuery } from '../calls.js';
 import type { FunctionsStateMachine, StateFunctions } from '../types.js';
 import { formatOf } from '../format.js';

@@ -1,7 +1,7 @@
 import type { Clock } from '../../clock.js';
 import { InvalidArgumentError } from '../../errors.js';
 import { VarintWriter } from '../../node/sessions/varints.js';
-import { joined } from '../../node/snapshots/chunks.js';
+import { joined } from '../../node/snapshots/format/chunks.js';
 
 // The format "defineObjects snapshot, format 1":
 //

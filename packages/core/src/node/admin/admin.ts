@@ -22,7 +22,7 @@ import { Checks } from './checks/check.js';
 import type { ChecksHost } from './checks/check.js';
 import { Findings } from './checks/findings.js';
 import { repair } from './checks/repair.js';
-import type { Reload } from '../snapshots/reload.js';
+import type { Reload } from '../snapshots/transfer/reload.js';
 import type { AdminRequest } from './frames.js';
 import type { RemoteCaller } from './incoming-calls.js';
 import { LeaderCalls } from './leader-calls.js';

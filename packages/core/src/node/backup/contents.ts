@@ -1,9 +1,9 @@
 import type { Clock } from '../../clock.js';
 import type { SnapshotReader } from '../../storage.js';
-import type { Attachment } from '../snapshots/attachment.js';
-import { CHECKSUM_BYTES, frameSnapshot } from '../snapshots/framing.js';
+import type { Attachment } from '../machine/attachment.js';
+import { CHECKSUM_BYTES, frameSnapshot } from '../snapshots/format/framing.js';
 import { TimeSlice } from '../snapshots/time-slice.js';
-import { unframeSnapshot, verifiedChunks } from '../snapshots/unframing.js';
+import { unframeSnapshot, verifiedChunks } from '../snapshots/format/unframing.js';
 
 /** Bytes to read before yielding to the event loop. */
 const SLICE_BYTES = 256 * 1024;

@@ -1,14 +1,14 @@
 import { InvalidArgumentError, StorageError } from '../../errors.js';
 import type { LogIndex } from '../../types.js';
 import type { BackupInfo } from '../api.js';
-import { crc32 } from '../snapshots/crc32.js';
-import { FrameCheck } from '../snapshots/frame-check.js';
+import { crc32 } from '../snapshots/format/crc32.js';
+import { FrameCheck } from '../snapshots/format/frame-check.js';
 import { OriginReader } from './origin.js';
 
 // Backup format, with little-endian numbers:
 //
 //   "RAFTBKUP" [uint32 version = 1] [uint64 each: id, index, command version, snapshot bytes] [CRC-32 of the header]
-//   [a snapshot, as in `snapshots/framing.ts`, with the backup's origin (`origin.ts`) in place of the sessions]
+//   [a snapshot, as in `snapshots/format/framing.ts`, with the backup's origin (`origin.ts`) in place of the sessions]
 
 const MAGIC = new TextEncoder().encode('RAFTBKUP');
 const VERSION = 1;

@@ -1,6 +1,6 @@
 import type { BackupOrigin } from '../api.js';
-import { joined } from '../snapshots/chunks.js';
-import { readUint32 } from '../snapshots/framing.js';
+import { joined } from '../snapshots/format/chunks.js';
+import { readUint32 } from '../snapshots/format/framing.js';
 
 // A backup's origin, format 1: "RAFTINF1" and a JSON object. It is stored in the snapshot as the only block of the
 // session table, which every release skips during a restore. Earlier clients and servers therefore accept the file.

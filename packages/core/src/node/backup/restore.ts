@@ -9,7 +9,7 @@ import { decodeNames } from '../commands/command-names.js';
 import type { ResolvedOptions } from '../options/resolve-options.js';
 import type { FoundingState } from '../snapshots/restore.js';
 import { TimeSlice } from '../snapshots/time-slice.js';
-import { unframeSnapshot } from '../snapshots/unframing.js';
+import { unframeSnapshot } from '../snapshots/format/unframing.js';
 import { BackupCheck } from './format.js';
 import type { BackupHeader } from './format.js';
 

@@ -15,7 +15,7 @@ import type { ResolvedOptions } from '../options/resolve-options.js';
 import type { Snapshots } from '../snapshots/snapshots.js';
 import { isDeparting, peerAddresses } from './addresses.js';
 import type { MembershipChanges } from './changes.js';
-import { RestoreOutcome } from './restore-outcome.js';
+import { RestoreOutcome } from '../founding/restore-outcome.js';
 
 /** What a node needs from the autopilot in `@raft/member`, which manages its membership. */
 export interface MembershipManager {

@@ -1,6 +1,6 @@
 import type { Clock } from '../../clock.js';
-import { changesOf, scopeOf } from './changes.js';
-import type { ChangeObserver, Queryable, Scope } from './changes.js';
+import { changesOf, scopeOf } from '../machine/changes.js';
+import type { ChangeObserver, Queryable, Scope } from '../machine/changes.js';
 import type { Subscription } from './subscription.js';
 
 /** A node's subscriptions, indexed by the part of the state that they read. */

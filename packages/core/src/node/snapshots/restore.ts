@@ -5,10 +5,10 @@ import type { Restored, SnapshotReader, Storage } from '../../storage.js';
 import type { LogIndex, SnapshotMeta } from '../../types.js';
 import { SessionsReader } from '../sessions/table-snapshot.js';
 import type { SessionTable } from '../sessions/table.js';
-import { attachmentOf } from './attachment.js';
-import { readStateIndex, StaleStateError } from './checkpoint.js';
+import { attachmentOf } from '../machine/attachment.js';
+import { readStateIndex, StaleStateError } from './format/checkpoint.js';
 import { TimeSlice } from './time-slice.js';
-import { unframeSnapshot, verifiedChunks } from './unframing.js';
+import { unframeSnapshot, verifiedChunks } from './format/unframing.js';
 
 /** Bytes to verify, or to restore into the session table, before yielding to the event loop. */
 const SLICE_BYTES = 64 * 1024;

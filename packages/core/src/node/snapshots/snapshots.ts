@@ -12,23 +12,23 @@ import { EntryType } from '../../types.js';
 import type { Configuration, Entry, LogIndex, NodeId, SnapshotMeta } from '../../types.js';
 import type { CallOptions, NodeEvents, SnapshotInfo } from '../api.js';
 import type { PendingCall, PendingCalls } from '../calls/pending-calls.js';
-import { Digests } from './digests.js';
+import { Digests } from './digests/digests.js';
 import type { Applier } from '../commands/applier.js';
 import { encodeSessions } from '../sessions/table-snapshot.js';
-import { storeFinalSnapshot } from './final-snapshot.js';
-import { type Attachment, attachmentOf } from './attachment.js';
-import { frameCheckpoint } from './checkpoint.js';
-import { frameSnapshot } from './framing.js';
+import { storeFinalSnapshot } from './taking/final-snapshot.js';
+import { type Attachment, attachmentOf } from '../machine/attachment.js';
+import { frameCheckpoint } from './format/checkpoint.js';
+import { frameSnapshot } from './format/framing.js';
 import { Mutex } from './mutex.js';
-import { SnapshotReceiver } from './receiver.js';
-import { Reload } from './reload.js';
+import { SnapshotReceiver } from './transfer/receiver.js';
+import { Reload } from './transfer/reload.js';
 import { isCorrupt, restoreSnapshot } from './restore.js';
 import type { FoundingState, Restorable, StoredSnapshot } from './restore.js';
-import { SnapshotSender } from './sender.js';
-import type { SenderOptions } from './sender.js';
-import { SnapshotTaker } from './taker.js';
-import type { BegunSnapshot, SnapshotBaseline, SnapshotKind, TakerOptions } from './taker.js';
-import { writeSnapshot } from './write.js';
+import { SnapshotSender } from './transfer/sender.js';
+import type { SenderOptions } from './transfer/sender.js';
+import { SnapshotTaker } from './taking/taker.js';
+import type { BegunSnapshot, SnapshotBaseline, SnapshotKind, TakerOptions } from './taking/taker.js';
+import { writeSnapshot } from './taking/write.js';
 
 export interface SnapshotOptions extends TakerOptions, SenderOptions {
   /** Milliseconds without a chunk after which a partly received snapshot is removed. */

@@ -6,7 +6,7 @@ import { describeThrown } from '../../util/thrown.js';
 import { EntryType } from '../../types.js';
 import type { Entry, LogIndex } from '../../types.js';
 import type { SessionTable } from '../sessions/table.js';
-import { crc32 } from '../snapshots/crc32.js';
+import { crc32 } from '../snapshots/format/crc32.js';
 import type { OwnState } from '../snapshots/restore.js';
 
 /** Maximum bytes of entries per storage read. */

@@ -10,10 +10,10 @@ import type { CommandNames } from '../commands/command-names.js';
 import { validateMemberVersion } from '../commands/command-versions.js';
 import { checkLoggedCommands } from './missing-commands.js';
 import { entriesBetween, hashState, persistentState, replaySessions } from './persistent-state.js';
-import { StaleStateError } from '../snapshots/checkpoint.js';
+import { StaleStateError } from '../snapshots/format/checkpoint.js';
 import { dropConflictingLog, isCorrupt, restoreSnapshot } from '../snapshots/restore.js';
 import type { Restorable, StoredSnapshot } from '../snapshots/restore.js';
-import type { SnapshotBaseline } from '../snapshots/taker.js';
+import type { SnapshotBaseline } from '../snapshots/taking/taker.js';
 
 export interface StartupOptions extends Restorable {
   readonly id: NodeId;

@@ -13,7 +13,7 @@ import type { VerifiedBackup } from '../backup/restore.js';
 import { notLeaderError } from '../calls/errors.js';
 import type { PendingCalls } from '../calls/pending-calls.js';
 import { budgetOf } from '../admin/checks/budget.js';
-import type { LimitedSource } from '../snapshots/digest-source.js';
+import type { LimitedSource } from '../machine/digest-source.js';
 import { validateMemberVersion } from '../commands/command-versions.js';
 import { Applier } from '../commands/applier.js';
 import { LogStorage } from '../commands/log-storage.js';
@@ -48,7 +48,7 @@ export interface DriverHost<Command, Result, Query, Answer> {
   readonly machine: StateMachine<Command, Result, Query, Answer>;
   readonly digestSource: LimitedSource;
   readonly sessions: SessionTable;
-  /** See `snapshots/checkpoint.ts`. */
+  /** See `snapshots/format/checkpoint.ts`. */
   stateIndex(): LogIndex;
   readonly calls: PendingCalls;
   readonly events: EventEmitter;

@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from 'vitest';
-import { ATTACHMENT } from '../../../src/node/snapshots/attachment.js';
-import { INCREMENTAL_SNAPSHOTS } from '../../../src/node/snapshots/early-policy.js';
+import { ATTACHMENT } from '../../../src/node/machine/attachment.js';
+import { INCREMENTAL_SNAPSHOTS } from '../../../src/node/snapshots/taking/early-policy.js';
 import { type Shop, startShop } from '../support/shop.js';
 
 const MiB = 2 ** 20;

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../../src/index.js';
-import { FrameCheck } from '../../../src/node/snapshots/frame-check.js';
-import { resized } from '../../../src/node/snapshots/chunks.js';
-import { frameSnapshot } from '../../../src/node/snapshots/framing.js';
-import { unframeSnapshot } from '../../../src/node/snapshots/unframing.js';
+import { FrameCheck } from '../../../src/node/snapshots/format/frame-check.js';
+import { resized } from '../../../src/node/snapshots/format/chunks.js';
+import { frameSnapshot } from '../../../src/node/snapshots/format/framing.js';
+import { unframeSnapshot } from '../../../src/node/snapshots/format/unframing.js';
 
 const random = seededRandom(11);
 const bytes = (length: number): Uint8Array => Uint8Array.from({ length }, () => Math.floor(random() * 256));

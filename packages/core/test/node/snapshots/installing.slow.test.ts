@@ -3,7 +3,7 @@ import { afterEach, expect, test } from 'vitest';
 import { EntryType, StorageError } from '../../../src/index.js';
 import type { Storage } from '../../../src/index.js';
 import { membershipControlOf } from '../../../src/internal.js';
-import { frameSnapshot } from '../../../src/node/snapshots/framing.js';
+import { frameSnapshot } from '../../../src/node/snapshots/format/framing.js';
 import { testCluster } from '../support/cluster.js';
 import type { Member, Options, TestCluster } from '../support/cluster.js';
 import { watch } from '../support/outcome.js';

@@ -1,10 +1,10 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { systemClock } from '../../../src/clock.js';
 import type { InstallSnapshot } from '../../../src/messages.js';
-import { joined } from '../../../src/node/snapshots/chunks.js';
-import { crc32 } from '../../../src/node/snapshots/crc32.js';
-import { frameSnapshot } from '../../../src/node/snapshots/framing.js';
-import { SnapshotReceiver } from '../../../src/node/snapshots/receiver.js';
+import { joined } from '../../../src/node/snapshots/format/chunks.js';
+import { crc32 } from '../../../src/node/snapshots/format/crc32.js';
+import { frameSnapshot } from '../../../src/node/snapshots/format/framing.js';
+import { SnapshotReceiver } from '../../../src/node/snapshots/transfer/receiver.js';
 
 async function* state(): AsyncGenerator<Uint8Array> {
   yield Uint8Array.of(1, 2, 3);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { RateLimit } from '../../../src/node/snapshots/rate-limit.js';
-import { SnapshotStream } from '../../../src/node/snapshots/stream.js';
-import type { StreamChunk } from '../../../src/node/snapshots/stream.js';
+import { RateLimit } from '../../../src/node/snapshots/transfer/rate-limit.js';
+import { SnapshotStream } from '../../../src/node/snapshots/transfer/stream.js';
+import type { StreamChunk } from '../../../src/node/snapshots/transfer/stream.js';
 import type { SnapshotReader } from '../../../src/storage.js';
 
 const chunkBytes = 10;

@@ -2,7 +2,7 @@ import { memoryStorage } from '@raft/storage-memory';
 import { afterEach, expect, test } from 'vitest';
 import { StorageError } from '../../../src/index.js';
 import type { Applied, SnapshotMeta, Storage } from '../../../src/index.js';
-import { unframeSnapshot } from '../../../src/node/snapshots/unframing.js';
+import { unframeSnapshot } from '../../../src/node/snapshots/format/unframing.js';
 import { testCluster } from '../support/cluster.js';
 import type { Member, TestCluster } from '../support/cluster.js';
 import { watch } from '../support/outcome.js';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { SnapshotMeta } from '../../../src/index.js';
 import { resolveOptions } from '../../../src/node/options/resolve-options.js';
-import { SnapshotTaker } from '../../../src/node/snapshots/taker.js';
+import { SnapshotTaker } from '../../../src/node/snapshots/taking/taker.js';
 
 type Options = Parameters<typeof resolveOptions>[0];
 

@@ -2,10 +2,10 @@ import { memoryStorage } from '@raft/storage-memory';
 import { type VirtualClock, virtualClock } from '../../../../../tests/support/virtual-clock.js';
 import type { InstallSnapshot, InstallSnapshotResponse, SnapshotMeta, SnapshotReader } from '../../../src/index.js';
 import type { Storage } from '../../../src/index.js';
-import { frameSnapshot } from '../../../src/node/snapshots/framing.js';
-import { SnapshotReceiver } from '../../../src/node/snapshots/receiver.js';
-import { SnapshotSender } from '../../../src/node/snapshots/sender.js';
-import type { SenderOptions } from '../../../src/node/snapshots/sender.js';
+import { frameSnapshot } from '../../../src/node/snapshots/format/framing.js';
+import { SnapshotReceiver } from '../../../src/node/snapshots/transfer/receiver.js';
+import { SnapshotSender } from '../../../src/node/snapshots/transfer/sender.js';
+import type { SenderOptions } from '../../../src/node/snapshots/transfer/sender.js';
 import { Mutex } from '../../../src/node/snapshots/mutex.js';
 
 export const CHUNK_BYTES = 100;

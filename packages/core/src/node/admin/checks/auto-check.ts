@@ -5,7 +5,7 @@ import type { LogIndex, NodeId } from '../../../types.js';
 import { describeThrown } from '../../../util/thrown.js';
 import type { CheckBudget } from './budget.js';
 import type { Checks, ChecksHost } from './check.js';
-import { scaled } from '../../snapshots/simulated-checks.js';
+import { scaled } from '../../snapshots/digests/simulated-checks.js';
 
 const MIN_INTERVAL_MS = 10_000;
 const MAX_INTERVAL_MS = 3_600_000;

@@ -4,9 +4,9 @@ import { describeThrown } from '../../../util/thrown.js';
 import type { RemoteCaller } from '../incoming-calls.js';
 import type { ResolvedOptions } from '../../options/resolve-options.js';
 import type { CheckBudget } from './budget.js';
-import { pauseLimit } from '../../snapshots/digest-source.js';
-import type { DigestSource, LimitedSource } from '../../snapshots/digest-source.js';
-import type { Digest, Digests } from '../../snapshots/digests.js';
+import { pauseLimit } from '../../machine/digest-source.js';
+import type { DigestSource, LimitedSource } from '../../machine/digest-source.js';
+import type { Digest, Digests } from '../../snapshots/digests/digests.js';
 
 /** The approximate CPU time of a check without its digest: the messages, one log entry, and waking an idle group. */
 const FIXED_COST_MS = 3;

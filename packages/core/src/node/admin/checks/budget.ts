@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '../../../clock.js';
-import { scaled } from '../../snapshots/simulated-checks.js';
+import { scaled } from '../../snapshots/digests/simulated-checks.js';
 
 /** Automatic checks may use this fraction of a member's time. */
 const SHARE = 0.01;

@@ -16,7 +16,7 @@ import type { Task } from '../../calls/task.js';
 import type { ResolvedOptions } from '../../options/resolve-options.js';
 import type { MemberCalls } from '../member-calls.js';
 import type { CallOutcome } from '../outgoing-calls.js';
-import type { Digest } from '../../snapshots/digests.js';
+import type { Digest } from '../../snapshots/digests/digests.js';
 import type { Findings } from './findings.js';
 
 /** Hashing a large state takes longer than the default timeout of other calls. */

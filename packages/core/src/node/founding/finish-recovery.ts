@@ -10,10 +10,10 @@ import type { LogIndex } from '../../types.js';
 import { Applier } from '../commands/applier.js';
 import { encodeSessions } from '../sessions/table-snapshot.js';
 import type { SessionTable } from '../sessions/table.js';
-import { frameSnapshot } from '../snapshots/framing.js';
+import { frameSnapshot } from '../snapshots/format/framing.js';
 import { restoreSnapshot } from '../snapshots/restore.js';
-import { writeSnapshot } from '../snapshots/write.js';
-import type { Startup } from './startup.js';
+import { writeSnapshot } from '../snapshots/taking/write.js';
+import type { Startup } from '../start/startup.js';
 
 interface RecoveryOptions<Command, Result> {
   readonly clock: Clock;

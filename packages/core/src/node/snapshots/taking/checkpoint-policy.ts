@@ -1,5 +1,5 @@
-import type { Clock, Timer } from '../../clock.js';
-import type { LogIndex } from '../../types.js';
+import type { Clock, Timer } from '../../../clock.js';
+import type { LogIndex } from '../../../types.js';
 
 /** Milliseconds for which a full snapshot is kept, so that another follower or a resumed transfer can use it. */
 const KEEP_MS = 5000;

@@ -1,5 +1,5 @@
-import { StorageError } from '../../errors.js';
-import type { SnapshotReader } from '../../storage.js';
+import { StorageError } from '../../../errors.js';
+import type { SnapshotReader } from '../../../storage.js';
 import { joined } from './chunks.js';
 import { crc32 } from './crc32.js';
 import { FrameCheck } from './frame-check.js';

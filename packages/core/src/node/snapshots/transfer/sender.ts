@@ -1,13 +1,13 @@
-import type { Clock } from '../../clock.js';
-import type { SnapshotChunk, SnapshotFailure } from '../../consensus/snapshot.js';
-import { StorageError } from '../../errors.js';
-import type { Logger } from '../../logger.js';
-import type { InstallSnapshotResponse } from '../../messages.js';
-import type { SnapshotReader } from '../../storage.js';
-import type { NodeId, SnapshotMeta, Term } from '../../types.js';
-import { crc32 } from './crc32.js';
+import type { Clock } from '../../../clock.js';
+import type { SnapshotChunk, SnapshotFailure } from '../../../consensus/snapshot.js';
+import { StorageError } from '../../../errors.js';
+import type { Logger } from '../../../logger.js';
+import type { InstallSnapshotResponse } from '../../../messages.js';
+import type { SnapshotReader } from '../../../storage.js';
+import type { NodeId, SnapshotMeta, Term } from '../../../types.js';
+import { crc32 } from '../format/crc32.js';
 import { RateLimit } from './rate-limit.js';
-import { isCorrupt } from './restore.js';
+import { isCorrupt } from '../restore.js';
 import { SnapshotStream } from './stream.js';
 import type { StreamEnd } from './stream.js';
 

@@ -1,4 +1,4 @@
-import { InvalidArgumentError } from '../../errors.js';
+import { InvalidArgumentError } from '../../../errors.js';
 
 export interface Hash {
   update(data: Uint8Array): void;

@@ -1,5 +1,5 @@
-import type { Storage } from '../../storage.js';
-import type { SnapshotMeta } from '../../types.js';
+import type { Storage } from '../../../storage.js';
+import type { SnapshotMeta } from '../../../types.js';
 
 /** Stores a whole snapshot without pacing, for a node that is not serving. */
 export async function writeSnapshot(

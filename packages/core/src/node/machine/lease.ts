@@ -4,9 +4,9 @@ import { isThenable, onRejection } from '../../util/callbacks.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { Applied, Codec, StateMachine } from '../../state-machine.js';
 import type { GroupId, LogIndex, NodeId } from '../../types.js';
-import { limitedSourceOf } from '../snapshots/digest-source.js';
-import type { DigestSource, PauseLimit } from '../snapshots/digest-source.js';
-import { ATTACHMENT, attachmentOf } from '../snapshots/attachment.js';
+import { limitedSourceOf } from './digest-source.js';
+import type { DigestSource, PauseLimit } from './digest-source.js';
+import { ATTACHMENT, attachmentOf } from './attachment.js';
 
 /**
  * A state machine whose state lives in a closure has a token under this key, so that a wrapper such as

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../clock.js';
+import type { Clock, Timer } from '../../../clock.js';
 
 /** Marks a state machine whose snapshots never block the event loop for long, whatever their size. */
 export const INCREMENTAL_SNAPSHOTS: unique symbol = Symbol.for('raft.incrementalSnapshots');

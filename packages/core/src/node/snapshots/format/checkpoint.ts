@@ -1,5 +1,5 @@
-import { StorageError } from '../../errors.js';
-import type { LogIndex } from '../../types.js';
+import { StorageError } from '../../../errors.js';
+import type { LogIndex } from '../../../types.js';
 import { joined } from './chunks.js';
 import { CHECKPOINT_VERSION, frameSnapshot } from './framing.js';
 

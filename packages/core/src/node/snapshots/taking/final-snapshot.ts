@@ -1,11 +1,11 @@
-import type { Clock } from '../../clock.js';
-import type { Raft } from '../../consensus/raft.js';
-import { TimeoutError } from '../../errors.js';
-import type { Logger } from '../../logger.js';
-import type { Storage } from '../../storage.js';
-import type { SnapshotMeta } from '../../types.js';
-import { describeThrown } from '../../util/thrown.js';
-import { Mutex } from './mutex.js';
+import type { Clock } from '../../../clock.js';
+import type { Raft } from '../../../consensus/raft.js';
+import { TimeoutError } from '../../../errors.js';
+import type { Logger } from '../../../logger.js';
+import type { Storage } from '../../../storage.js';
+import type { SnapshotMeta } from '../../../types.js';
+import { describeThrown } from '../../../util/thrown.js';
+import { Mutex } from '../mutex.js';
 import type { BegunSnapshot } from './taker.js';
 import { writeSnapshot } from './write.js';
 

@@ -1,4 +1,4 @@
-import { InvalidArgumentError } from '../../errors.js';
+import { InvalidArgumentError } from '../../../errors.js';
 import { crc32 } from './crc32.js';
 import { joined } from './chunks.js';
 

@@ -1,12 +1,12 @@
-import type { Clock, Timer } from '../../clock.js';
-import { StorageError } from '../../errors.js';
-import type { Logger } from '../../logger.js';
-import type { InstallSnapshot, InstallSnapshotResponse } from '../../messages.js';
-import type { SnapshotWriter } from '../../storage.js';
-import type { LogIndex, NodeId, SnapshotMeta, Term } from '../../types.js';
-import { crc32 } from './crc32.js';
-import { FrameCheck } from './frame-check.js';
-import { VERSION } from './framing.js';
+import type { Clock, Timer } from '../../../clock.js';
+import { StorageError } from '../../../errors.js';
+import type { Logger } from '../../../logger.js';
+import type { InstallSnapshot, InstallSnapshotResponse } from '../../../messages.js';
+import type { SnapshotWriter } from '../../../storage.js';
+import type { LogIndex, NodeId, SnapshotMeta, Term } from '../../../types.js';
+import { crc32 } from '../format/crc32.js';
+import { FrameCheck } from '../format/frame-check.js';
+import { VERSION } from '../format/framing.js';
 
 /**
  * Maximum chunks queued for writing. Further chunks are dropped, so this also limits the leader's window. Followers do

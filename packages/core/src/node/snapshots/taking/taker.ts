@@ -1,18 +1,18 @@
-import type { Timer } from '../../clock.js';
-import { InvalidArgumentError, NodeStoppedError, StorageError } from '../../errors.js';
-import type { Logger } from '../../logger.js';
-import type { SnapshotWriter } from '../../storage.js';
-import { describeThrown } from '../../util/thrown.js';
-import type { LogIndex, SnapshotMeta } from '../../types.js';
-import type { SnapshotInfo } from '../api.js';
-import type { PendingCall } from '../calls/pending-calls.js';
+import type { Timer } from '../../../clock.js';
+import { InvalidArgumentError, NodeStoppedError, StorageError } from '../../../errors.js';
+import type { Logger } from '../../../logger.js';
+import type { SnapshotWriter } from '../../../storage.js';
+import { describeThrown } from '../../../util/thrown.js';
+import type { LogIndex, SnapshotMeta } from '../../../types.js';
+import type { SnapshotInfo } from '../../api.js';
+import type { PendingCall } from '../../calls/pending-calls.js';
 import { CheckpointPolicy } from './checkpoint-policy.js';
 import type { CheckpointPolicyHost } from './checkpoint-policy.js';
 import { type EarlyOptions, EarlyPolicy } from './early-policy.js';
-import type { StoredSnapshot } from './restore.js';
+import type { StoredSnapshot } from '../restore.js';
 import { thresholdsOf } from './thresholds.js';
 import type { PreviousSnapshot, ThresholdOptions } from './thresholds.js';
-import { TimeSlice } from './time-slice.js';
+import { TimeSlice } from '../time-slice.js';
 
 /** Bytes to write before yielding to the event loop. */
 const SLICE_BYTES = 64 * 1024;

@@ -1,9 +1,9 @@
-import type { Clock } from '../../clock.js';
-import { StorageError } from '../../errors.js';
-import type { InstallSnapshotResponse } from '../../messages.js';
-import type { SnapshotReader } from '../../storage.js';
-import { TransferWindow } from '../../util/transfer-window.js';
-import { resized } from './chunks.js';
+import type { Clock } from '../../../clock.js';
+import { StorageError } from '../../../errors.js';
+import type { InstallSnapshotResponse } from '../../../messages.js';
+import type { SnapshotReader } from '../../../storage.js';
+import { TransferWindow } from '../../../util/transfer-window.js';
+import { resized } from '../format/chunks.js';
 import type { RateLimit } from './rate-limit.js';
 import { MAX_WAITING } from './receiver.js';
 

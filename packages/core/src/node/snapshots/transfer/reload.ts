@@ -1,13 +1,13 @@
-import type { Raft } from '../../consensus/raft.js';
-import { AbortedError, InvalidArgumentError, OverloadedError, TimeoutError } from '../../errors.js';
-import type { Logger } from '../../logger.js';
-import type { LogIndex, Term } from '../../types.js';
-import { onAbort } from '../../util/abort.js';
-import type { CallOptions } from '../api.js';
-import type { PendingCalls } from '../calls/pending-calls.js';
-import { runTask } from '../calls/task.js';
-import type { Task } from '../calls/task.js';
-import type { Applier } from '../commands/applier.js';
+import type { Raft } from '../../../consensus/raft.js';
+import { AbortedError, InvalidArgumentError, OverloadedError, TimeoutError } from '../../../errors.js';
+import type { Logger } from '../../../logger.js';
+import type { LogIndex, Term } from '../../../types.js';
+import { onAbort } from '../../../util/abort.js';
+import type { CallOptions } from '../../api.js';
+import type { PendingCalls } from '../../calls/pending-calls.js';
+import { runTask } from '../../calls/task.js';
+import type { Task } from '../../calls/task.js';
+import type { Applier } from '../../commands/applier.js';
 
 /** How long to wait for the results of forwarded commands, which a snapshot would skip, and how often to look. */
 const DRAIN_MS = 1000;
