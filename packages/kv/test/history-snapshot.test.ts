@@ -1,4 +1,4 @@
-import { attachmentOf } from '@raft/core/internal';
+import { traitsOf } from '@raft/core/internal';
 import { describe, expect, it } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { encodeDelete, encodeSet, KvMemory, KvStateMachine, type KvStateMachineOptions } from '../src/index.js';
@@ -133,12 +133,13 @@ it('lets a watch resume after a restart, in a cluster whose history limits diffe
 });
 
 describe('the recent history in the attachment', () => {
-  const saved = (machine: KvStateMachine): Uint8Array => Buffer.concat([...attachmentOf(machine)!.save()!.parts]);
+  const saved = (machine: KvStateMachine): Uint8Array =>
+    Buffer.concat([...traitsOf(machine).attachment!.save()!.parts]);
   const plain = (machine: KvStateMachine, from: number) => changesOf(machine, from, 'changes');
 
   async function restarted(machine: KvStateMachine, bytes = saved(machine), options?: KvStateMachineOptions) {
     const copy = new KvStateMachine(options);
-    attachmentOf(copy)!.offer(bytes);
+    traitsOf(copy).attachment!.offer(bytes);
     await copy.restore(machine.snapshot());
     return copy;
   }
@@ -167,7 +168,7 @@ describe('the recent history in the attachment', () => {
   it.each([1, 3])('is not affected by writes that evict it while it is streamed, at version %i', (version) => {
     const machine = machineAt(version, { maxHistoryChanges: 30 });
     write(machine, 1, 50);
-    const [expected, { length, parts }] = [saved(machine), attachmentOf(machine)!.save()!];
+    const [expected, { length, parts }] = [saved(machine), traitsOf(machine).attachment!.save()!];
     write(machine, 51, 150);
     expect([length, Buffer.concat([...parts]).equals(expected)]).toEqual([expected.length, true]);
   });
@@ -216,5 +217,5 @@ it('does not look for the history in the snapshot format of a subclass', async (
       yield* super.snapshot();
     }
   })();
-  expect(await attachmentOf(machine)!.measureInline(machine.snapshot())).toBe(0);
+  expect(await traitsOf(machine).attachment!.measureInline(machine.snapshot())).toBe(0);
 });

@@ -1,32 +1,11 @@
 import { requireSync } from '../util/callbacks.js';
 import { CommandRejectedError, CommandVersionError, InvalidArgumentError } from '../errors.js';
-import { COMMAND_NAMES, missingCommandMessage } from '../node/commands/command-names.js';
-import type { CommandNames } from '../node/commands/command-names.js';
+import { missingCommandMessage } from '../node/commands/command-names.js';
 import type { CommandVersions } from '../node/commands/command-versions.js';
-import { STATE_TOKEN } from '../node/machine/lease.js';
+import { definitionBatches } from '../node/machine/warnings.js';
 import { copyThrown, isFlatError } from '../serializer/deep-copy.js';
-import type { FunctionCall, FunctionResult, FunctionsStateMachine, StateFunctions } from './types.js';
+import type { FunctionCall, FunctionResult, FunctionsStateMachine } from './types.js';
 import type { Format } from './format.js';
-
-export function checkFunctions(definition: {
-  commands: StateFunctions<never>;
-  queries: StateFunctions<never>;
-  digest?: unknown;
-}): void {
-  for (const [kind, functions] of Object.entries({ commands: definition.commands, queries: definition.queries })) {
-    if (typeof functions !== 'object' || functions === null)
-      throw new InvalidArgumentError(`${kind} is required: pass an object of functions, or {}`);
-    const wrong = Object.keys(functions).find((name) => typeof functions[name] !== 'function');
-    if (wrong !== undefined) throw new InvalidArgumentError(`${kind}.${wrong} is not a function`);
-    const asyncName = Object.keys(functions).find((name) => functions[name]?.constructor.name === 'AsyncFunction');
-    if (asyncName !== undefined)
-      throw new InvalidArgumentError(
-        `${kind}.${asyncName} is async, but must be synchronous; do any asynchronous work in the caller and pass the result as an argument`,
-      );
-  }
-  if (definition.digest !== undefined && typeof definition.digest !== 'function')
-    throw new InvalidArgumentError('digest is not a function');
-}
 
 /** Results and thrown values are copied, so that a caller cannot change the state through them. */
 export function runCommand(
@@ -87,18 +66,8 @@ export function dispatchCalls<Commands, Queries>(
   calls: CallTarget<Commands>,
 ): Omit<FunctionsStateMachine<Commands, Queries>, 'snapshot' | 'restore'> {
   const { commands, queries, commandVersions } = calls;
-  const names: CommandNames = {
-    all: Object.keys(commands),
-    // A wrapper may have changed the type of the commands.
-    of: (command) => (Array.isArray(command) ? String(command[0]) : undefined),
-  };
-  const extras = {
-    [STATE_TOKEN]: {},
-    [COMMAND_NAMES]: names,
-    ...(commandVersions !== undefined && { commandVersions }),
-  };
   return {
-    ...extras,
+    ...(commandVersions !== undefined && { commandVersions }),
     codec: {
       encode(command) {
         const [name, ...args] = asCall(command);
@@ -132,8 +101,9 @@ export function dispatchCalls<Commands, Queries>(
       encode: (result) => format.encode(result === undefined ? {} : { result }, 'answer'),
       decode: (bytes) => (format.decode(bytes) as { result: FunctionResult<Queries> }).result,
     },
-    apply: (entries) =>
-      entries.map(({ command, index }) => {
+    apply(entries) {
+      definitionBatches.count++;
+      return entries.map(({ command, index }) => {
         try {
           // A node that does not know a command must stop, because skipping it would make this replica diverge.
           const [name, ...args] = command as readonly unknown[];
@@ -144,7 +114,8 @@ export function dispatchCalls<Commands, Queries>(
           // Attach the entry's index. Otherwise the node could report only the index range of the batch.
           throw Object.assign(error as Error, { logIndex: index });
         }
-      }),
+      });
+    },
     query(query) {
       const [name, ...args] = asCall(query);
       checkName(queries, name);

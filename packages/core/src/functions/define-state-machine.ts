@@ -1,9 +1,10 @@
 import { checkObject } from '../util/check-arguments.js';
 import { InvalidArgumentError } from '../errors.js';
-import { offerAutoCheck } from '../node/machine/digest-source.js';
+import { offerTraits } from '../node/machine/traits.js';
 import type { PauseLimit } from '../node/machine/digest-source.js';
 import { joined } from '../node/snapshots/format/chunks.js';
-import { checkFunctions, digestOf, dispatchCalls, missingFieldOf, runCommand, runQuery } from './calls.js';
+import { digestOf, dispatchCalls, missingFieldOf, runCommand, runQuery } from './calls.js';
+import { checkDefinition, definitionTraits } from './definition.js';
 import { formatOf } from './format.js';
 import { isObjectsSnapshot } from './keyed/snapshot.js';
 import type { FunctionsStateMachine, StateFunctions, StateMachineDefinition } from './types.js';
@@ -23,7 +24,7 @@ export function defineStateMachine<
   checkObject('definition', definition);
   const format = formatOf(definition.codec);
   const initial = format.encodeInitial(definition.initial);
-  checkFunctions(definition);
+  checkDefinition(definition);
   const { commands, queries, digest, commandVersions } = definition;
   return () => {
     let state = format.decode(initial) as State;
@@ -63,7 +64,10 @@ export function defineStateMachine<
     const { canonical } = format;
     if (digest !== undefined) machine.digest = () => digestOf(format, state, digest);
     else if (canonical !== undefined) machine.digest = () => canonical(state);
-    else offerAutoCheck(machine, (limit) => ({ snapshot: () => encodeWithin(limit) }));
+    offerTraits(machine, {
+      ...definitionTraits(definition, commands),
+      limitedDigest: machine.digest ? undefined : (limit) => ({ snapshot: () => encodeWithin(limit) }),
+    });
     return machine;
   };
 }

@@ -14,7 +14,7 @@ import type { RaftError } from '../errors.js';
 import { silent } from '../logger.js';
 import type { JobContext } from '../job.js';
 import { Instruments } from '../observe/instruments.js';
-import type { StateMachine, StateMachineCodecs } from '../state-machine.js';
+import type { StateMachineCodecs } from '../state-machine.js';
 import type { Restored, Storage } from '../storage.js';
 import { describeThrown } from '../util/thrown.js';
 import type { Transport } from '../transport.js';
@@ -42,8 +42,6 @@ import type {
 import { createBackup, streamBackup } from './backup/create.js';
 import type { VerifiedBackup } from './backup/restore.js';
 import { PendingCalls } from './calls/pending-calls.js';
-import { commandNamesOf } from './commands/command-names.js';
-import type { CommandNames } from './commands/command-names.js';
 import type { CommandVersions } from './commands/command-versions.js';
 import { encodeCommands } from './commands/encode-command.js';
 import type { Payload } from './calls/payload.js';
@@ -69,6 +67,9 @@ import { applySettings, checkSettings, settingsOf, withSettings } from './option
 import { StallWatch } from './stall-watch.js';
 import { finishRecovery } from './founding/finish-recovery.js';
 import { MachineLease, NO_QUERY } from './machine/lease.js';
+import type { LeasedMachine } from './machine/lease.js';
+import { traitsOf } from './machine/traits.js';
+import { MachineWarnings } from './machine/warnings.js';
 import { prepareStartup } from './start/startup.js';
 import type { Startup } from './start/startup.js';
 import { backupToRestore } from './founding/plan.js';
@@ -88,10 +89,9 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   readonly #transport: Transport;
   readonly #lease: MachineLease<Command, Result, Query, Answer>;
   /** `#lease` typed as a state machine, so that every apply, query and restore goes through the lease. */
-  readonly #machine: StateMachine<Command, Result, Query, Answer>;
+  readonly #machine: LeasedMachine<Command, Result, Query, Answer>;
   readonly #recovered: (index: LogIndex) => unknown;
   readonly #commandVersions: CommandVersions<Command> | undefined;
-  readonly #commandNames: CommandNames | undefined;
   readonly #attach: () => unknown;
   readonly #events: EventEmitter;
   readonly #incidents: Incidents;
@@ -117,17 +117,17 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   #restored: Restored | undefined;
   #backup: VerifiedBackup | undefined;
   #driver: Driver<Command, Result, Query, Answer> | undefined;
-  /** Ends the work that {@link StateMachine.attach} started. */
+  /** Ends the work that `StateMachine.attach` started. */
   #detach: (() => unknown) | undefined;
 
   constructor(options: RaftNodeOptions<Command, Result, Query, Answer>) {
     // `validateParts` reports a missing state machine.
     const stateMachine = options.stateMachine as typeof options.stateMachine | undefined;
     this.#commandVersions = options.commandVersions ?? stateMachine?.commandVersions;
-    this.#commandNames = commandNamesOf(stateMachine);
+    const traits = traitsOf(stateMachine ?? {});
     this.#given =
       this.#commandVersions === undefined ? options : { ...options, commandVersions: this.#commandVersions };
-    this.#options = resolveOptions(this.#given);
+    this.#options = resolveOptions(this.#given, traits);
     validateParts(options);
     const { clock, logger, maxSessions, raft, sessionTimeoutMs } = this.#options;
     this.id = options.id;
@@ -153,9 +153,12 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#stalls = clock === systemClock() ? new StallWatch(clock, logger) : undefined;
     this.#storage = this.#instruments.observer.storage(this.#stalls?.wrap(options.storage) ?? options.storage);
     this.#transport = options.transport;
-    this.#lease = new MachineLease(options.stateMachine, this.id, this.#options.groupId);
+    this.#lease = new MachineLease(options.stateMachine, traits, this.id, this.#options.groupId);
     this.#lease.onFailure = (what, error) => this.#fail(what, error);
-    this.#machine = this.#lease as StateMachine<Command, Result, Query, Answer>;
+    const warnings = new MachineWarnings(options, logger);
+    warnings.atStart(traits);
+    this.#lease.onHiddenCommands = () => warnings.commandsHidden(raft.commandVersion);
+    this.#machine = this.#lease as LeasedMachine<Command, Result, Query, Answer>;
     this.#recovered = (index) => this.#lease.recovered?.(index);
     this.#attach = bindContext(() => options.stateMachine.attach?.({ node: this, clock, logger }));
     this.#incidents = new Incidents(
@@ -172,7 +175,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       graceMs: () => raft.electionTimeoutMs.max,
       scheduleStep: () => this.#driver?.steps.schedule(),
     });
-    this.#subscriptions = new Subscriptions(options.stateMachine, clock);
+    this.#subscriptions = new Subscriptions(traits, clock);
     this.#events.on('applied', () => this.#subscriptions.refresh());
     this.#sessionCalls = new SessionCalls(
       {
@@ -230,7 +233,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       bootstrapFromClock: bootstrapFromClock || this.#backup !== undefined,
       hasUniqueId: this.#isManaged,
       logger,
-      commandNames: this.#commandNames,
+      commandNames: this.#lease.traits.commandNames,
       codec: this.codecs.codec,
       ...restorable,
     });
@@ -248,7 +251,6 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
         transport: this.#instruments.observer.transport(this.#transport),
         sharedTransport: this.#transport,
         machine: this.#machine,
-        digestSource: (limit) => this.#lease.digestSource(limit),
         backup: this.#backup,
         sessions: this.#sessions,
         calls: this.#calls,
@@ -257,7 +259,6 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
         jobs: this.#jobs,
         status: () => this.status(),
         closeSession: (id, options) => this.closeSession(id, options),
-        stateIndex: () => this.#lease.stateIndex,
         failed: (what, error) => this.#fail(what, error),
       },
       startup,
@@ -405,7 +406,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       this.#machine.codec,
       this.#commandVersions,
       this.#options.maxEntryBytes,
-      this.#commandNames,
+      this.#lease.traits.commandNames,
     );
   }
 
@@ -508,7 +509,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
 
   backup(options: BackupOptions = noOptions): AsyncIterable<Uint8Array> {
     const { clock, random } = this.#options;
-    const commands = this.#commandNames?.all ?? [];
+    const commands = this.#lease.traits.commandNames?.all ?? [];
     return streamBackup(options, (limits) =>
       createBackup({ node: this, snapshots: this.#accept(limits).snapshots, clock, random, commands }, limits),
     );
@@ -526,7 +527,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     const before = settingsOf(this.#options);
     checkSettings(before, changes);
     const next = withSettings(this.#given, changes);
-    applySettings(this.#options, next);
+    applySettings(this.#options, next, this.#lease.traits);
     this.#given = next;
     const settings = settingsOf(this.#options);
     if (JSON.stringify(settings) !== JSON.stringify(before)) {
@@ -540,7 +541,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     const { commandVersion: latest = 0, automaticVersion = latest } = this.#options.raft;
     const automatic = commonVersion(coveringVersion(automaticVersion, version), latest);
     this.#given = { ...this.#given, commandVersions: { ...this.#given.commandVersions!, latest, automatic } };
-    applySettings(this.#options, this.#given);
+    applySettings(this.#options, this.#given, this.#lease.traits);
     const driver = this.#state === 'running' ? this.#driver : undefined;
     driver?.steps.enqueue((now) => driver.raft.setAutomaticVersion(automatic, now));
   }

@@ -1,6 +1,6 @@
 import { bindContext } from './async-context.js';
 import { withErrorJson } from './error-json.js';
-import type { Logger } from '../logger.js';
+import type { Logger, LogLevel } from '../logger.js';
 
 /**
  * Passes the rejection to `onError` if `result` is a promise. Promises from another realm, as under Jest, and from
@@ -53,17 +53,21 @@ export function logFailure(logger: Logger, name: string): (error: unknown) => vo
   return (error) => logger('error', `${name} threw an error`, { event: 'callback_failed', error });
 }
 
+/** Mistakes in the application's state machine that can make replicas differ or stop. */
+const alwaysPrinted: readonly unknown[] = ['replicas_differ', 'state_machine_unprotected'];
+
 /** Without a logger, a bug in the application's own callback or commands would otherwise leave no trace. */
-const noLogger: Logger = (_level, message, fields) => {
-  if (fields?.['event'] === 'callback_failed') printError(message, fields['error']);
-  else if (fields?.['event'] === 'replicas_differ') printError(`${message} [replicas_differ]`);
+const noLogger: Logger = (level, message, fields) => {
+  const event = fields?.['event'];
+  if (event === 'callback_failed') print('error', message, fields?.['error']);
+  else if (alwaysPrinted.includes(event)) print(level, `${message} [${String(event)}]`);
 };
 
 const guardedLoggers = new WeakSet<Logger>([noLogger]);
 
 /**
  * Returns a logger that never throws or rejects. If `logger` fails, the console gets its first failure and every error
- * message that it loses. Without `logger`, only failed callbacks and differing replicas are printed.
+ * message that it loses. Without `logger`, only failed callbacks and `alwaysPrinted` events are printed.
  * Guarding a logger twice has no effect.
  * While `logger` runs, `fields.error` converts to JSON with its message, stack and cause. It runs in the async
  * context in which it was first guarded.
@@ -75,7 +79,8 @@ export function guardLogger(logger: Logger | undefined): Logger {
   const guarded: Logger = bindContext((...args) => {
     const [level, message, fields] = args;
     const log = catching(logger, (error) => {
-      if (!hasFailed || level === 'error') printError(`the logger threw an error while logging "${message}"`, error);
+      if (!hasFailed || level === 'error')
+        print('error', `the logger threw an error while logging "${message}"`, error);
       hasFailed = true;
     });
     withErrorJson(fields?.['error'], () => log(...args));
@@ -84,7 +89,7 @@ export function guardLogger(logger: Logger | undefined): Logger {
   return guarded;
 }
 
-function printError(message: string, ...details: unknown[]): void {
+function print(level: LogLevel, message: string, ...details: unknown[]): void {
   const { console } = globalThis as unknown as { console: { error(...values: unknown[]): void } };
-  console.error(`raft error: ${message}`, ...details);
+  console.error(`raft ${level}: ${message}`, ...details);
 }

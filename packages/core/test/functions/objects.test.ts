@@ -16,7 +16,7 @@ import {
   systemClock,
 } from '../../src/index.js';
 import type { Codec } from '../../src/index.js';
-import { commandNamesOf } from '../../src/node/commands/command-names.js';
+import { traitsOf } from '../../src/node/machine/traits.js';
 import { resized } from '../../src/node/snapshots/format/chunks.js';
 
 const v8: Codec<unknown> = { encode: serialize, decode: deserialize };
@@ -93,7 +93,7 @@ describe('defineObjects', () => {
   test('declares its command names and versions, and stops at an unknown command', () => {
     const commandVersions = { latest: 1, of: () => 1 };
     expect(defineObjects({ ...bare, commandVersions })().commandVersions).toBe(commandVersions);
-    expect(commandNamesOf(lists())?.all).toEqual(['push', 'fail', '$delete']);
+    expect(traitsOf(lists()).commandNames?.all).toEqual(['push', 'fail', '$delete']);
     expect(() => run(lists(), 'pop', 'a')).toThrow('start a version that defines pop');
   });
 

@@ -53,8 +53,8 @@ test.each([
   ],
   ['a digest', false, () => defineStateMachine({ ...definition, digest: () => '' })()],
   ['an assigned digest', false, () => Object.assign(defineStateMachine(definition)(), { digest: () => '' })],
-  ['a copy', false, () => ({ ...defineStateMachine(definition)() })],
-  ['a derived object', false, () => Object.create(defineStateMachine(definition)()) as object],
+  ['a copy', true, () => ({ ...defineStateMachine(definition)() })],
+  ['a derived object', true, () => Object.create(defineStateMachine(definition)()) as object],
 ])('the default with %s is %s, and autoCheck overrides it', async (_, isDefault, machine) => {
   for (const autoCheck of [undefined, !isDefault]) {
     shop = await startShop({ machine, autoCheck });

@@ -1,7 +1,7 @@
 import { afterEach, expect, expectTypeOf, test, vi } from 'vitest';
 import { defineStateMachine } from '../../src/index.js';
 import type { NodeId, RaftError } from '../../src/index.js';
-import { COMMAND_NAMES } from '../../src/internal.js';
+import { withTraits } from '../../src/internal.js';
 import { testCluster } from './support/cluster.js';
 import type { Options, TestCluster } from './support/cluster.js';
 
@@ -17,7 +17,7 @@ const before = (): Partial<Options> => app('add');
 const after = (): Partial<Options> => app('add', 'reset');
 /** Like a member of a release that does not report its commands. */
 const silent = ({ stateMachine }: Partial<Options>): Partial<Options> => ({
-  stateMachine: { ...stateMachine, [COMMAND_NAMES]: undefined } as never,
+  stateMachine: withTraits({ ...stateMachine }, { identity: {} }) as never,
 });
 
 async function start(options: (id: NodeId) => Partial<Options>): Promise<void> {

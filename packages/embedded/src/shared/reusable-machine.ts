@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import type { Logger } from '@raft/core';
-import { isThenable, STATE_TOKEN } from '@raft/core/internal';
+import { isThenable, traitsOf, withTraits } from '@raft/core/internal';
 import type { AppMachine } from '@raft/member/internal';
 
 /**
@@ -20,7 +20,7 @@ export class ReusableMachine {
   constructor(machine: AppMachine, logger: Logger) {
     this.#machine = machine;
     this.#logger = logger;
-    this.#token = (machine as { [STATE_TOKEN]?: object })[STATE_TOKEN] ?? machine;
+    this.#token = traitsOf(machine).identity;
   }
 
   /** A node stops without waiting for `apply` and `restore`. */
@@ -61,8 +61,7 @@ export class ReusableMachine {
 
   #observed(): AppMachine {
     const machine = this.#machine;
-    const overrides: Partial<AppMachine> & { [STATE_TOKEN]: object } = {
-      [STATE_TOKEN]: this.#token,
+    const overrides: Partial<AppMachine> = {
       attach: (context) => this.#track(() => machine.attach?.(context) as () => void),
       apply: (entries) => this.#track(() => machine.apply(entries)),
       restore: (chunks, index) => this.#track(() => machine.restore(chunks, index)),
@@ -71,6 +70,7 @@ export class ReusableMachine {
         return machine.upgraded?.(version);
       },
     };
+    withTraits(overrides, { ...traitsOf(machine), identity: this.#token });
     return new Proxy({} as AppMachine, {
       get(_target, key): unknown {
         const value: unknown = Reflect.get(Object.hasOwn(overrides, key) ? overrides : machine, key);

@@ -8,16 +8,7 @@ import {
   type RecoveryContext,
   type StateMachine,
 } from '@raft/core';
-import {
-  ATTACHMENT,
-  INCREMENTAL_SNAPSHOTS,
-  type Attachment,
-  checkObject,
-  checkType,
-  fromDecimal,
-  offerAutoCheck,
-  wrongNumber,
-} from '@raft/core/internal';
+import { type Attachment, checkObject, checkType, fromDecimal, offerTraits, wrongNumber } from '@raft/core/internal';
 import { attachExpiry } from '../expiry/attach.js';
 import { attachMonitoring } from '../monitoring/attach.js';
 import { nodeModule } from '../node-module.js';
@@ -62,7 +53,7 @@ export let expirationsOf: (machine: KvStateMachine) => Expirations;
  * `encodeCompareAndSet`. Keys and values are held in memory, in typed arrays outside the JavaScript heap.
  */
 export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuery, KvAnswer> {
-  readonly resultCodec: Codec<KvResult> = resultCodec as Codec<KvResult>;
+  readonly resultCodec: Codec<KvResult> = { ...resultCodec } as Codec<KvResult>;
   /**
    * Transactions, leases and locks have version 1, semaphores and etcd requests version 2, and `expire` version 3.
    * Versions 2 and 3 are enabled on first use.
@@ -98,8 +89,8 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
         this.snapshot === KvStateMachine.prototype.snapshot ? measureHistory(chunks) : 0,
       stripInline: stripHistory,
     };
-    Object.assign(this, { [ATTACHMENT]: attachment, [INCREMENTAL_SNAPSHOTS]: new.target === KvStateMachine });
-    if (new.target === KvStateMachine) offerAutoCheck(this, () => this);
+    const isIncremental = new.target === KvStateMachine;
+    offerTraits(this, { attachment, isIncremental, limitedDigest: () => this }, KvStateMachine.prototype);
   }
 
   /** Number of keys in the store. */

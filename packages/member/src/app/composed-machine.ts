@@ -10,23 +10,15 @@ import type {
   StateMachine,
 } from '@raft/core';
 import {
-  ATTACHMENT,
-  attachmentOf,
   Changes,
-  CHANGES,
-  changesOf,
   checkInteger,
-  COMMAND_NAMES,
-  commandNamesOf,
-  limitedSourceOf,
-  offerAutoCheck,
   firstVersion,
   isThenable,
   MAX_SECOND_VERSION,
-  scopeOf,
   secondVersion,
-  STATE_TOKEN,
+  traitsOf,
   versionPair,
+  withTraits,
 } from '@raft/core/internal';
 import type { KvQuery, KvResult, KvStateMachine } from '@raft/kv';
 import { encodeError, encodeResponse, resultLost, valueFormats } from '@raft/service/internal';
@@ -91,35 +83,31 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
   constructor(store: KvStateMachine, app: AppMachine, versions: AppMachine['commandVersions'] = app.commandVersions) {
     this.#store = store;
     this.#app = app;
-    this.#token = (app as { [STATE_TOKEN]?: object })[STATE_TOKEN] ?? app;
-    this.#changes = new Changes(
-      this,
-      (query) => (query instanceof AppCall ? (scopeOf(app, query.value) ?? WHOLE_APP) : undefined),
-      changesOf(app),
-    );
-    Object.assign(this, {
-      [STATE_TOKEN]: this.#token,
-      [CHANGES]: this.#changes,
-      [ATTACHMENT]: composedAttachment(attachmentOf(store)!),
+    const traits = traitsOf(app);
+    const { commandNames: names, limitedDigest, scopeOf } = traits;
+    this.#token = traits.identity;
+    this.#changes = traits.changes ?? new Changes();
+    const nameOf = (command: unknown): string | undefined => {
+      if (command instanceof AppCall) return names?.of(command.value);
+      // A starting node inspects its log before it has learned that the application's commands are enabled.
+      return command instanceof Uint8Array && startsWith(command, mark)
+        ? names?.of(this.#decodeOwn(command))
+        : undefined;
+    };
+    withTraits(this, {
+      ...traits,
+      commandNames: names && { all: names.all, of: nameOf },
+      attachment: composedAttachment(traitsOf(store).attachment!),
+      limitedDigest:
+        limitedDigest &&
+        ((limit) =>
+          this.#isEnabled
+            ? { snapshot: () => this.snapshot(), digest: () => digestOf(limitedDigest(limit), store) }
+            : store),
+      changes: this.#changes,
+      scopeOf: (query) => (query instanceof AppCall ? (scopeOf?.(query.value) ?? WHOLE_APP) : undefined),
     });
     this.formats = valueFormats(codecsOf(app));
-    const names = commandNamesOf(app);
-    if (names !== undefined) {
-      const of = (command: Command): string | undefined => {
-        if (command instanceof AppCall) return names.of(command.value);
-        // A starting node inspects its log before it has learned that the application's commands are enabled.
-        return command instanceof Uint8Array && startsWith(command, mark)
-          ? names.of(this.#decodeOwn(command))
-          : undefined;
-      };
-      Object.assign(this, { [COMMAND_NAMES]: { all: names.all, of } });
-    }
-    const limited = limitedSourceOf(app);
-    if (limited !== undefined) {
-      offerAutoCheck(this, (limit) =>
-        this.#isEnabled ? { snapshot: () => this.snapshot(), digest: () => digestOf(limited(limit), store) } : store,
-      );
-    }
     const { latest = 0, automatic = latest } = versions ?? {};
     this.commandVersions = {
       latest: versionPair(store.commandVersions.latest, latest),

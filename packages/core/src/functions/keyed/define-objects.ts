@@ -1,12 +1,13 @@
 import { checkInteger, checkObject, checkOptional, wrongType } from '../../util/check-arguments.js';
 import { CommandRejectedError, InvalidArgumentError } from '../../errors.js';
-import { Changes, CHANGES } from '../../node/machine/changes.js';
+import { Changes } from '../../node/machine/changes.js';
 import type { Scope } from '../../node/machine/changes.js';
-import { offerAutoCheck } from '../../node/machine/digest-source.js';
+import { offerTraits } from '../../node/machine/traits.js';
 import type { PauseLimit } from '../../node/machine/digest-source.js';
 import { createHash } from '../../node/snapshots/digests/hash.js';
-import { checkFunctions, digestOf, dispatchCalls, missingFieldOf, runCommand, runQuery } from '../calls.js';
+import { digestOf, dispatchCalls, missingFieldOf, runCommand, runQuery } from '../calls.js';
 import type { FunctionsStateMachine, StateFunctions } from '../types.js';
+import { checkDefinition, definitionTraits } from '../definition.js';
 import { formatOf } from '../format.js';
 import type { Format } from '../format.js';
 import { readObjects, writeObjects } from './snapshot.js';
@@ -32,7 +33,7 @@ export function defineObjects<State, Commands extends StateFunctions<State>, Que
   checkObject('definition', definition);
   const format = formatOf(definition.codec);
   const initial = format.encodeInitial(definition.initial);
-  checkFunctions(definition);
+  checkDefinition(definition);
   const reserved = Object.keys({ ...definition.commands, ...definition.queries }).find((name) => name.startsWith('$'));
   if (reserved !== undefined)
     throw new InvalidArgumentError(`invalid function name ${reserved}: names that start with $ are reserved`);
@@ -42,8 +43,11 @@ export function defineObjects<State, Commands extends StateFunctions<State>, Que
 function makeObjects<State, Commands extends StateFunctions<State>, Queries extends StateFunctions<State>>(
   format: Format,
   initial: Uint8Array,
-  { commands, queries, digest, commandVersions }: ObjectsDefinition<State, Commands, Queries>,
+  definition: ObjectsDefinition<State, Commands, Queries>,
 ): FunctionsStateMachine<ObjectCommands<Commands>, ObjectQueries<Queries>> {
+  const { commands, queries, digest, commandVersions } = definition;
+  const allCommands = { ...commands, $delete: true };
+  const changes = new Changes();
   let table = new ObjectTable<State>();
   const stateOf = (row: Row<State> | undefined): State =>
     row === undefined ? (format.decode(initial) as State) : row.state;
@@ -79,7 +83,7 @@ function makeObjects<State, Commands extends StateFunctions<State>, Queries exte
 
   const machine: FunctionsStateMachine<ObjectCommands<Commands>, ObjectQueries<Queries>> = {
     ...dispatchCalls<ObjectCommands<Commands>, ObjectQueries<Queries>>(format, {
-      commands: { ...commands, $delete: true },
+      commands: allCommands,
       queries: { ...queries, $keys: true },
       commandVersions,
       checkArguments(name, [key]) {
@@ -104,9 +108,13 @@ function makeObjects<State, Commands extends StateFunctions<State>, Queries exte
   if (digest !== undefined)
     machine.digest = () => hashOf(stream(({ state }) => asBytes(digestOf(format, state, digest))));
   else if (canonical !== undefined) machine.digest = () => hashOf(stream(({ state }) => canonical(state)));
-  else offerAutoCheck(machine, (limit) => ({ snapshot: () => snapshot(limit) }));
-  const changes = new Changes(machine, scopeOfCall);
-  return Object.assign(machine, { [CHANGES]: changes });
+  offerTraits(machine, {
+    ...definitionTraits(definition, allCommands),
+    limitedDigest: machine.digest ? undefined : (limit) => ({ snapshot: () => snapshot(limit) }),
+    changes,
+    scopeOf: scopeOfCall,
+  });
+  return machine;
 }
 
 function scopeOfCall(query: unknown): Scope | undefined {

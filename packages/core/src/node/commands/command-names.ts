@@ -1,17 +1,10 @@
 import { CommandVersionError } from '../../errors.js';
 import type { Configuration, NodeId } from '../../types.js';
 
-/** The key under which a state machine offers its {@link CommandNames}. A wrapper such as `{ ...machine }` keeps it. */
-export const COMMAND_NAMES: unique symbol = Symbol.for('raft.commandNames');
-
 export interface CommandNames {
   readonly all: readonly string[];
   /** Returns undefined for a command that has no name. */
   of(command: unknown): string | undefined;
-}
-
-export function commandNamesOf(machine: object | undefined): CommandNames | undefined {
-  return Reflect.get(Object(machine), COMMAND_NAMES) as CommandNames | undefined;
 }
 
 /** The format of a member's record in {@link Configuration.commandNames}. */

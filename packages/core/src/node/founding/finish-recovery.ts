@@ -3,7 +3,7 @@ import { ConfigurationLog } from '../../consensus/configuration-log.js';
 import { InvalidArgumentError, NodeStoppedError, StorageError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
 import { resumeIndexOf } from '../../consensus/extensions/recovery.js';
-import type { StateMachine } from '../../state-machine.js';
+import type { LeasedMachine } from '../machine/lease.js';
 import type { Restored, Storage } from '../../storage.js';
 import { describeThrown } from '../../util/thrown.js';
 import type { LogIndex } from '../../types.js';
@@ -18,7 +18,7 @@ import type { Startup } from '../start/startup.js';
 interface RecoveryOptions<Command, Result> {
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly machine: StateMachine<Command, Result, never, unknown>;
+  readonly machine: LeasedMachine<Command, Result, never, unknown>;
   readonly sessions: SessionTable;
   /** Calls {@link StateMachine.recovered}. */
   recovered(index: LogIndex): unknown;

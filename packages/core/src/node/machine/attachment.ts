@@ -1,8 +1,6 @@
 import type { LogIndex } from '../../types.js';
 import type { StreamedBytes } from '../sessions/table-snapshot.js';
 
-export const ATTACHMENT: unique symbol = Symbol.for('raft.snapshotAttachment');
-
 /**
  * Data that a replay of the log would rebuild, but that is not replicated state, such as the watch history. A node stores
  * it in the snapshots that it takes to avoid a replay (see `table-snapshot.ts`). Digests and backups omit it.
@@ -21,8 +19,4 @@ export interface Attachment {
   measureInline(chunks: AsyncIterable<Uint8Array>): Promise<number>;
   /** Removes exactly those bytes, and reads `chunks` to the end. `restore` must accept the result. */
   stripInline(chunks: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array>;
-}
-
-export function attachmentOf(machine: object): Attachment | undefined {
-  return (machine as { [ATTACHMENT]?: Attachment })[ATTACHMENT];
 }

@@ -3,8 +3,6 @@ import { InvalidArgumentError } from '../../errors.js';
 import type { Meter } from '../../serializer/marks.js';
 import type { StateMachine } from '../../state-machine.js';
 
-const AUTO_CHECK = Symbol.for('raft.autoCheck');
-
 /** An estimate of the time to stringify and encode one character, which cannot be interrupted. */
 const MS_PER_CHARACTER = 1e-5;
 /** Reading the clock costs more than visiting a value. */
@@ -18,28 +16,6 @@ export type PauseLimit = () => Meter;
 
 /** Returns a source with the state machine's own digest, which throws instead of exceeding the limit. */
 export type LimitedSource = (limit: PauseLimit) => DigestSource;
-
-/**
- * Declares that equal states of `machine` have equal digests, which makes `autoCheck` its default. This does not carry
- * over to a wrapper, or to a replaced method.
- */
-export function offerAutoCheck(machine: object, source: LimitedSource): void {
-  const ownMethods = (): unknown[] =>
-    ['apply', 'snapshot', 'restore', 'digest'].map((name) => Reflect.getOwnPropertyDescriptor(machine, name)?.value);
-  const original = ownMethods();
-  Object.defineProperty(machine, AUTO_CHECK, {
-    // A proxy may return a bound copy only if the property is configurable.
-    configurable: true,
-    value(this: object): LimitedSource | undefined {
-      return this === machine && ownMethods().every((method, at) => method === original[at]) ? source : undefined;
-    },
-  });
-}
-
-export function limitedSourceOf(machine: object | undefined): LimitedSource | undefined {
-  const offer = Reflect.get(Object(machine), AUTO_CHECK) as (() => LimitedSource | undefined) | undefined;
-  return offer?.call(machine);
-}
 
 export function pauseLimit(clock: Clock, maxMs: number): PauseLimit {
   return () => {

@@ -4,18 +4,21 @@ import { isThenable, onRejection } from '../../util/callbacks.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { Applied, Codec, StateMachine } from '../../state-machine.js';
 import type { GroupId, LogIndex, NodeId } from '../../types.js';
-import { limitedSourceOf } from './digest-source.js';
 import type { DigestSource, PauseLimit } from './digest-source.js';
-import { ATTACHMENT, attachmentOf } from './attachment.js';
-
-/**
- * A state machine whose state lives in a closure has a token under this key, so that a wrapper such as
- * `{ ...machine, apply }` is recognized as the same machine.
- */
-export const STATE_TOKEN: unique symbol = Symbol('state token');
+import type { MachineTraits } from './traits.js';
+import { definitionBatches } from './warnings.js';
 
 /** The query of `RaftNode.barrier`. It waits like any other read, but never reaches the state machine. */
 export const NO_QUERY: unique symbol = Symbol('no query');
+
+/** A {@link MachineLease}, as the parts of a node use it. */
+export type LeasedMachine<Command = never, Result = unknown, Query = never, Answer = unknown> = StateMachine<
+  Command,
+  Result,
+  Query,
+  Answer
+> &
+  Pick<MachineLease<Command, Result, Query, Answer>, 'acquire' | 'digestSource' | 'stateIndex' | 'traits'>;
 
 /** Tracks how the nodes of one group in this process have used a state machine. */
 interface Usage {
@@ -37,6 +40,7 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
   Exclude<keyof StateMachine, 'queryCodec' | 'answerCodec' | 'commandVersions' | 'attach'>,
   unknown
 > {
+  readonly traits: MachineTraits;
   readonly #machine: StateMachine<Command, Result, Query, Answer>;
   readonly #holder: { readonly id: NodeId };
   readonly #usage: Usage;
@@ -48,15 +52,21 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
   readonly inContext: InContext = captureContext();
   /** Receives failures that no caller waits for. */
   onFailure: (what: string, error: unknown) => void = () => {};
+  /** Called whenever a definition has applied commands that `traits` has no names for. */
+  onHiddenCommands: () => void = () => {};
 
-  constructor(machine: StateMachine<Command, Result, Query, Answer>, id: NodeId, groupId: GroupId) {
-    const key = (machine as { [STATE_TOKEN]?: object })[STATE_TOKEN] ?? machine;
+  constructor(
+    machine: StateMachine<Command, Result, Query, Answer>,
+    traits: MachineTraits,
+    id: NodeId,
+    groupId: GroupId,
+  ) {
     this.#machine = machine;
-    Object.assign(this, { [ATTACHMENT]: attachmentOf(machine) });
+    this.traits = traits;
     this.#holder = { id };
-    const byGroup = usages.get(key) ?? new Map<GroupId, Usage>();
+    const byGroup = usages.get(traits.identity) ?? new Map<GroupId, Usage>();
     this.#usage = byGroup.get(groupId) ?? { holder: undefined, isChanged: false, pendingCalls: 0 };
-    usages.set(key, byGroup.set(groupId, this.#usage));
+    usages.set(traits.identity, byGroup.set(groupId, this.#usage));
   }
 
   /**
@@ -106,13 +116,18 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
 
   /** What an automatic check hashes. A limited source runs no application code, so it needs no context. */
   digestSource(limit: PauseLimit): DigestSource {
-    return limitedSourceOf(this.#machine)?.(limit) ?? (this as DigestSource);
+    return this.traits.limitedDigest?.(limit) ?? (this as DigestSource);
   }
 
   apply(entries: readonly Applied<Command>[]): readonly Result[] | Promise<readonly Result[]> {
     this.#usage.isChanged = true;
     this.stateIndex = entries.at(-1)?.index ?? this.stateIndex;
-    return this.#track(this.inContext(() => this.#machine.apply(entries)));
+    const { count } = definitionBatches;
+    const results = this.#track(this.inContext(() => this.#machine.apply(entries)));
+    const { commandNames } = this.traits;
+    if (definitionBatches.count > count && entries.every(({ command }) => commandNames?.of(command) === undefined))
+      this.onHiddenCommands();
+    return results;
   }
 
   /** Takes the version of any applied configuration, and passes it on only if it is higher than the last one. */

@@ -7,10 +7,9 @@ import { InvalidArgumentError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
 import type { Address, NodeId } from '../../types.js';
 import { commonVersion } from '../../consensus/extensions/version-pairs.js';
-import { INCREMENTAL_SNAPSHOTS } from '../snapshots/taking/early-policy.js';
-import { limitedSourceOf } from '../machine/digest-source.js';
+import type { MachineTraits } from '../machine/traits.js';
 import { canHash } from '../snapshots/digests/hash.js';
-import { commandNamesOf, encodeNames } from '../commands/command-names.js';
+import { encodeNames } from '../commands/command-names.js';
 import type { RaftNodeOptions } from './options.js';
 import type { SnapshotOptions } from '../snapshots/snapshots.js';
 
@@ -66,6 +65,7 @@ export function validateParts({
  */
 export function resolveOptions(
   options: Omit<RaftNodeOptions<never, never, never, never>, 'stateMachine'> & { readonly stateMachine?: object },
+  traits: Partial<MachineTraits> = {},
 ): ResolvedOptions {
   if (options.commandVersions !== undefined && typeof options.commandVersions?.of !== 'function') {
     throw new InvalidArgumentError('commandVersions.of must be a function that returns the version of a command');
@@ -78,10 +78,9 @@ export function resolveOptions(
     throw new InvalidArgumentError('cannot combine isNew with restoreFrom: a restore needs every voter in bootstrap');
   const commandVersion = wholeNumber('commandVersions.latest', options.commandVersions?.latest ?? 0);
   const automatic = wholeNumber('commandVersions.automatic', options.commandVersions?.automatic ?? commandVersion);
-  const commandNames = commandNamesOf(options.stateMachine);
+  const { commandNames } = traits;
   const isPersistent = Reflect.get(Object(options.stateMachine), 'appliedIndex') !== undefined;
-  // Named commands are an application's functions, which may change with each deploy.
-  const avoidsReplay = commandNames !== undefined && !isPersistent;
+  const avoidsReplay = traits.avoidsReplay === true && !isPersistent;
   const replaysAtStart = !isPersistent && options.storage?.volatile !== true;
   const clock = options.clock ?? systemClock();
   checkType('clock.now', clock.now, 'function');
@@ -104,11 +103,7 @@ export function resolveOptions(
     maxSessions: count('maxSessions', options.maxSessions ?? 10_000),
     sessionTimeoutMs: positive('sessionTimeoutMs', options.sessionTimeoutMs ?? 3_600_000),
     readmitWiped: checkFlag('readmitWiped', options.readmitWiped, true),
-    autoCheck: checkFlag(
-      'autoCheck',
-      options.autoCheck,
-      canHash() && limitedSourceOf(options.stateMachine) !== undefined,
-    ),
+    autoCheck: checkFlag('autoCheck', options.autoCheck, canHash() && traits.limitedDigest !== undefined),
     clock,
     random,
     logger: guardLogger(options.logger),
@@ -157,7 +152,7 @@ export function resolveOptions(
       avoidsReplay,
       isTakenAtStop: avoidsReplay && replaysAtStart,
       allowsEarly: replaysAtStart && options.snapshotThresholdEntries === undefined,
-      isIncremental: Reflect.get(Object(options.stateMachine), INCREMENTAL_SNAPSHOTS) === true,
+      isIncremental: traits.isIncremental === true,
       silenceMs: electionTimeoutMs.max,
       idleMs: 60 * electionTimeoutMs.max,
     },

@@ -1,5 +1,6 @@
 import { checkObject } from '../../util/check-arguments.js';
 import { InvalidArgumentError } from '../../errors.js';
+import type { MachineTraits } from '../machine/traits.js';
 import type { NodeSettings } from './options.js';
 import { resolveOptions } from './resolve-options.js';
 import type { ResolvedOptions } from './resolve-options.js';
@@ -82,8 +83,8 @@ export function settingsOf({ maxEntryBytes, maxPending, raft, snapshots }: Resol
  * Updates the options object shared by the node's components in place. Throws like {@link resolveOptions}, in which
  * case nothing changes.
  */
-export function applySettings(current: ResolvedOptions, options: Options): void {
-  const { maxEntryBytes, maxPending, raft, snapshots } = resolveOptions(options);
+export function applySettings(current: ResolvedOptions, options: Options, traits: MachineTraits): void {
+  const { maxEntryBytes, maxPending, raft, snapshots } = resolveOptions(options, traits);
   Object.assign(current, { maxEntryBytes, maxPending });
   Object.assign(current.raft, raft);
   Object.assign(current.snapshots, snapshots);

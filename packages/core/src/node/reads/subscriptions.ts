@@ -1,25 +1,25 @@
 import type { Clock } from '../../clock.js';
-import { changesOf, scopeOf } from '../machine/changes.js';
-import type { ChangeObserver, Queryable, Scope } from '../machine/changes.js';
+import type { MachineTraits } from '../machine/traits.js';
+import type { ChangeObserver, Scope } from '../machine/changes.js';
 import type { Subscription } from './subscription.js';
 
 /** A node's subscriptions, indexed by the part of the state that they read. */
 export class Subscriptions<Answer> implements ChangeObserver {
   readonly clock: Clock;
-  readonly #machine: Queryable;
+  readonly #traits: MachineTraits;
   /** Subscriptions without a scope rerun after every batch. */
   readonly #byScope = new Map<Scope | undefined, Set<Subscription<Answer>>>();
   /** The scopes that have subscriptions and have changed since the last refresh. */
   readonly #stale = new Set<Scope | undefined>();
 
-  constructor(machine: Queryable, clock: Clock) {
-    this.#machine = machine;
+  constructor(traits: MachineTraits, clock: Clock) {
+    this.#traits = traits;
     this.clock = clock;
   }
 
   /** Returns the function that ends the subscription. */
   add(query: unknown, subscription: Subscription<Answer>): () => void {
-    const scope = scopeOf(this.#machine, query);
+    const scope = this.#traits.scopeOf?.(query);
     const group = this.#byScope.get(scope) ?? new Set();
     this.#byScope.set(scope, group.add(subscription));
     return () => {
@@ -45,7 +45,7 @@ export class Subscriptions<Answer> implements ChangeObserver {
   }
 
   observe(): void {
-    changesOf(this.#machine)?.observers.add(this);
+    this.#traits.changes?.observers.add(this);
   }
 
   start(): void {
@@ -53,7 +53,7 @@ export class Subscriptions<Answer> implements ChangeObserver {
   }
 
   stop(): void {
-    changesOf(this.#machine)?.observers.delete(this);
+    this.#traits.changes?.observers.delete(this);
     for (const group of this.#byScope.values()) for (const subscription of group) subscription.stop();
   }
 }

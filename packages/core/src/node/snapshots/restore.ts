@@ -5,7 +5,7 @@ import type { Restored, SnapshotReader, Storage } from '../../storage.js';
 import type { LogIndex, SnapshotMeta } from '../../types.js';
 import { SessionsReader } from '../sessions/table-snapshot.js';
 import type { SessionTable } from '../sessions/table.js';
-import { attachmentOf } from '../machine/attachment.js';
+import type { LeasedMachine } from '../machine/lease.js';
 import { readStateIndex, StaleStateError } from './format/checkpoint.js';
 import { TimeSlice } from './time-slice.js';
 import { unframeSnapshot, verifiedChunks } from './format/unframing.js';
@@ -15,7 +15,7 @@ const SLICE_BYTES = 64 * 1024;
 
 export interface Restorable {
   readonly clock: Clock;
-  readonly machine: Pick<StateMachine, 'appliedIndex' | 'digest' | 'restore' | 'upgraded'>;
+  readonly machine: Omit<LeasedMachine<unknown>, 'apply' | 'codec' | 'resultCodec'>;
   readonly sessions: SessionTable;
 }
 
@@ -69,7 +69,7 @@ export async function restoreSnapshot(
       if (own.appliedIndex < stateIndex) throw new StaleStateError(own.appliedIndex, stateIndex);
     } else if (own?.isCurrent !== true) {
       if (machine.appliedIndex !== undefined) await verify(reader, clock);
-      if (table.attachment !== undefined) attachmentOf(machine)?.offer(table.attachment);
+      if (table.attachment !== undefined) machine.traits.attachment?.offer(table.attachment);
       await machine.restore(body, reader.meta.index);
       // Drain the stream to verify the final checksum, because the state machine may have stopped reading early.
       for await (const chunk of body) void chunk;

@@ -6,7 +6,7 @@ import { AbortedError, StorageError, TimeoutError } from '../../errors.js';
 import type { RaftError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
 import type { Message } from '../../messages.js';
-import type { RecoveryContext, StateMachine } from '../../state-machine.js';
+import type { RecoveryContext } from '../../state-machine.js';
 import type { SnapshotReader, Storage } from '../../storage.js';
 import { EntryType } from '../../types.js';
 import type { Configuration, Entry, LogIndex, NodeId, SnapshotMeta } from '../../types.js';
@@ -16,7 +16,7 @@ import { Digests } from './digests/digests.js';
 import type { Applier } from '../commands/applier.js';
 import { encodeSessions } from '../sessions/table-snapshot.js';
 import { storeFinalSnapshot } from './taking/final-snapshot.js';
-import { type Attachment, attachmentOf } from '../machine/attachment.js';
+import type { Attachment } from '../machine/attachment.js';
 import { frameCheckpoint } from './format/checkpoint.js';
 import { frameSnapshot } from './format/framing.js';
 import { Mutex } from './mutex.js';
@@ -50,9 +50,6 @@ export interface SnapshotsHost extends Restorable {
     Applier<never, never>,
     'appliedIndex' | 'afterMarker' | 'betweenBatches' | 'isMidBatch' | 'pause' | 'resume'
   >;
-  readonly machine: Pick<StateMachine, 'appliedIndex' | 'snapshot' | 'digest' | 'restore' | 'recovered' | 'sync'>;
-  /** See `checkpoint.ts`. */
-  stateIndex(): LogIndex;
   /** Queues `input` for the next step. Inputs run in the order in which they were queued. */
   enqueue(input: (now: number) => void): void;
   send(message: Message): void;
@@ -120,7 +117,7 @@ export class Snapshots {
         appliedIndex: () => (this.#isInconsistent ? 0 : (raft.initialSnapshot?.index ?? host.applier.appliedIndex)),
         staggerFraction: (from) => this.#staggerFraction(from),
         canSync: host.machine.sync !== undefined,
-        stateIndex: host.stateIndex,
+        stateIndex: () => host.machine.stateIndex,
         isSending: () => this.#sender.isSending,
         canReplaceReplay: () => this.#canReplaceReplay(),
         begin: (kind) => this.#begin(kind),
@@ -167,7 +164,7 @@ export class Snapshots {
   }
 
   get attachment(): Attachment | undefined {
-    return attachmentOf(this.#host.machine);
+    return this.#host.machine.traits.attachment;
   }
 
   get latestIndex(): LogIndex {
@@ -333,7 +330,7 @@ export class Snapshots {
       const bytes = frameSnapshot(encodeSessions(sessions, attachment), machine.snapshot());
       return { meta, bytes, pauseMs: clock.now() - startedAt };
     }
-    const checkpoint = { stateIndex: this.#host.stateIndex(), synced: Promise.resolve(machine.sync?.()) };
+    const checkpoint = { stateIndex: this.#host.machine.stateIndex, synced: Promise.resolve(machine.sync?.()) };
     return { meta, checkpoint, bytes: frameCheckpoint(encodeSessions(sessions), checkpoint.stateIndex) };
   }
 

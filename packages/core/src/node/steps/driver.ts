@@ -3,7 +3,6 @@ import type { Effects } from '../../consensus/effects.js';
 import { Raft } from '../../consensus/raft.js';
 import type { NotLeaderError, RaftError } from '../../errors.js';
 import type { Message } from '../../messages.js';
-import type { StateMachine } from '../../state-machine.js';
 import type { Storage } from '../../storage.js';
 import type { Transport } from '../../transport.js';
 import type { Address, Configuration, Entry, LogIndex, NodeId } from '../../types.js';
@@ -13,7 +12,7 @@ import type { VerifiedBackup } from '../backup/restore.js';
 import { notLeaderError } from '../calls/errors.js';
 import type { PendingCalls } from '../calls/pending-calls.js';
 import { budgetOf } from '../admin/checks/budget.js';
-import type { LimitedSource } from '../machine/digest-source.js';
+import type { LeasedMachine } from '../machine/lease.js';
 import { validateMemberVersion } from '../commands/command-versions.js';
 import { Applier } from '../commands/applier.js';
 import { LogStorage } from '../commands/log-storage.js';
@@ -45,11 +44,8 @@ export interface DriverHost<Command, Result, Query, Answer> {
   readonly transport: Transport;
   /** `transport` without this node's instruments: the same object for all groups that share it. */
   readonly sharedTransport: Transport;
-  readonly machine: StateMachine<Command, Result, Query, Answer>;
-  readonly digestSource: LimitedSource;
+  readonly machine: LeasedMachine<Command, Result, Query, Answer>;
   readonly sessions: SessionTable;
-  /** See `snapshots/format/checkpoint.ts`. */
-  stateIndex(): LogIndex;
   readonly calls: PendingCalls;
   readonly events: EventEmitter;
   readonly incidents: Incidents;
@@ -190,7 +186,6 @@ export class Driver<Command, Result, Query, Answer> {
         hasProposalsInFlight: () => this.proposals.areInFlight,
         skippedTo: (index) => this.#skippedTo(index),
         validateVersion: (configuration) => this.#validateVersion(configuration),
-        stateIndex: host.stateIndex,
         emit: (name, event) => events.emit(name, event),
       },
       options.snapshots,
@@ -206,7 +201,7 @@ export class Driver<Command, Result, Query, Answer> {
       transfers: this.transfers,
       digests: this.snapshots.digests,
       reload: this.snapshots.reload,
-      digestSource: host.digestSource,
+      digestSource: (limit) => machine.digestSource(limit),
       budget: budgetOf(clock, host.sharedTransport),
       proposeMarker: host.closeSession,
       wakeGroup: () => this.steps.enqueue((now) => this.raft.wakeGroup(now)),

@@ -1,6 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
-import { ATTACHMENT } from '../../../src/node/machine/attachment.js';
-import { INCREMENTAL_SNAPSHOTS } from '../../../src/node/snapshots/taking/early-policy.js';
+import { withTraits } from '../../../src/internal.js';
 import { type Shop, startShop } from '../support/shop.js';
 
 const MiB = 2 ** 20;
@@ -12,9 +11,10 @@ interface Setup extends NonNullable<Parameters<typeof startShop>[0]> {
   readonly stateBytes?: number;
   readonly onSnapshot?: () => unknown;
   readonly members?: object;
+  readonly traits?: object;
 }
 
-async function start({ stateBytes = 8, onSnapshot, members, ...options }: Setup = {}): Promise<void> {
+async function start({ stateBytes = 8, onSnapshot, members, traits, ...options }: Setup = {}): Promise<void> {
   taken = { 1: [], 2: [], 3: [] };
   const machine = (_: unknown, id: string) => ({
     apply: (entries: unknown[]) => entries.map(() => {}),
@@ -25,7 +25,7 @@ async function start({ stateBytes = 8, onSnapshot, members, ...options }: Setup 
       yield new Uint8Array(stateBytes);
     },
     async restore() {},
-    ...members,
+    ...withTraits({ ...members }, { identity: {}, ...traits }),
   });
   shop = await startShop({ ids: ['1'], machine, ...options });
 }
@@ -80,7 +80,7 @@ const slowly = () => new Promise<void>((resolve) => shop.clock.setTimer(shop.clo
 test.each<[string, number, Setup]>([
   ['a short log', 9000, {}],
   ['an explicit threshold', 12_000, { snapshotThresholdEntries: 100_000 }],
-  ['a watch history that does not fit', 12_000, { members: { [ATTACHMENT]: { covers: () => false, save() {} } } }],
+  ['a watch history that does not fit', 12_000, { traits: { attachment: { covers: () => false, save() {} } } }],
   ['on-disk state', 12_000, { members: { appliedIndex: () => 0 } }],
   ['a state machine that pauses', 12_000, { onSnapshot: slowly }],
   ['a state that takes longer to load than the log', 12_000, { stateBytes: 13 * MiB }],
@@ -96,7 +96,7 @@ test.each<[string, number, Setup]>([
 });
 
 test.each([false, true])('a large restored state gets one only if it is incremental: %s', async (isIncremental) => {
-  await start({ stateBytes: 15e6, members: { [INCREMENTAL_SNAPSHOTS]: isIncremental } });
+  await start({ stateBytes: 15e6, traits: { isIncremental } });
   await write(1);
   await shop.run(shop.node('1').snapshot());
   await shop.run(shop.restart('1'));

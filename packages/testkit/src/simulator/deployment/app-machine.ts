@@ -1,5 +1,5 @@
 import type { Codec, LogIndex, StateMachine } from '@raft/core';
-import { offerAutoCheck } from '@raft/core/internal';
+import { withTraits } from '@raft/core/internal';
 import type { Client } from '@raft/service';
 
 export interface KeyList extends StateMachine<string, LogIndex, undefined, string[]> {
@@ -30,8 +30,7 @@ export function appMachine(canSnapshot: () => boolean = () => true): KeyList {
       keys = json<string[]>().decode(Buffer.concat(parts));
     },
   };
-  offerAutoCheck(machine, () => machine);
-  return machine;
+  return withTraits(machine, { identity: machine, limitedDigest: () => machine });
 }
 
 function json<Value>(): Codec<Value> {

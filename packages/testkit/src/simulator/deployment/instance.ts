@@ -6,7 +6,7 @@ import type { Member, MemberOptions } from '@raft/member/internal';
 import { checkIdentity } from '@raft/storage-common/internal';
 import type { NodeDisk } from '../node/cluster/disk.js';
 import { SimulatedStorage } from '../node/cluster/storage.js';
-import { namedCommands } from '../shared/named-commands.js';
+import { nameCommands } from '../shared/named-commands.js';
 import type { Process } from '../shared/process.js';
 import type { Rng } from '../shared/rng.js';
 import { appMachine, type KeyList } from './app-machine.js';
@@ -73,7 +73,7 @@ export class Instance {
     this.options = options;
     this.process = scene.createProcess();
     this.#scene = scene;
-    if (scene.profile.hasNamedCommands) Object.assign(this.app, namedCommands);
+    if (scene.profile.hasNamedCommands) nameCommands(this.app);
     this.#member = startMember(this.#memberOptions(rng));
     this.#run(rng.fork()).catch((error: unknown) => this.state === 'starting' && scene.violated(error));
   }

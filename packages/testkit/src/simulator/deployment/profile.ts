@@ -14,7 +14,7 @@ export interface DeploymentProfile {
   readonly storage: 'memory' | 'scratch' | 'directory';
   /** The application's own state machine. */
   readonly app: 'none' | 'plain' | 'unsnapshottable';
-  /** Whether that state machine has `namedCommands`. */
+  /** Whether that state machine goes through `nameCommands`. */
   readonly hasNamedCommands: boolean;
   readonly instances: number;
   readonly voters: number;

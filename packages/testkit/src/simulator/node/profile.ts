@@ -65,7 +65,7 @@ export interface Profile {
   /** Shortens the 10 s before the first automatic check to a few election timeouts. */
   readonly checkTimeScale: number;
   readonly plantsDifferences: boolean;
-  /** See `namedCommands`. */
+  /** See `nameCommands`. */
   readonly hasNamedCommands: boolean;
 }
 

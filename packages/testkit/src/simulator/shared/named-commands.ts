@@ -1,7 +1,9 @@
-import { COMMAND_NAMES } from '@raft/core/internal';
+import { traitsOf, withTraits } from '@raft/core/internal';
 
 /**
- * Spread this into a state machine, and the node treats it like one from `defineStateMachine`: it takes a snapshot at a
- * clean stop, and for each empty member.
+ * Makes the node treat a state machine like one from `defineStateMachine`: it takes a snapshot at a clean stop, and for
+ * each empty member.
  */
-export const namedCommands: object = { [COMMAND_NAMES]: { all: [], of: () => undefined } };
+export function nameCommands(machine: object): void {
+  withTraits(machine, { ...traitsOf(machine), commandNames: { all: [], of: () => undefined }, avoidsReplay: true });
+}

@@ -1,8 +1,5 @@
 import type { Clock, Timer } from '../../../clock.js';
 
-/** Marks a state machine whose snapshots never block the event loop for long, whatever their size. */
-export const INCREMENTAL_SNAPSHOTS: unique symbol = Symbol.for('raft.incrementalSnapshots');
-
 /** Fewer entries replay faster than a process starts. */
 const MIN_ENTRIES = 10_000;
 /** A restart replays an entry in the time that it takes to write this many bytes of a snapshot, or to load twice that. */
@@ -18,7 +15,7 @@ const MAX_FINAL_BYTES = 256 * 1024 * 1024;
 
 export interface EarlyOptions {
   readonly allowsEarly: boolean;
-  /** See {@link INCREMENTAL_SNAPSHOTS}. */
+  /** See `MachineTraits`. */
   readonly isIncremental: boolean;
 }
 

@@ -7,7 +7,7 @@ import type { Coverage } from '../coverage.js';
 import type { Rng } from '../../shared/rng.js';
 import { errorsAt, type NodeDisk } from './disk.js';
 import { LostCallError } from './lost-call.js';
-import { namedCommands } from '../../shared/named-commands.js';
+import { nameCommands } from '../../shared/named-commands.js';
 import type { NodeVictim } from '../faults/scene.js';
 import { HealthChecks } from '../checks/health.js';
 import type { Invariants } from '../checks/invariants.js';
@@ -182,11 +182,13 @@ export class NodeMember implements NodeVictim {
     });
     const electionTimeoutMs = drawTimeout(this.#rng, profile.shortestTimeoutMs, profile.node.electionTimeoutMs, kind);
     const options = { ...profile.node, electionTimeoutMs };
+    const stateMachine = { ...this.#hangs.attach(watched, process) };
+    if (profile.hasNamedCommands) nameCommands(stateMachine);
     const node: SimulatedNode = createNode<Uint8Array, unknown, unknown, unknown>({
       id: this.id,
       storage: new SimulatedStorage(this.disk, process, agenda, this.#watchStorage()),
       transport,
-      stateMachine: { ...this.#hangs.attach(watched, process), ...(profile.hasNamedCommands && namedCommands) },
+      stateMachine,
       autoCheck: profile.autoCheck,
       ...(bootstrap === undefined ? {} : { bootstrap }),
       ...options,

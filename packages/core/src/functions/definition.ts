@@ -1,0 +1,49 @@
+import { InvalidArgumentError } from '../errors.js';
+import type { MachineTraits } from '../node/machine/traits.js';
+import { warnOfMisspeltOptions } from '../util/check-options.js';
+import type { StateFunctions, StateMachineDefinition } from './types.js';
+
+const fields: Record<keyof StateMachineDefinition<never, never, never>, true> = {
+  initial: true,
+  commands: true,
+  queries: true,
+  codec: true,
+  digest: true,
+  commandVersions: true,
+};
+
+const machineMethods = ['appliedIndex', 'attach', 'recovered', 'restore', 'snapshot', 'sync', 'upgraded'];
+
+export function checkDefinition(definition: {
+  commands: StateFunctions<never>;
+  queries: StateFunctions<never>;
+  digest?: unknown;
+}): void {
+  for (const [kind, functions] of Object.entries({ commands: definition.commands, queries: definition.queries })) {
+    if (typeof functions !== 'object' || functions === null)
+      throw new InvalidArgumentError(`${kind} is required: pass an object of functions, or {}`);
+    const wrong = Object.keys(functions).find((name) => typeof functions[name] !== 'function');
+    if (wrong !== undefined) throw new InvalidArgumentError(`${kind}.${wrong} is not a function`);
+    const asyncName = Object.keys(functions).find((name) => functions[name]?.constructor.name === 'AsyncFunction');
+    if (asyncName !== undefined)
+      throw new InvalidArgumentError(
+        `${kind}.${asyncName} is async, but must be synchronous; do any asynchronous work in the caller and pass the result as an argument`,
+      );
+  }
+  if (definition.digest !== undefined && typeof definition.digest !== 'function')
+    throw new InvalidArgumentError('digest is not a function');
+  warnOfMisspeltOptions<object>(definition as object, fields);
+}
+
+/** The traits that `defineStateMachine` and `defineObjects` have in common. `commands` includes the built-in ones. */
+export function definitionTraits(definition: object, commands: object): Omit<MachineTraits, 'identity'> {
+  return {
+    commandNames: {
+      all: Object.keys(commands),
+      // A wrapper may have changed the type of the commands.
+      of: (command) => (Array.isArray(command) ? String(command[0]) : undefined),
+    },
+    avoidsReplay: true,
+    ignoredMethods: machineMethods.filter((name) => Reflect.get(definition, name) !== undefined),
+  };
+}

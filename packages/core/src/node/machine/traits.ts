@@ -1,0 +1,95 @@
+import type { StateMachineCodecs } from '../../state-machine.js';
+import type { CommandNames } from '../commands/command-names.js';
+import type { Attachment } from './attachment.js';
+import type { Changes, Scope } from './changes.js';
+import type { LimitedSource } from './digest-source.js';
+
+/** What this project's own state machines offer a node beyond the `StateMachine` interface. */
+export interface MachineTraits {
+  /** The same object for all state machines that share a state, so that no second node replays the log onto it. */
+  readonly identity: object;
+  /** Keeps a command out of the log while a member lacks it. */
+  readonly commandNames?: CommandNames | undefined;
+  /** The commands may change with each deploy, so the node takes snapshots in order not to run old ones again. */
+  readonly avoidsReplay?: boolean | undefined;
+  /** Snapshots never block the event loop for long, whatever their size. */
+  readonly isIncremental?: boolean | undefined;
+  readonly attachment?: Attachment | undefined;
+  /** Present if equal states have equal digests, which makes `autoCheck` the default. */
+  readonly limitedDigest?: LimitedSource | undefined;
+  readonly changes?: Changes | undefined;
+  /** Returns the part of the state that a query reads, or undefined if it may read any part. */
+  readonly scopeOf?: ((query: unknown) => Scope | undefined) | undefined;
+  /** Methods of `StateMachine` that were put in a definition, where they have no effect. */
+  readonly ignoredMethods?: readonly string[] | undefined;
+  /** The protections that a wrapper has removed. */
+  readonly lost?: readonly Protection[] | undefined;
+}
+
+const protections = ['avoidsReplay', 'limitedDigest'] as const;
+type Protection = (typeof protections)[number];
+
+/** Returns the traits that hold for `outer`, which is the state machine itself or a wrapper of it. */
+type Offer = (outer: object) => MachineTraits;
+
+const OFFER = Symbol.for('raft.machineTraits');
+
+const offerOf = (carrier: unknown): Offer | undefined => Reflect.get(Object(carrier), OFFER) as Offer | undefined;
+
+/** Spread syntax copies the offer from the state machine. Any other wrapper has to forward the codecs. */
+function carriersOf(machine: StateMachineCodecs): object[] {
+  return [
+    machine,
+    machine.codec ?? [],
+    machine.resultCodec ?? [],
+    machine.queryCodec ?? [],
+    machine.answerCodec ?? [],
+  ].flat();
+}
+
+export function traitsOf(machine: object): MachineTraits {
+  return carriersOf(machine).map(offerOf).find(Boolean)?.(machine) ?? { identity: machine };
+}
+
+/**
+ * Gives traits to a state machine that an application may wrap. Its codecs must not be shared with another instance.
+ * `original` has the methods that the traits describe.
+ */
+export function offerTraits(
+  machine: object,
+  offered: Omit<MachineTraits, 'identity'>,
+  original: object = { ...machine },
+): void {
+  const offer: Offer = (outer) => {
+    const keeps = (name: string): boolean => methodOf(outer, name) === methodOf(original, name);
+    const traits: MachineTraits = {
+      ...offered,
+      identity: machine,
+      // A wrapper that only forwards calls may keep further state, and rebuild it from the replay. It may even have
+      // borrowed nothing but a codec. So assume nothing about its state.
+      ...(offerOf(outer) === undefined && {
+        identity: outer,
+        avoidsReplay: false,
+        isIncremental: false,
+        attachment: undefined,
+      }),
+      // A trait that describes a method ends where that method is replaced.
+      ...(!(keeps('snapshot') && keeps('digest')) && { limitedDigest: undefined }),
+      ...(!keeps('query') && { scopeOf: undefined }),
+    };
+    return { ...traits, lost: protections.filter((name) => offered[name] && !traits[name]) };
+  };
+  for (const carrier of carriersOf(machine)) Object.assign(carrier, { [OFFER]: offer });
+}
+
+/** For this project's own wrappers, which know what they preserve, and go straight to a node. */
+export function withTraits<Machine extends object>(machine: Machine, traits: MachineTraits): Machine {
+  return Object.assign(machine, { [OFFER]: () => traits });
+}
+
+/** A getter stands for the method that it returns, which may depend on the state. */
+function methodOf(machine: object, name: string): unknown {
+  let owner: object | null = machine;
+  while (owner !== null && !Object.hasOwn(owner, name)) owner = Reflect.getPrototypeOf(owner);
+  return (owner && Reflect.getOwnPropertyDescriptor(owner, name)?.get) ?? Reflect.get(machine, name);
+}
