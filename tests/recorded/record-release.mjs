@@ -120,10 +120,10 @@ for (const [name, start] of Object.entries(setups)) {
   const sessions = [await write(first, 'snapshot')];
   await first.node.snapshot();
   sessions.push(await write(first, 'log'));
-  // Stop only the node, because closing the client would revoke its leases.
-  await first.node.stop();
+  // Copy the files of the idle node, because a clean stop may replace the entries with a snapshot.
   const { snapshotIndex, lastIndex } = first.node.status();
   const files = pack(directory);
+  await first.node.stop();
 
   unpack(files, `${directory}-copy`);
   const second = await start(`${directory}-copy`);
