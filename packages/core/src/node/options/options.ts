@@ -209,7 +209,7 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    * their time. A difference is logged as `replicas_differ` and shown in {@link NodeStatus.lastCheck}. Set it on every
    * member, and only if equal states have equal digests ({@link StateMachine.digest}).
    * @defaultValue false: a digest may be slow. It is true for the key-value store, `defineStateMachine` and
-   * `defineObjects`, unless they are wrapped or have a custom codec or digest.
+   * `defineObjects`, unless they have a custom codec, snapshot or digest.
    */
   readonly autoCheck?: boolean | undefined;
 
@@ -244,8 +244,8 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
   readonly random?: Random | undefined;
   /**
    * Receives the node's log messages.
-   * @defaultValue `silent`: a library should not log unless asked to. Only misspelled options and errors thrown by
-   * callbacks are reported on the console.
+   * @defaultValue `silent`: a library should not log unless asked to. Only misspelled options, errors thrown by
+   * callbacks, and mistakes that can make replicas differ are reported on the console.
    */
   readonly logger?: Logger | undefined;
 }

@@ -39,6 +39,7 @@ export function uncheckedNode(
     storage: new SimulatedStorage(disk, process, agenda),
     transport,
     stateMachine: watcher === undefined ? machine : watchMachine(machine, watcher),
+    autoCheck: false,
     ...profile.node,
     clock: process,
     random: rng.fork().random,
