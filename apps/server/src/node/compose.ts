@@ -124,8 +124,6 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
   };
   const beforeStart: MemberOptions['beforeStart'] = async ({ node, service }) => {
     node.on('fatal', ({ error }) => options.onFatal(error));
-    // The node logs its other important events itself.
-    node.on('snapshot', ({ index, source }) => logger('info', `snapshot ${source}`, { event: 'snapshot', index }));
     if (options.transport.listens) logClientLimit(limits, logger);
     if (options.http !== undefined) {
       const own = [options.http, listen, options.advertise, options.peers?.get(node.id) ?? ''];

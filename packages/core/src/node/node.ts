@@ -40,7 +40,6 @@ import type {
   SnapshotInfo,
 } from './api.js';
 import { createBackup, streamBackup } from './backup/create.js';
-import type { VerifiedBackup } from './backup/restore.js';
 import { PendingCalls } from './calls/pending-calls.js';
 import type { CommandVersions } from './commands/command-versions.js';
 import { encodeCommands } from './commands/encode-command.js';
@@ -65,14 +64,12 @@ import { SessionCalls } from './sessions/calls.js';
 import { SessionTable } from './sessions/table.js';
 import { applySettings, checkSettings, settingsOf, withSettings } from './options/settings.js';
 import { StallWatch } from './stall-watch.js';
-import { finishRecovery } from './founding/finish-recovery.js';
 import { MachineLease, NO_QUERY } from './machine/lease.js';
 import type { LeasedMachine } from './machine/lease.js';
 import { traitsOf } from './machine/traits.js';
 import { MachineWarnings } from './machine/warnings.js';
 import { prepareStartup } from './start/startup.js';
-import type { Startup } from './start/startup.js';
-import { backupToRestore } from './founding/plan.js';
+import type { Startup } from './starting.js';
 import { statusOf } from './status.js';
 import { prepareStop } from './prepare-stop.js';
 
@@ -90,7 +87,6 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   readonly #lease: MachineLease<Command, Result, Query, Answer>;
   /** `#lease` typed as a state machine, so that every apply, query and restore goes through the lease. */
   readonly #machine: LeasedMachine<Command, Result, Query, Answer>;
-  readonly #recovered: (index: LogIndex) => unknown;
   readonly #commandVersions: CommandVersions<Command> | undefined;
   readonly #attach: () => unknown;
   readonly #events: EventEmitter;
@@ -115,7 +111,6 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   #closeTransport: (() => Promise<void>) | undefined;
   #closing: Promise<void> | undefined;
   #restored: Restored | undefined;
-  #backup: VerifiedBackup | undefined;
   #driver: Driver<Command, Result, Query, Answer> | undefined;
   /** Ends the work that `StateMachine.attach` started. */
   #detach: (() => unknown) | undefined;
@@ -159,7 +154,6 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     warnings.atStart(traits);
     this.#lease.onHiddenCommands = () => warnings.commandsHidden(raft.commandVersion);
     this.#machine = this.#lease as LeasedMachine<Command, Result, Query, Answer>;
-    this.#recovered = (index) => this.#lease.recovered?.(index);
     this.#attach = bindContext(() => options.stateMachine.attach?.({ node: this, clock, logger }));
     this.#incidents = new Incidents(
       this.id,
@@ -212,32 +206,23 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   }
 
   async #prepare(): Promise<Startup> {
-    const { clock, clusterId, groupId, bootstrap, bootstrapFromClock, logger } = this.#options;
+    const { clock, clusterId, groupId, logger } = this.#options;
     const restored = await this.#storage.open({ clusterId, nodeId: this.id, groupId }, (error) =>
       this.#fail('the storage failed', error),
     );
     this.#isStorageOpen = true;
-    const { restoreFrom } = this.#given;
     const starting = {
+      clock,
+      logger,
       options: this.#options,
+      storage: this.#storage,
+      transport: this.#transport,
+      machine: this.#machine as LeasedMachine<unknown>,
+      sessions: this.#sessions,
       isManaged: this.#isManaged,
       hasStopped: () => this.#state === 'stopped',
     };
-    if (restoreFrom) this.#backup = await backupToRestore(restoreFrom, restored, starting);
-    this.#lease.acquire(restored.snapshot !== undefined);
-    const { commandVersion } = this.#options.raft;
-    const restorable = { clock, machine: this.#machine, sessions: this.#sessions, commandVersion };
-    const startup = await prepareStartup(this.#storage, restored, {
-      id: this.id,
-      bootstrap,
-      bootstrapFromClock: bootstrapFromClock || this.#backup !== undefined,
-      hasUniqueId: this.#isManaged,
-      logger,
-      commandNames: this.#lease.traits.commandNames,
-      codec: this.codecs.codec,
-      ...restorable,
-    });
-    return finishRecovery(this.#storage, startup, { logger, recovered: this.#recovered, ...restorable });
+    return prepareStartup(starting, restored);
   }
 
   #run(startup: Startup): void {
@@ -251,7 +236,6 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
         transport: this.#instruments.observer.transport(this.#transport),
         sharedTransport: this.#transport,
         machine: this.#machine,
-        backup: this.#backup,
         sessions: this.#sessions,
         calls: this.#calls,
         events: this.#events,
@@ -351,7 +335,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   async #closeStorage(stopped: Promise<void> | undefined): Promise<void> {
     await this.#startup?.catch(() => 'start() reports this error');
     await stopped;
-    if (this.#failure === undefined) await this.#driver?.snapshots.takeFinal();
+    if (this.#failure === undefined) await this.#driver?.snapshots.finish();
     this.#lease.release();
     if (this.#isStorageOpen) await this.#storage.close();
   }
@@ -499,19 +483,16 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     });
   }
 
-  snapshot(given: CallOptions = noOptions): Promise<SnapshotInfo> {
-    return new Promise((resolve, reject) => {
-      const options = checkCallOptions(given);
-      const driver = this.#accept(options);
-      driver.snapshots.request(options, { resolve, reject });
-    });
+  async snapshot(given: CallOptions = noOptions): Promise<SnapshotInfo> {
+    const options = checkCallOptions(given);
+    return this.#accept(options).snapshots.ensure({ reason: 'manual' }, options);
   }
 
   backup(options: BackupOptions = noOptions): AsyncIterable<Uint8Array> {
     const { clock, random } = this.#options;
-    const commands = this.#lease.traits.commandNames?.all ?? [];
+    const { traits } = this.#lease;
     return streamBackup(options, (limits) =>
-      createBackup({ node: this, snapshots: this.#accept(limits).snapshots, clock, random, commands }, limits),
+      createBackup({ node: this, snapshots: this.#accept(limits).snapshots, clock, random, traits }, limits),
     );
   }
 

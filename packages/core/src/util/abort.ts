@@ -32,3 +32,12 @@ function listen(signal: AbortSignal): Listener {
   signal.addEventListener('abort', fire, { once: true });
   return listener;
 }
+
+/** Settles like `promise`, but rejects with the signal's reason as soon as it aborts. */
+export function abortable<T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  if (signal === undefined) return promise;
+  return new Promise((resolve, reject) => {
+    if (signal.aborted) reject(signal.reason);
+    void promise.then(resolve, reject).then(onAbort(signal, () => reject(signal.reason)));
+  });
+}

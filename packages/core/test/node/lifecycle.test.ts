@@ -92,7 +92,7 @@ test('stop waits for a write that is in progress during startup', async () => {
 
 test('a node can be stopped at any point during startup', async () => {
   const ends = new Set<string>();
-  for (let at = 0; at < 12; at++) {
+  for (let at = 0; at < 100 && !ends.has('done'); at++) {
     cluster = testCluster({ ids: ['1'] });
     const { node, storage } = cluster.member('1');
     const started = watch(node.start());

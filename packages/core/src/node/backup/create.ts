@@ -2,7 +2,8 @@ import { checkOptional, checkTimeout } from '../../util/check-arguments.js';
 import { callOptionNames, checkCallOptions, checkOptions } from '../../util/check-options.js';
 import type { Clock, Random } from '../../clock.js';
 import { AbortedError, StorageError } from '../../errors.js';
-import type { BackupOptions, RaftNode, SnapshotInfo } from '../api.js';
+import type { BackupOptions, RaftNode } from '../api.js';
+import type { MachineTraits } from '../machine/traits.js';
 import { isCorrupt } from '../snapshots/restore.js';
 import type { Snapshots } from '../snapshots/snapshots.js';
 import { TimeSlice } from '../snapshots/time-slice.js';
@@ -22,7 +23,7 @@ interface BackupHost {
   readonly snapshots: Snapshots;
   readonly clock: Clock;
   readonly random: Random;
-  readonly commands: readonly string[];
+  readonly traits: MachineTraits;
 }
 
 /** Applies the options of `backup` to a local or remote stream. The stream ends normally only if the backup is intact. */
@@ -50,7 +51,7 @@ export async function* streamBackup(
  * hold up compaction and the snapshots of followers.
  */
 export async function* createBackup(
-  { node, snapshots, clock, random, commands }: BackupHost,
+  { node, snapshots, clock, random, traits }: BackupHost,
   { timeoutMs, signal, stale = false }: Limits,
 ): AsyncGenerator<Uint8Array, void> {
   const deadline = clock.now() + timeoutMs;
@@ -59,19 +60,18 @@ export async function* createBackup(
   else await node.barrier({ timeoutMs: Math.min(timeoutMs, MAX_BARRIER_MS), signal });
   const { appliedIndex, clusterId, clusterUuid = '', groupId, id: nodeId } = node.status();
   const time = clock.wallNow && new Date(clock.wallNow()).toISOString();
+  const commands = traits.commandNames?.all ?? [];
   const origin = encodeOrigin({ time, clusterId, clusterUuid, groupId, nodeId, commands, stale });
-  const take = (): Promise<SnapshotInfo> =>
-    new Promise((resolve, reject) =>
-      snapshots.request({ timeoutMs: Math.max(1, deadline - clock.now()), signal }, { resolve, reject }, true),
-    );
-  // The first call may join a snapshot that began before the barrier.
-  if ((await take()).index < appliedIndex) await take();
-  const reader = await snapshots.open();
+  await snapshots.ensure(
+    { reason: 'backup', atLeast: appliedIndex },
+    { timeoutMs: Math.max(1, deadline - clock.now()), signal },
+  );
+  const reader = await snapshots.open('backup');
   if (reader === undefined) throw new StorageError('RAFT_STORAGE_IO', 'cannot back up: no snapshot could be stored');
   try {
     const { index, configuration } = reader.meta;
     const id = 1 + Math.floor(random() * 2 ** 48);
-    const source = await backupContents(reader, origin, snapshots.attachment, clock);
+    const source = await backupContents(reader, origin, traits.attachment, clock);
     yield encodeHeader({ id, index, commandVersion: configuration.commandVersion ?? 0, snapshotBytes: source.size });
     const slice = new TimeSlice(clock, CHUNK_BYTES);
     for await (const chunk of copied(source.chunks(), Math.min(CHUNK_BYTES, source.size))) {
@@ -80,7 +80,7 @@ export async function* createBackup(
     }
   } catch (error) {
     // An idle node would reuse the corrupt snapshot for every later backup.
-    if (isCorrupt(error)) await snapshots.take(true);
+    if (isCorrupt(error)) await snapshots.ensure({ reason: 'corruption' });
     throw error;
   } finally {
     await reader.close();

@@ -7,7 +7,7 @@ import { describeVersion, supportsVersion } from '../../consensus/extensions/ver
 import type { BackupInfo } from '../api.js';
 import { decodeNames } from '../commands/command-names.js';
 import type { ResolvedOptions } from '../options/resolve-options.js';
-import type { FoundingState } from '../snapshots/restore.js';
+import type { StateMachine } from '../../state-machine.js';
 import { TimeSlice } from '../snapshots/time-slice.js';
 import { unframeSnapshot } from '../snapshots/format/unframing.js';
 import { BackupCheck } from './format.js';
@@ -29,7 +29,8 @@ interface RestoreHost {
   hasStopped(): boolean;
 }
 
-export interface VerifiedBackup extends BackupHeader, FoundingState {
+export interface VerifiedBackup extends BackupHeader {
+  loadInto(machine: Pick<StateMachine, 'restore' | 'upgraded'>): Promise<void>;
   /** The index at which the restored log starts, given the time in microseconds. `recovery.ts` has the reasons. */
   resumeIndex(clockIndex: LogIndex): LogIndex;
 }

@@ -1,28 +1,13 @@
-import type { Clock } from '../../clock.js';
 import { ConfigurationLog } from '../../consensus/configuration-log.js';
 import { InvalidArgumentError, NodeStoppedError, StorageError } from '../../errors.js';
-import type { Logger } from '../../logger.js';
 import { resumeIndexOf } from '../../consensus/extensions/recovery.js';
-import type { LeasedMachine } from '../machine/lease.js';
-import type { Restored, Storage } from '../../storage.js';
+import type { Restored } from '../../storage.js';
 import { describeThrown } from '../../util/thrown.js';
 import type { LogIndex } from '../../types.js';
 import { Applier } from '../commands/applier.js';
-import { encodeSessions } from '../sessions/table-snapshot.js';
-import type { SessionTable } from '../sessions/table.js';
-import { frameSnapshot } from '../snapshots/format/framing.js';
 import { restoreSnapshot } from '../snapshots/restore.js';
-import { writeSnapshot } from '../snapshots/taking/write.js';
-import type { Startup } from '../start/startup.js';
-
-interface RecoveryOptions<Command, Result> {
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly machine: LeasedMachine<Command, Result, never, unknown>;
-  readonly sessions: SessionTable;
-  /** Calls {@link StateMachine.recovered}. */
-  recovered(index: LogIndex): unknown;
-}
+import type { Starting, Startup } from '../starting.js';
+import { FirstSnapshot } from './first-snapshot.js';
 
 /**
  * Advances the log of a recovered node to the resume index (see `recovery.ts`). Any other startup is returned
@@ -33,11 +18,7 @@ interface RecoveryOptions<Command, Result> {
  * After a crash following the commit, the next start drops the log, as it does when the installation of a leader's
  * snapshot was interrupted.
  */
-export async function finishRecovery<Command, Result>(
-  storage: Storage,
-  startup: Startup,
-  options: RecoveryOptions<Command, Result>,
-): Promise<Startup> {
+export async function finishRecovery(starting: Starting, startup: Startup): Promise<Startup> {
   const { restored, initial } = startup;
   const index = pendingJump(restored);
   if (index === undefined) return startup;
@@ -46,16 +27,13 @@ export async function finishRecovery<Command, Result>(
       'cannot finish the recovery: the snapshot is corrupt, or the state is older than its checkpoint; recover another copy of the data';
     throw new StorageError('RAFT_STORAGE_CORRUPT', message);
   }
-  const { machine, sessions, logger } = options;
-  await applyLog(storage, startup, options);
-  await options.recovered(index);
+  const { logger, machine, storage } = starting;
+  await applyLog(starting, startup);
   const { term } = restored.hardState;
   const { configuration } = new ConfigurationLog(initial.configurations).latest;
   const snapshot = { index, term, configuration, configurationIndex: index };
-  // Drop all sessions. Their clients may have seen results that were lost, so a retry must not be treated as a first
-  // attempt.
   try {
-    await writeSnapshot(storage, snapshot, frameSnapshot(encodeSessions(sessions.emptied()), machine.snapshot()));
+    await new FirstSnapshot(starting).store(snapshot);
   } catch (error) {
     // Continue without the jump if the state cannot be snapshotted, so that the application still gets its data back.
     // This is not possible if the state machine has already been notified of the jump.
@@ -69,7 +47,7 @@ export async function finishRecovery<Command, Result>(
   }
   const hardState = { ...restored.hardState, commitIndex: index };
   await storage.append({ hardState, resetTo: { index, term }, entries: [] });
-  const stored = await restoreSnapshot(storage, options);
+  const stored = await restoreSnapshot(storage, starting);
   logger('info', `recovered ${restored.lastIndex} log entries; the log continues after index ${index}`);
   const log = { hardState, snapshot, firstIndex: index + 1, lastIndex: index, terms: [{ index, term }] };
   return {
@@ -77,7 +55,7 @@ export async function finishRecovery<Command, Result>(
     restored: { ...restored, ...log, configurations: [] },
     initial: { ...initial, ...log, configurations: [{ index, configuration }] },
     appliedIndex: index,
-    baseline: { stored, entries: 0, bytes: 0 },
+    baseline: { stored, entries: 0, bytes: 0, covered: 0 },
   };
 }
 
@@ -97,13 +75,12 @@ function pendingJump({ configurations, hardState, lastIndex }: Restored): LogInd
   return resumeIndexOf(entry.data);
 }
 
-function applyLog<Command, Result>(
-  storage: Storage,
+function applyLog(
+  { clock, machine, sessions, storage }: Starting,
   { appliedIndex, restored: { lastIndex } }: Startup,
-  { clock, machine, sessions }: RecoveryOptions<Command, Result>,
 ): Promise<void> {
   return new Promise((resolve, reject) => {
-    const applier: Applier<Command, Result> = new Applier(machine, sessions, appliedIndex, {
+    const applier: Applier<unknown, unknown> = new Applier(machine, sessions, appliedIndex, {
       clock,
       entries: (from, to, maxBytes) => storage.entries(from, to, maxBytes),
       applied: () => {

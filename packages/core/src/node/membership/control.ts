@@ -6,16 +6,15 @@ import type { Logger } from '../../logger.js';
 import type { RecoveryContext } from '../../state-machine.js';
 import type { Transport } from '../../transport.js';
 import type { Address, Configuration, LogIndex, NodeId } from '../../types.js';
-import { coveringVersion } from '../../consensus/extensions/version-pairs.js';
 import type { AutopilotStatus, MembershipChange, MembershipOptions } from '../api.js';
 import type { VerifiedBackup } from '../backup/restore.js';
 import { validateMemberVersion } from '../commands/command-versions.js';
+import type { Founder } from '../founding/founder.js';
 import type { Incidents } from '../incidents.js';
 import type { ResolvedOptions } from '../options/resolve-options.js';
 import type { Snapshots } from '../snapshots/snapshots.js';
 import { isDeparting, peerAddresses } from './addresses.js';
 import type { MembershipChanges } from './changes.js';
-import { RestoreOutcome } from '../founding/restore-outcome.js';
 
 /** What a node needs from the autopilot in `@raft/member`, which manages its membership. */
 export interface MembershipManager {
@@ -47,7 +46,7 @@ export function membershipControlOf(node: object): MembershipControl | undefined
 export interface ControlHost {
   readonly options: ResolvedOptions;
   readonly storeId: string;
-  readonly backup: VerifiedBackup | undefined;
+  readonly founder: Founder;
   readonly raft: Raft;
   readonly transport: Transport;
   readonly steps: { enqueue(input: (now: number) => void): void; schedule(): void };
@@ -63,7 +62,6 @@ export class MembershipControl {
   /** Why this node must not lead, if so. Set by {@link forbidLeading}. */
   suspension: string | undefined;
   readonly #host: ControlHost;
-  readonly #restore: RestoreOutcome | undefined;
   #peers: ReadonlyMap<NodeId, Address> = new Map();
   /** The peers without a manager, and the IDs of peers that are no longer members. */
   #fixedPeers: ReadonlyMap<NodeId, Address> = new Map();
@@ -72,11 +70,9 @@ export class MembershipControl {
   #peersKey = '';
   /** The number of running operations that send messages to every member. */
   #broadcasts = 0;
-  #isFounding = false;
 
   constructor(host: ControlHost) {
     this.#host = host;
-    this.#restore = host.options.hasRestoreFrom ? new RestoreOutcome(host.options, host.backup) : undefined;
   }
 
   get raft(): RaftStatus {
@@ -93,11 +89,11 @@ export class MembershipControl {
 
   /** The backup that {@link found} would restore. */
   get backup(): VerifiedBackup | undefined {
-    return this.raft.lastIndex === 0 ? this.#host.backup : undefined;
+    return this.raft.lastIndex === 0 ? this.#host.founder.backup : undefined;
   }
 
   get hasBackup(): boolean {
-    return this.#host.backup !== undefined;
+    return this.#host.founder.backup !== undefined;
   }
 
   get storeId(): string {
@@ -127,14 +123,6 @@ export class MembershipControl {
     if (members.every(([id]) => id === options.raft.id)) return undefined;
     const listed = members.map(([id, address]) => (address ? `${id} (${address})` : id)).join(', ');
     return `no leader is known: waiting for the members ${listed} to ${voters.length > 0 ? 'elect one' : 'form a cluster'}`;
-  }
-
-  /** Why no leader is known, if there is no {@link missingCluster}. */
-  get expectedWait(): string {
-    const { configuration, initialSnapshot, lastIndex, term } = this.#host.raft;
-    if (initialSnapshot !== undefined) return 'no leader is known: waiting for the first snapshot of the state machine';
-    const isListening = lastIndex === 0 && term === 0 && configuration.voters.length === 1;
-    return `no leader is known${isListening ? ': listening for an existing cluster before forming a new one' : ''}`;
   }
 
   /**
@@ -211,46 +199,12 @@ export class MembershipControl {
 
   /** Resolves once the applied state has a snapshot. Rejects with the error of the state machine. */
   async takeSnapshot(): Promise<void> {
-    await this.#host.snapshots.take(false);
+    await this.#host.snapshots.ensure({ reason: 'founding' });
   }
 
-  /**
-   * Starts a cluster whose log begins after `index`. Every founding member does this with the same arguments, after
-   * {@link expectCluster}. A node that has the log of another cluster carries its state over, and must be the only voter.
-   * Does nothing if the node has the new cluster's log already, or the term is not durable yet.
-   * See `Snapshots.found` for failures.
-   */
-  async found(index: LogIndex, configuration: Configuration, context: RecoveryContext): Promise<void> {
-    const { raft, snapshots, steps } = this.#host;
-    if (!raft.hasDurableTerm) return;
-    const term = raft.isSwitchingCluster ? raft.term : 1;
-    const { backup } = this;
-    if (backup !== undefined) {
-      index = backup.resumeIndex(index);
-      const commandVersion = coveringVersion(configuration.commandVersion ?? 0, backup.commandVersion);
-      if (commandVersion > 0) configuration = { ...configuration, commandVersion };
-    }
-    if (!(await snapshots.found({ index, term, configuration, configurationIndex: index }, context, backup))) return;
-    if (backup !== undefined) this.#restore?.stored();
-    // The snapshot replaces the log in the next step. Until then, the caller would found the cluster again.
-    await new Promise<void>((resolve) => steps.enqueue((now) => resolve(raft.campaignSoon(now))));
-  }
-
-  /** Called after each step. Stores the snapshot that a new log begins with, when the Raft core asks for one. */
-  storeFirstSnapshot(): void {
-    const { raft, options, snapshots } = this.#host;
-    if (raft.lastIndex > 0 || this.#isFounding || !raft.hasDurableTerm) return;
-    const { firstSnapshot: configuration, initialSnapshot } = raft;
-    this.#isFounding = (configuration ?? initialSnapshot) !== undefined;
-    if (initialSnapshot !== undefined) void snapshots.takeInitial();
-    if (configuration === undefined) return;
-    const index = Math.max(2, Math.floor((options.clock.wallNow?.() ?? options.clock.now()) * 1000));
-    void this.found(index, configuration, { hasPredecessor: false });
-  }
-
-  /** Called after each step. */
-  reportRestore(): void {
-    this.#restore?.step(this.raft);
+  /** See {@link Founder.found}. */
+  found(index: LogIndex, configuration: Configuration, context: RecoveryContext): Promise<void> {
+    return this.#host.founder.found(index, configuration, context);
   }
 
   /** Like `RaftNode.changeMembership` on the leader, for addresses that the caller has checked. */

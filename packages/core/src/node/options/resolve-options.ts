@@ -11,7 +11,7 @@ import type { MachineTraits } from '../machine/traits.js';
 import { canHash } from '../snapshots/digests/hash.js';
 import { encodeNames } from '../commands/command-names.js';
 import type { RaftNodeOptions } from './options.js';
-import type { SnapshotOptions } from '../snapshots/snapshots.js';
+import type { SnapshotOptions } from '../snapshots/host.js';
 
 const KiB = 1024;
 const MiB = 1024 * KiB;
@@ -23,7 +23,7 @@ export interface ResolvedOptions {
   readonly bootstrap: Readonly<Record<NodeId, Address>> | undefined;
   readonly bootstrapFromClock: boolean;
   readonly isNew: boolean;
-  readonly hasRestoreFrom: boolean;
+  readonly restoreFrom: RaftNodeOptions<never, never, never, never>['restoreFrom'];
   readonly maxEntryBytes: number;
   readonly maxPending: number;
   readonly forward: boolean;
@@ -96,7 +96,7 @@ export function resolveOptions(
     bootstrap: bootstrapOf(options.bootstrap, name('id', options.id)),
     bootstrapFromClock: checkFlag('bootstrapFromClock', options.bootstrapFromClock, false),
     isNew,
-    hasRestoreFrom: options.restoreFrom !== undefined,
+    restoreFrom: options.restoreFrom,
     maxEntryBytes: count('maxEntryBytes', options.maxEntryBytes ?? 4 * MiB),
     maxPending: count('maxPending', options.maxPending ?? 100_000),
     forward: checkFlag('forward', options.forward, true),

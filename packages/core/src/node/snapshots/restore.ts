@@ -1,6 +1,5 @@
 import type { Clock } from '../../clock.js';
 import { StorageError } from '../../errors.js';
-import type { StateMachine } from '../../state-machine.js';
 import type { Restored, SnapshotReader, Storage } from '../../storage.js';
 import type { LogIndex, SnapshotMeta } from '../../types.js';
 import { SessionsReader } from '../sessions/table-snapshot.js';
@@ -19,11 +18,6 @@ export interface Restorable {
   readonly sessions: SessionTable;
 }
 
-/** The state that a new cluster starts from, such as a backup. */
-export interface FoundingState {
-  loadInto(machine: Pick<StateMachine, 'restore' | 'upgraded'>): Promise<void>;
-}
-
 /** Whether an error indicates a corrupt snapshot, which can be replaced. Other storage errors are fatal. */
 export function isCorrupt(error: unknown): error is StorageError {
   return error instanceof StorageError && error.code === 'RAFT_STORAGE_CORRUPT';
@@ -33,6 +27,8 @@ export interface StoredSnapshot {
   readonly bytes: number;
   /** Set only for a checkpoint (see `checkpoint.ts`). */
   readonly stateIndex: LogIndex | undefined;
+  /** The longest wait for the state machine, if this process took the snapshot. */
+  readonly pauseMs?: number;
 }
 
 /** The state that a state machine has at startup. */

@@ -1,12 +1,9 @@
 import { StorageError } from '../../errors.js';
-import type { Logger } from '../../logger.js';
 import type { StateMachine } from '../../state-machine.js';
 import type { Restored, Storage } from '../../storage.js';
-import { describeThrown } from '../../util/thrown.js';
 import { EntryType } from '../../types.js';
 import type { Entry, LogIndex } from '../../types.js';
 import type { SessionTable } from '../sessions/table.js';
-import { crc32 } from '../snapshots/format/crc32.js';
 import type { OwnState } from '../snapshots/restore.js';
 
 /** Maximum bytes of entries per storage read. */
@@ -41,24 +38,6 @@ export async function persistentState(
     if (entry.type === EntryType.command || entry.type === EntryType.sessionCommand) return state;
   }
   return { ...state, isCurrent: true };
-}
-
-/** Returns a positive hash of a persistent state, if it has a digest. Snapshots of equal databases may differ. */
-export async function hashState(
-  machine: Pick<StateMachine, 'appliedIndex' | 'digest'>,
-  logger: Logger,
-): Promise<number | undefined> {
-  if (machine.appliedIndex === undefined || machine.digest === undefined) return undefined;
-  try {
-    const digest = await machine.digest();
-    return 1 + crc32(typeof digest === 'string' ? new TextEncoder().encode(digest) : digest);
-  } catch (error) {
-    logger('warn', `cannot compare the initial state with the other founders: ${describeThrown(error)}`, {
-      event: 'check_failed',
-      error,
-    });
-    return undefined;
-  }
 }
 
 /**

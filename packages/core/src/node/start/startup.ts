@@ -1,81 +1,63 @@
 import { ConfigurationLog } from '../../consensus/configuration-log.js';
-import { bootstrapConfiguration, decodeConfiguration, membersOf } from '../../consensus/configuration.js';
-import type { ConfigurationAt, InitialState } from '../../consensus/options.js';
+import { decodeConfiguration, membersOf } from '../../consensus/configuration.js';
+import type { ConfigurationAt } from '../../consensus/options.js';
 import { StorageError } from '../../errors.js';
-import type { Logger } from '../../logger.js';
-import type { Codec } from '../../state-machine.js';
-import type { Restored, Storage } from '../../storage.js';
-import type { Address, Configuration, LogIndex, NodeId } from '../../types.js';
-import type { CommandNames } from '../commands/command-names.js';
+import type { Restored } from '../../storage.js';
+import type { Configuration } from '../../types.js';
 import { validateMemberVersion } from '../commands/command-versions.js';
+import { finishRecovery } from '../founding/finish-recovery.js';
+import { backupToRestore, planFounding } from '../founding/plan.js';
 import { checkLoggedCommands } from './missing-commands.js';
-import { entriesBetween, hashState, persistentState, replaySessions } from './persistent-state.js';
+import { entriesBetween, persistentState, replaySessions } from './persistent-state.js';
 import { StaleStateError } from '../snapshots/format/checkpoint.js';
 import { dropConflictingLog, isCorrupt, restoreSnapshot } from '../snapshots/restore.js';
-import type { Restorable, StoredSnapshot } from '../snapshots/restore.js';
-import type { SnapshotBaseline } from '../snapshots/taking/taker.js';
-
-export interface StartupOptions extends Restorable {
-  readonly id: NodeId;
-  readonly bootstrap: Readonly<Record<NodeId, Address>> | undefined;
-  readonly bootstrapFromClock?: boolean | undefined;
-  /** See {@link InitialState}. */
-  readonly hasUniqueId?: boolean | undefined;
-  /** The highest command version that this node supports. */
-  readonly commandVersion?: number | undefined;
-  readonly commandNames?: CommandNames | undefined;
-  /** Decodes the commands for `commandNames`. */
-  readonly codec?: Pick<Codec<unknown>, 'decode'> | undefined;
-  readonly logger: Logger;
-}
-
-export interface Startup {
-  readonly restored: Restored;
-  readonly initial: InitialState;
-  readonly appliedIndex: LogIndex;
-  readonly baseline: SnapshotBaseline;
-}
+import type { StoredSnapshot } from '../snapshots/restore.js';
+import type { Starting, Startup } from '../starting.js';
 
 /**
  * Restores the state machine from the stored snapshot, unless its own persistent state is at least as recent, and
  * builds the initial state of the Raft core from the opened storage.
  */
-export async function prepareStartup(storage: Storage, opened: Restored, options: StartupOptions): Promise<Startup> {
-  for (const repair of opened.repairs) options.logger('warn', repair, { event: 'storage_repaired' });
+export async function prepareStartup(starting: Starting, opened: Restored): Promise<Startup> {
+  const { logger, machine, options, sessions, storage } = starting;
+  const backup = await backupToRestore(starting, opened);
+  machine.acquire(opened.snapshot !== undefined);
+  for (const repair of opened.repairs) logger('warn', repair, { event: 'storage_repaired' });
   const restored = await dropConflictingLog(storage, opened);
   const configurations = configurationsOf(restored);
   // The entry of a recovery has no version of its own, and inherits that of the previous configuration.
-  const tooOld = validateMemberVersion(options, new ConfigurationLog(configurations).latest.configuration);
+  const tooOld = validateMemberVersion(options.raft, new ConfigurationLog(configurations).latest.configuration);
   if (tooOld !== undefined) throw tooOld;
   const { snapshot, hardState } = restored;
   const snapshotIndex = snapshot?.index ?? 0;
-  const own = await persistentState(storage, restored, options.machine);
+  const own = await persistentState(storage, restored, machine);
   const appliedIndex = Math.max(snapshotIndex, own.appliedIndex);
-  const { id, commandNames: names, codec } = options;
+  const names = machine.traits.commandNames;
   if (names !== undefined) {
     const unapplied = entriesBetween(storage, Math.max(appliedIndex + 1, restored.firstIndex), restored.lastIndex);
-    await checkLoggedCommands({ id, names, codec }, configurations, unapplied);
+    await checkLoggedCommands({ id: options.raft.id, names, codec: machine.codec }, configurations, unapplied);
   }
-  if (snapshotIndex === 1 && own.appliedIndex === 0 && options.machine.appliedIndex !== undefined) {
+  if (snapshotIndex === 1 && own.appliedIndex === 0 && machine.appliedIndex !== undefined) {
     const message =
       'restoring the state that the cluster began with, because appliedIndex is 0; changes that were not made by commands are discarded';
-    options.logger('warn', message, { event: 'state_reset' });
+    logger('warn', message, { event: 'state_reset' });
   }
-  const stored = snapshot && (await tryRestore(() => restoreSnapshot(storage, options, own), configurations, options));
+  const stored =
+    snapshot && (await tryRestore(() => restoreSnapshot(storage, starting, own), configurations, starting));
   const isRestored = snapshot === undefined || stored !== undefined;
-  const baseline = { stored, entries: 0, bytes: 0 };
+  const baseline = { stored, entries: 0, bytes: 0, covered: snapshotIndex - restored.firstIndex + 1 };
   if (isRestored) {
     baseline.entries = appliedIndex - snapshotIndex;
-    baseline.bytes = await replaySessions(storage, options.sessions, snapshotIndex + 1, appliedIndex);
-    options.machine.upgraded?.(new ConfigurationLog(configurations).at(appliedIndex).configuration.commandVersion ?? 0);
+    baseline.bytes = await replaySessions(storage, sessions, snapshotIndex + 1, appliedIndex);
+    machine.upgraded?.(new ConfigurationLog(configurations).at(appliedIndex).configuration.commandVersion ?? 0);
   }
   // Applied entries are committed, even if the stored commit index lags behind.
   const commitIndex = Math.max(hardState.commitIndex, appliedIndex);
-  const founding = newClusterOf(restored, options);
-  const hasCofounders = founding !== undefined && founding.voters.length > 1;
-  return {
+  return finishRecovery(starting, {
     restored,
+    backup,
     initial: {
+      ...(await planFounding(starting, restored, backup)),
       hardState: { ...hardState, commitIndex },
       firstIndex: restored.firstIndex,
       lastIndex: restored.lastIndex,
@@ -83,34 +65,11 @@ export async function prepareStartup(storage: Storage, opened: Restored, options
       configurations,
       snapshot,
       needsSnapshot: !isRestored,
-      founding,
-      stateHash: hasCofounders ? await hashState(options.machine, options.logger) : undefined,
-      foundsFromClock: options.bootstrapFromClock,
-      storesInitialState: options.machine.appliedIndex !== undefined,
-      hasUniqueId: options.hasUniqueId,
+      hasUniqueId: starting.isManaged,
     },
     appliedIndex: isRestored ? appliedIndex : 0,
     baseline,
-  };
-}
-
-/** Returns the configuration to bootstrap a new cluster with, if the storage is new and `bootstrap` is set. */
-function newClusterOf(
-  restored: Restored,
-  { bootstrap, bootstrapFromClock, id, logger }: StartupOptions,
-): Configuration | undefined {
-  if (restored.lastIndex > 0 || restored.snapshot !== undefined || bootstrap === undefined) return undefined;
-  // A founder stores term 1 before its first snapshot, and may have crashed in between (`founding.ts`).
-  const { term, votedFor } = restored.hardState;
-  if (term <= (bootstrapFromClock === true || votedFor === id ? 1 : 0)) return bootstrapConfiguration(bootstrap);
-  // An empty log with a nonzero term is left by a repair that could not salvage any entries. The original cluster may
-  // still be running, so do not bootstrap a second one.
-  logger(
-    'warn',
-    'the log is empty but the storage is not new; waiting for the existing leader instead of bootstrapping a cluster (after a failed restore, retry it, or delete the log and the state)',
-    { event: 'bootstrap_skipped' },
-  );
-  return undefined;
+  });
 }
 
 function configurationsOf({ snapshot, configurations }: Restored): ConfigurationAt[] {
@@ -127,22 +86,22 @@ function configurationsOf({ snapshot, configurations }: Restored): Configuration
 async function tryRestore(
   restore: () => Promise<StoredSnapshot>,
   configurations: readonly ConfigurationAt[],
-  options: StartupOptions,
+  starting: Starting,
 ): Promise<StoredSnapshot | undefined> {
   try {
     return await restore();
   } catch (error) {
     const { configuration } = configurations.at(-1)!;
     if (error instanceof StaleStateError) {
-      reportStaleState(error, configuration, options);
+      reportStaleState(error, configuration, starting);
       return undefined;
     }
     const members = membersOf(configuration);
-    members.delete(options.id);
+    members.delete(starting.options.raft.id);
     if (!isCorrupt(error) || members.size === 0) throw error;
     const others = [...members].join(', ');
     const message = `cannot read the snapshot: ${error.message}; fetching a new one from the leader (other members: ${others})`;
-    options.logger('error', message, { event: 'snapshot_corrupt', error });
+    starting.logger('error', message, { event: 'snapshot_corrupt', error });
     return undefined;
   }
 }
@@ -151,8 +110,9 @@ async function tryRestore(
 function reportStaleState(
   error: StaleStateError,
   { voters, outgoing }: Configuration,
-  { id, logger }: StartupOptions,
+  { logger, options }: Starting,
 ): void {
+  const { id } = options.raft;
   if ([...voters, ...outgoing].every((voter) => voter === id)) {
     const fix = "no other voter can send a snapshot, so put the state machine's files back or restore a backup";
     throw new StorageError(error.code, `cannot start node ${id}: ${error.message}; ${fix}`);

@@ -8,7 +8,6 @@ import type { Transport } from '../../transport.js';
 import type { Address, Configuration, Entry, LogIndex, NodeId } from '../../types.js';
 import { Admin } from '../admin/admin.js';
 import type { CallOptions, NodeEvents, NodeStatus } from '../api.js';
-import type { VerifiedBackup } from '../backup/restore.js';
 import { notLeaderError } from '../calls/errors.js';
 import type { PendingCalls } from '../calls/pending-calls.js';
 import { budgetOf } from '../admin/checks/budget.js';
@@ -18,6 +17,7 @@ import { Applier } from '../commands/applier.js';
 import { LogStorage } from '../commands/log-storage.js';
 import { Proposals } from '../commands/proposals.js';
 import type { EventEmitter } from '../event-emitter.js';
+import { Founder } from '../founding/founder.js';
 import type { Incidents } from '../incidents.js';
 import type { LeaderJobs } from '../jobs/leader-jobs.js';
 import { LeadershipTransfers } from '../membership/leadership-transfers.js';
@@ -30,8 +30,9 @@ import type { ResolvedOptions } from '../options/resolve-options.js';
 import { SessionExpiry } from '../sessions/expiry.js';
 import type { Outcome } from '../sessions/outcomes.js';
 import type { SessionTable } from '../sessions/table.js';
+import type { SnapshotsHost } from '../snapshots/host.js';
 import { Snapshots } from '../snapshots/snapshots.js';
-import type { Startup } from '../start/startup.js';
+import type { Startup } from '../starting.js';
 import { roleOf } from '../status.js';
 import { transportReceiver } from './transport-receiver.js';
 import { StepScheduler } from './step-scheduler.js';
@@ -40,7 +41,6 @@ import { WakeThrottle } from './wake-throttle.js';
 export interface DriverHost<Command, Result, Query, Answer> {
   readonly options: ResolvedOptions;
   readonly storage: Storage;
-  readonly backup: VerifiedBackup | undefined;
   readonly transport: Transport;
   /** `transport` without this node's instruments: the same object for all groups that share it. */
   readonly sharedTransport: Transport;
@@ -74,6 +74,7 @@ export class Driver<Command, Result, Query, Answer> {
   /** See `prepare-stop.ts`. */
   isLogFrozen = false;
   readonly #host: DriverHost<Command, Result, Query, Answer>;
+  readonly #founder: Founder;
   readonly #log: LogStorage;
   readonly #applier: Applier<Command, Result>;
   readonly #sessionExpiry: SessionExpiry;
@@ -89,7 +90,7 @@ export class Driver<Command, Result, Query, Answer> {
 
   constructor(
     host: DriverHost<Command, Result, Query, Answer>,
-    { restored, initial, appliedIndex, baseline }: Startup,
+    { restored, initial, appliedIndex, baseline, backup }: Startup,
   ) {
     const { options, storage, transport, machine, sessions, calls, events, incidents, failed } = host;
     const { clock, forward, groupId, logger } = options;
@@ -97,15 +98,10 @@ export class Driver<Command, Result, Query, Answer> {
     const { maxInflightBytes, maxMessageBytes } = options.raft;
     const notLeader = (): NotLeaderError => notLeaderError(this.raft, transport);
     const noLeader = (): string | undefined =>
-      this.raft.leaderId === undefined ? (this.control.missingCluster ?? this.control.expectedWait) : undefined;
+      this.raft.leaderId === undefined ? (this.control.missingCluster ?? this.#founder.expectedWait) : undefined;
     this.#host = host;
     this.steps = new StepScheduler(clock, () => this.step());
-    const { reconnectMs, standalone } = host.sharedTransport;
-    this.raft = new Raft(
-      { ...options.raft, storeId: restored.storeId },
-      { ...initial, reconnectMs, standalone, isNew: options.isNew, backupId: host.backup?.id },
-      clock.now(),
-    );
+    this.raft = new Raft({ ...options.raft, storeId: restored.storeId }, initial, clock.now());
     this.#announced = { role: 'follower', term: this.raft.term, leaderId: undefined };
     this.proposals = new Proposals(calls, {
       commandNames: options.raft.commandNames,
@@ -121,7 +117,7 @@ export class Driver<Command, Result, Query, Answer> {
         return options.raft.maxUncommittedBytes;
       },
       isDiskFull: () => incidents.isDiskFull,
-      awaitsSnapshot: () => this.raft.lastIndex === 0 || this.snapshots.reload.isActive,
+      awaitsSnapshot: () => this.raft.lastIndex === 0 || this.snapshots.installer.reload.isActive,
     });
     this.#log = new LogStorage({
       storage,
@@ -168,30 +164,28 @@ export class Driver<Command, Result, Query, Answer> {
       },
       scheduleStep: () => this.steps.schedule(),
     });
-    this.snapshots = new Snapshots(
-      {
-        clock,
-        logger,
-        storage,
-        machine,
-        sessions,
-        calls,
-        failed,
-        id: options.raft.id,
-        member: host.sharedTransport,
-        raft: this.raft,
-        applier: this.#applier,
-        enqueue: (input) => this.steps.enqueue(input),
-        send: (message) => transport.send(groupId, [message]),
-        hasProposalsInFlight: () => this.proposals.areInFlight,
-        skippedTo: (index) => this.#skippedTo(index),
-        validateVersion: (configuration) => this.#validateVersion(configuration),
-        emit: (name, event) => events.emit(name, event),
-      },
-      options.snapshots,
-      initial,
-      baseline,
-    );
+    const snapshotsHost: SnapshotsHost = {
+      options: options.snapshots,
+      clock,
+      logger,
+      storage,
+      machine,
+      sessions,
+      calls,
+      failed,
+      id: options.raft.id,
+      member: host.sharedTransport,
+      raft: this.raft,
+      applier: this.#applier,
+      enqueue: (input) => this.steps.enqueue(input),
+      send: (message) => transport.send(groupId, [message]),
+      hasProposalsInFlight: () => this.proposals.areInFlight,
+      skippedTo: (index) => this.#skippedTo(index),
+      validateVersion: (configuration) => this.#validateVersion(configuration),
+      emit: (name, event) => events.emit(name, event),
+    };
+    this.snapshots = new Snapshots(snapshotsHost, initial, baseline);
+    this.#founder = new Founder(snapshotsHost, this.snapshots, options, backup);
     this.admin = new Admin({
       options,
       calls,
@@ -200,7 +194,7 @@ export class Driver<Command, Result, Query, Answer> {
       changes: this.changes,
       transfers: this.transfers,
       digests: this.snapshots.digests,
-      reload: this.snapshots.reload,
+      reload: this.snapshots.installer.reload,
       digestSource: (limit) => machine.digestSource(limit),
       budget: budgetOf(clock, host.sharedTransport),
       proposeMarker: host.closeSession,
@@ -213,7 +207,7 @@ export class Driver<Command, Result, Query, Answer> {
     this.control = new MembershipControl({
       options,
       storeId,
-      backup: host.backup,
+      founder: this.#founder,
       raft,
       transport,
       steps,
@@ -333,8 +327,7 @@ export class Driver<Command, Result, Query, Answer> {
     this.control.dropDepartedPeers();
     for (const request of effects.loads) this.#log.load(request);
     this.snapshots.execute(effects);
-    this.control.storeFirstSnapshot();
-    this.control.reportRestore();
+    this.#founder.step();
     if (effects.transfer !== undefined) this.transfers.settle(effects.transfer);
     incidents.report(effects, raft);
     incidents.reportApply(raft.isApplyStalled, this.appliedIndex);
@@ -422,6 +415,7 @@ export class Driver<Command, Result, Query, Answer> {
   #applied(entries: readonly Entry[], outcomes: readonly Outcome<Result>[]): void {
     this.proposals.applied(entries, outcomes, this.#host.options.clock.now());
     this.snapshots.applied(entries);
+    this.#founder.applied();
     // Any entry can outdate a reported difference: a membership change may end a tie, and a check's marker may belong
     // to a repair whose result never reaches this member.
     const changedIndex = this.admin.lastCheck?.differing.length ? entries.at(-1)!.index : this.snapshots.commandIndex;
@@ -447,7 +441,7 @@ export class Driver<Command, Result, Query, Answer> {
   /** Runs a query, first waiting for any snapshot restore in progress. */
   query(query: Query): Answer | Promise<Answer> {
     const { machine } = this.#host;
-    const { restoring } = this.snapshots;
+    const { restoring } = this.snapshots.installer;
     return restoring === undefined ? machine.query(query) : restoring.then(() => machine.query(query));
   }
 
@@ -480,7 +474,7 @@ export class Driver<Command, Result, Query, Answer> {
     this.steps.stop();
     this.admin.stop();
     this.#wakeThrottle.stop();
-    const stopped = [this.snapshots.stop(), this.#applier.stop(), this.#stoppingCopy];
+    const stopped = [this.#founder.stop(), this.snapshots.stop(), this.#applier.stop(), this.#stoppingCopy];
     this.proposals.stop(error);
     this.changes.stop(error);
     this.reads.stop();

@@ -78,8 +78,8 @@ export async function snapshotLink(
       logger,
       broken,
       openSnapshot: () => link.open(),
-      takeSnapshot: (corrupt) => {
-        link.taken.push(corrupt);
+      ensure: ({ reason }) => {
+        link.taken.push(reason === 'corruption');
         return link.take();
       },
       send(peer, term, chunk) {

@@ -1,13 +1,12 @@
-import type { Clock } from '../../../clock.js';
-import type { Raft } from '../../../consensus/raft.js';
 import { TimeoutError } from '../../../errors.js';
-import type { Logger } from '../../../logger.js';
-import type { Storage } from '../../../storage.js';
 import type { SnapshotMeta } from '../../../types.js';
+import { abortable } from '../../../util/abort.js';
 import { describeThrown } from '../../../util/thrown.js';
+import type { SnapshotsHost } from '../host.js';
 import { Mutex } from '../mutex.js';
-import type { BegunSnapshot } from './taker.js';
-import { writeSnapshot } from './write.js';
+import { canCapture, capture } from './capture.js';
+import type { SnapshotPlan } from './policy.js';
+import { logTaken, writeSnapshot } from './write.js';
 
 /** A third of the usual grace period of a container. `StallWatch` bounds the wait for a disk that hangs. */
 const MAX_WAIT_MS = 10_000;
@@ -25,56 +24,33 @@ function lockWriter(member: object): Promise<() => void> {
   return lock.lock();
 }
 
-interface FinalHost {
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly member: object;
-  readonly raft: Raft;
-  readonly storage: Storage;
-}
-
 /**
  * Stores the state of a node that has stopped applying, so that the next start does not run the same commands again,
  * which takes time and may use different code. Resolves with undefined on failure, which leaves them in the log.
  */
-export async function storeFinalSnapshot(
-  host: FinalHost,
-  keepsLog: boolean,
-  begin: () => BegunSnapshot,
-): Promise<SnapshotMeta | undefined> {
-  const { clock, logger, storage } = host;
-  let timeout: TimeoutError | undefined;
-  let interrupt: (error: unknown) => void = () => {};
-  const timer = clock.setTimer(clock.now() + MAX_WAIT_MS, () => {
-    timeout = new TimeoutError(`it took longer than ${MAX_WAIT_MS / 1000} s`);
-    interrupt(timeout);
-  });
-  const inTime = <T>(result: Promise<T>): Promise<T> =>
-    new Promise((resolve, reject) => {
-      interrupt = reject;
-      if (timeout !== undefined) reject(timeout);
-      result.then(resolve, reject);
-    });
+export async function storeFinalSnapshot(host: SnapshotsHost, plan: SnapshotPlan): Promise<SnapshotMeta | undefined> {
+  const { applier, clock, logger } = host;
+  // An early snapshot is optional, so skipping it needs no warning.
+  if ((applier.isMidBatch && !plan.compacts) || !canCapture(host, plan)) return undefined;
+  const limit = new AbortController();
+  const timer = clock.setTimer(clock.now() + MAX_WAIT_MS, () =>
+    limit.abort(new TimeoutError(`it took longer than ${MAX_WAIT_MS / 1000} s`)),
+  );
   const locked = lockWriter(host.member);
   try {
-    await inTime(locked);
-    const { meta, bytes } = begin();
-    const limited: BegunSnapshot['bytes'] = {
-      [Symbol.asyncIterator]: () => limited,
-      next: () => inTime(bytes.next()),
-      async return() {
-        // A state machine that hangs would not return either.
-        bytes.return?.().catch(() => 'the snapshot is complete, or its first error is reported');
-        return { done: true, value: undefined };
-      },
-    };
-    await writeSnapshot(storage, meta, limited);
-    if (!keepsLog) await compact(host, meta);
-    return meta;
+    await abortable(locked, limit.signal);
+    if (applier.isMidBatch) throw new Error('the state machine was still applying commands');
+    const captured = capture(host, plan);
+    const written = await writeSnapshot(host, captured, { signal: limit.signal });
+    if ('error' in written) throw written.error;
+    logTaken(logger, captured.meta, plan);
+    if (plan.compacts) await compact(host, captured.meta);
+    return captured.meta;
   } catch (error) {
     const risk = 'the next start will replay the commands since the last snapshot';
     logger('warn', `stopping without a final snapshot: ${describeThrown(error)}; ${risk}`, {
       event: 'snapshot_failed',
+      reason: plan.reason,
       error,
     });
     return undefined;
@@ -85,7 +61,7 @@ export async function storeFinalSnapshot(
 }
 
 /** A node that always restarts before it reaches a snapshot threshold has no other chance to compact its log. */
-async function compact({ clock, logger, raft, storage }: FinalHost, meta: SnapshotMeta): Promise<void> {
+async function compact({ clock, logger, raft, storage }: SnapshotsHost, meta: SnapshotMeta): Promise<void> {
   raft.snapshotTaken(meta, clock.now());
   try {
     if (raft.firstIndex > 1) await storage.compact(raft.firstIndex - 1);

@@ -8,6 +8,7 @@ import type { NodeId, SnapshotMeta, Term } from '../../../types.js';
 import { crc32 } from '../format/crc32.js';
 import { RateLimit } from './rate-limit.js';
 import { isCorrupt } from '../restore.js';
+import type { RequestReason } from '../taking/policy.js';
 import { SnapshotStream } from './stream.js';
 import type { StreamEnd } from './stream.js';
 
@@ -31,8 +32,8 @@ export interface SenderHost {
   readonly logger: Logger;
   /** Opens a full snapshot. Resolves with `unavailable` if one had to be taken, and that failed. */
   openSnapshot(peer: NodeId): Promise<SnapshotReader | 'unavailable' | undefined>;
-  /** Takes a snapshot of the applied state. Reuses the current snapshot if it is up to date and `corrupt` is false. */
-  takeSnapshot(corrupt: boolean): Promise<unknown>;
+  /** See `SnapshotTaker.ensure`. */
+  ensure(request: { readonly reason: RequestReason }): Promise<unknown>;
   /** Returns false if the Raft core no longer wants the stream. */
   send(peer: NodeId, term: Term, chunk: SnapshotChunk): boolean;
   /** Reports that the follower did not install the snapshot. The Raft core requests another stream later. */
@@ -110,7 +111,7 @@ export class SnapshotSender {
     // Clear `meta` to ignore the identical responses to chunks that are still in flight.
     if (response.outcome !== 'refused' || response.index <= job.meta.index) return;
     job.meta = undefined;
-    void this.#take(false);
+    void this.#take('follower');
   }
 
   /** Cancels streams from other terms and to nodes not in `peers`. `term` is undefined if this node is not leader. */
@@ -204,13 +205,13 @@ export class SnapshotSender {
 
   async #replace(): Promise<boolean> {
     this.snapshotReplaced();
-    return this.#take(true);
+    return this.#take('corruption');
   }
 
   async #send(job: Job): Promise<End> {
     let reader = await this.#host.openSnapshot(job.peer);
     if (reader === undefined && !job.isCancelled) {
-      await this.#take(false);
+      await this.#take('follower');
       reader = await this.#host.openSnapshot(job.peer);
     }
     if (reader === undefined) return 'none';
@@ -257,8 +258,8 @@ export class SnapshotSender {
   }
 
   /** Resolves with false on failure. `SnapshotTaker` has already logged the cause. */
-  async #take(corrupt: boolean): Promise<boolean> {
-    return this.#host.takeSnapshot(corrupt).then(
+  async #take(reason: RequestReason): Promise<boolean> {
+    return this.#host.ensure({ reason }).then(
       () => true,
       () => false,
     );

@@ -1,0 +1,159 @@
+import { coveringVersion } from '../../consensus/extensions/version-pairs.js';
+import { StorageError } from '../../errors.js';
+import type { RecoveryContext } from '../../state-machine.js';
+import type { Configuration, LogIndex, SnapshotMeta } from '../../types.js';
+import type { VerifiedBackup } from '../backup/restore.js';
+import type { ResolvedOptions } from '../options/resolve-options.js';
+import type { SnapshotsHost } from '../snapshots/host.js';
+import type { Snapshots } from '../snapshots/snapshots.js';
+import { FirstSnapshot } from './first-snapshot.js';
+import { RestoreOutcome } from './restore-outcome.js';
+
+/** Stores the snapshot that a new cluster's log begins with, when the Raft core or the autopilot has decided to found one. */
+export class Founder {
+  /** The verified backup that this node started with. */
+  readonly backup: VerifiedBackup | undefined;
+  readonly #host: SnapshotsHost;
+  readonly #snapshots: Snapshots;
+  readonly #first: FirstSnapshot;
+  readonly #restore: RestoreOutcome | undefined;
+  #hasBegun = false;
+  #work: Promise<unknown> | undefined;
+  #onApplied: (() => void) | undefined;
+  #isStopped = false;
+
+  constructor(host: SnapshotsHost, snapshots: Snapshots, options: ResolvedOptions, backup: VerifiedBackup | undefined) {
+    this.#host = host;
+    this.#snapshots = snapshots;
+    this.backup = backup;
+    this.#first = new FirstSnapshot(host);
+    this.#restore = options.restoreFrom && new RestoreOutcome(options, backup);
+  }
+
+  /** Why no leader is known, if nothing is wrong. */
+  get expectedWait(): string {
+    const { configuration, initialSnapshot, lastIndex, term } = this.#host.raft;
+    if (initialSnapshot !== undefined) return 'no leader is known: waiting for the first snapshot of the state machine';
+    const isListening = lastIndex === 0 && term === 0 && configuration.voters.length === 1;
+    return `no leader is known${isListening ? ': listening for an existing cluster before forming a new one' : ''}`;
+  }
+
+  /** Called after each step of the Raft core. */
+  step(): void {
+    const { clock, raft } = this.#host;
+    this.#restore?.step(raft);
+    if (raft.lastIndex > 0 || this.#hasBegun || !raft.hasDurableTerm) return;
+    const { firstSnapshot: configuration, initialSnapshot } = raft;
+    this.#hasBegun = (configuration ?? initialSnapshot) !== undefined;
+    if (initialSnapshot !== undefined) void this.#storeOwnState();
+    if (configuration === undefined) return;
+    const index = Math.max(2, Math.floor((clock.wallNow?.() ?? clock.now()) * 1000));
+    void this.found(index, configuration, { hasPredecessor: false });
+  }
+
+  applied(): void {
+    this.#onApplied?.();
+  }
+
+  /** Resolves once all storage operations have finished. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#onApplied?.();
+    await this.#work;
+  }
+
+  /**
+   * Starts a cluster whose log begins after `index`. Every founding member does this with the same arguments, after
+   * `Raft.expectCluster`. The state is the initial one, a backup, or the result of the whole log of the cluster that this
+   * node is leaving. In that last case, the node must be the only voter. Does nothing if the node has the new cluster's
+   * log already, or the term is not durable yet.
+   *
+   * A node that is switching may have the only copy of the data. If its state machine fails, the node keeps running and
+   * this rejects. The caller must then retry with the same arguments, because the node cannot return to its old cluster.
+   */
+  async found(index: LogIndex, configuration: Configuration, context: RecoveryContext): Promise<void> {
+    const { enqueue, raft } = this.#host;
+    if (!raft.hasDurableTerm) return;
+    const term = raft.isSwitchingCluster ? raft.term : 1;
+    const backup = raft.lastIndex === 0 ? this.backup : undefined;
+    if (backup !== undefined) {
+      index = backup.resumeIndex(index);
+      const commandVersion = coveringVersion(configuration.commandVersion ?? 0, backup.commandVersion);
+      if (commandVersion > 0) configuration = { ...configuration, commandVersion };
+    }
+    const work = this.#storeAndInstall({ index, term, configuration, configurationIndex: index }, context, backup);
+    this.#work = work.catch(() => 'the caller gets the error');
+    if (!(await work)) return;
+    if (backup !== undefined) this.#restore?.stored();
+    // The snapshot replaces the log in the next step. Until then, the caller would found the cluster again.
+    await new Promise<void>((resolve) => enqueue((now) => resolve(raft.campaignSoon(now))));
+  }
+
+  /** Resolves with false if the node has received the new cluster's data in the meantime, or has failed. */
+  async #storeAndInstall(meta: SnapshotMeta, context: RecoveryContext, backup?: VerifiedBackup): Promise<boolean> {
+    const { failed, machine, raft } = this.#host;
+    const { installer } = this.#snapshots;
+    const release = await this.#snapshots.reserve();
+    try {
+      if (raft.isSwitchingCluster) await this.#applyWholeLog();
+      else if (this.#snapshots.latestIndex > 0 || raft.lastIndex > 0) return false;
+      if (this.#isStopped) return false;
+      if (this.#first.storedIndex !== meta.index) {
+        // From here on, the state belongs to the new cluster.
+        installer.hideMachine();
+        if (backup !== undefined) await backup.loadInto(machine);
+        await this.#first.store(meta, context).catch((error: unknown) => {
+          // Local reads are now the only way to save the data.
+          installer.resumeQueries();
+          throw error;
+        });
+      }
+      return await installer.install(meta, { rethrows: raft.isSwitchingCluster });
+    } catch (error) {
+      if (this.#isStopped) return false;
+      if (raft.isSwitchingCluster && !(error instanceof StorageError)) throw error;
+      failed(backup ? 'restoring the backup failed' : 'storing the first snapshot of the cluster failed', error);
+      return false;
+    } finally {
+      release();
+    }
+  }
+
+  /** Takes `Raft.initialSnapshot`, which holds the data that a founder's state machine starts with. */
+  async #storeOwnState(): Promise<void> {
+    const { applier, enqueue, logger, raft } = this.#host;
+    logger('info', 'taking a snapshot of the on-disk state before forming the cluster');
+    try {
+      const { index } = await this.#snapshots.ensure({ reason: 'founding' });
+      enqueue((now) => {
+        raft.initialStateStored(true, now);
+        applier.resume(index);
+      });
+    } catch {
+      // The taker has reported the error. A cluster can run without snapshots, so it still forms.
+      if (this.#isStopped) return;
+      const risk = 'if this node loses data that its state machine started with, it will differ from the other members';
+      logger('error', `forming the cluster without a snapshot: ${risk}; fix the cause, and call node.snapshot()`, {
+        event: 'snapshot_failed',
+      });
+      enqueue((now) => raft.initialStateStored(false, now));
+    }
+  }
+
+  /** Resolves early if the node stops. */
+  #applyWholeLog(): Promise<void> {
+    const { applier, enqueue, raft } = this.#host;
+    return new Promise((resolve) => {
+      this.#onApplied = () => {
+        if (!this.#isStopped && applier.appliedIndex < raft.lastIndex) return;
+        this.#onApplied = undefined;
+        resolve();
+      };
+      if (this.#isStopped) return resolve();
+      enqueue((now) => {
+        raft.commitLog(now);
+        this.#onApplied?.();
+      });
+    });
+  }
+}
