@@ -43,7 +43,7 @@ const hosts: Record<string, (setup: Setup) => Promise<Member>> = {
       storage: fileStorage({ directory }),
       transport: tcpTransport,
     });
-    return { app: node as never, node, close: () => node.stop() };
+    return { app: node, node, close: () => node.stop() };
   },
   joinCluster: (setup) => joinCluster(setup) as never,
 };

@@ -32,7 +32,7 @@ export function checkDefinition(definition: {
   }
   if (definition.digest !== undefined && typeof definition.digest !== 'function')
     throw new InvalidArgumentError('digest is not a function');
-  warnOfMisspeltOptions<object>(definition as object, fields);
+  warnOfMisspeltOptions<object>(definition, fields);
 }
 
 /** The traits that `defineStateMachine` and `defineObjects` have in common. `commands` includes the built-in ones. */

@@ -54,13 +54,13 @@ export function logFailure(logger: Logger, name: string): (error: unknown) => vo
 }
 
 /** Mistakes in the application's state machine that can make replicas differ or stop. */
-const alwaysPrinted: readonly unknown[] = ['replicas_differ', 'state_machine_unprotected'];
+const alwaysPrinted = new Set<unknown>(['replicas_differ', 'state_machine_unprotected']);
 
 /** Without a logger, a bug in the application's own callback or commands would otherwise leave no trace. */
 const noLogger: Logger = (level, message, fields) => {
   const event = fields?.['event'];
   if (event === 'callback_failed') print('error', message, fields?.['error']);
-  else if (alwaysPrinted.includes(event)) print(level, `${message} [${String(event)}]`);
+  else if (alwaysPrinted.has(event)) print(level, `${message} [${String(event)}]`);
 };
 
 const guardedLoggers = new WeakSet<Logger>([noLogger]);
