@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { defineObjects, defineStateMachine, startNode, systemClock } from '@raft/core';
+import { defineObjects, defineStateMachine, startNode, structuredCodec, systemClock } from '@raft/core';
 import type { Logger, RaftNode, StateMachine } from '@raft/core';
 import { simulatedChecks } from '@raft/core/internal';
 import { KvStateMachine } from '@raft/kv';
@@ -74,6 +74,7 @@ const spread = (inner: Machine): Machine => ({
 });
 const hiding = (inner: Machine): Machine => ({
   ...methodsOf(inner),
+  apply: (entries) => Promise.resolve().then(() => inner.apply(entries)),
   codec: { encode: (command) => inner.codec!.encode(command), decode: (bytes) => inner.codec!.decode(bytes) },
 });
 
@@ -130,6 +131,34 @@ describe.each(Object.entries(hosts))('%s', (_, host) => {
     expect(members.map(({ warnings }) => warnings)).toEqual([[expect.stringContaining('hides the names')], []]);
   });
 
+  it('warns of a wrapper that adds a second definition', async () => {
+    const start = await cluster();
+    const router = (): Machine => ({ ...shop(), ...methodsOf(shop(1, { refund() {} })), codec: structuredCodec() });
+    const [{ app, warnings }] = await Promise.all([start('1', router(), { autoCheck: false }), start('2', router())]);
+    await app.propose(['refund'], patient);
+    await expect.poll(() => warnings).toEqual([expect.stringContaining('hides the names')]);
+  });
+
+  it('starts a forwarding wrapper that translates a retired command', async () => {
+    const start = await cluster();
+    const members = await Promise.all(['1', '2'].map((id) => start(id, forwarding(shop(1, { buy() {} })))));
+    await members[1]!.app.propose(['buy'], patient);
+    await members[1]!.close();
+    const inner = shop();
+    const { app } = await start('2', {
+      ...forwarding(inner),
+      apply: (entries) => inner.apply(entries.map((entry) => ({ ...entry, command: ['order'] }))),
+    });
+    expect(await app.read(['total'], patient)).toBe(1);
+  });
+
+  const traced = () =>
+    new Proxy(shop(), {
+      get(target, key) {
+        const value = Reflect.get(target, key);
+        return typeof value === 'function' && key !== 'snapshot' ? async (...args: unknown[]) => value(...args) : value;
+      },
+    });
   const withHooks = { ...definition(1), upgraded() {}, attach() {} };
   const withDigest = () => ({ ...shop(), digest: () => '' });
   class OwnFormat extends KvStateMachine {
@@ -139,8 +168,9 @@ describe.each(Object.entries(hosts))('%s', (_, host) => {
   }
 
   it.each<[string, () => object, Partial<Setup>, string[]]>([
-    ['hooks in defineStateMachine', defineStateMachine(withHooks), {}, ['ignoring attach and upgraded']],
-    ['hooks in defineObjects', defineObjects(withHooks), {}, ['ignoring attach and upgraded']],
+    ['hooks in defineStateMachine', defineStateMachine(withHooks), {}, ['ignores attach and upgraded']],
+    ['hooks in defineObjects', defineObjects(withHooks), {}, ['ignores attach and upgraded']],
+    ['a tracing proxy', traced, {}, []],
     ['a replaced digest', withDigest, {}, ['check is off']],
     ['a replaced digest and autoCheck', withDigest, { autoCheck: false }, []],
     ['a subclass of the store', () => new (class extends KvStateMachine {})(), {}, []],

@@ -2,7 +2,7 @@ import { requireSync } from '../util/callbacks.js';
 import { CommandRejectedError, CommandVersionError, InvalidArgumentError } from '../errors.js';
 import { missingCommandMessage } from '../node/commands/command-names.js';
 import type { CommandVersions } from '../node/commands/command-versions.js';
-import { definitionBatches } from '../node/machine/warnings.js';
+import { definitionCalls } from '../node/machine/warnings.js';
 import { copyThrown, isFlatError } from '../serializer/deep-copy.js';
 import type { FunctionCall, FunctionResult, FunctionsStateMachine } from './types.js';
 import type { Format } from './format.js';
@@ -72,6 +72,7 @@ export function dispatchCalls<Commands, Queries>(
       encode(command) {
         const [name, ...args] = asCall(command);
         checkName(commands, name);
+        definitionCalls.count++;
         calls.checkArguments?.(name, args);
         return format.encode([name, ...args], `the command ${String(name)}`);
       },
@@ -102,7 +103,7 @@ export function dispatchCalls<Commands, Queries>(
       decode: (bytes) => (format.decode(bytes) as { result: FunctionResult<Queries> }).result,
     },
     apply(entries) {
-      definitionBatches.count++;
+      definitionCalls.count++;
       return entries.map(({ command, index }) => {
         try {
           // A node that does not know a command must stop, because skipping it would make this replica diverge.

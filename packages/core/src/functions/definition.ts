@@ -12,7 +12,17 @@ const fields: Record<keyof StateMachineDefinition<never, never, never>, true> = 
   commandVersions: true,
 };
 
-const machineMethods = ['appliedIndex', 'attach', 'recovered', 'restore', 'snapshot', 'sync', 'upgraded'];
+const machineMethods = [
+  'appliedIndex',
+  'apply',
+  'attach',
+  'query',
+  'recovered',
+  'restore',
+  'snapshot',
+  'sync',
+  'upgraded',
+];
 
 export function checkDefinition(definition: {
   commands: StateFunctions<never>;

@@ -119,7 +119,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     // `validateParts` reports a missing state machine.
     const stateMachine = options.stateMachine as typeof options.stateMachine | undefined;
     this.#commandVersions = options.commandVersions ?? stateMachine?.commandVersions;
-    const traits = traitsOf(stateMachine ?? {});
+    const traits = traitsOf(Object(stateMachine));
     this.#given =
       this.#commandVersions === undefined ? options : { ...options, commandVersions: this.#commandVersions };
     this.#options = resolveOptions(this.#given, traits);
@@ -385,12 +385,11 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   }
 
   #encode(commands: readonly Command[]): Payload {
-    return encodeCommands(
+    const { codec, traits } = this.#lease;
+    return this.#lease.watchNames(
       commands,
-      this.#machine.codec,
-      this.#commandVersions,
-      this.#options.maxEntryBytes,
-      this.#lease.traits.commandNames,
+      (command) => command,
+      () => encodeCommands(commands, codec, this.#commandVersions, this.#options.maxEntryBytes, traits.commandNames),
     );
   }
 

@@ -6,7 +6,7 @@ import type { Applied, Codec, StateMachine } from '../../state-machine.js';
 import type { GroupId, LogIndex, NodeId } from '../../types.js';
 import type { DigestSource, PauseLimit } from './digest-source.js';
 import type { MachineTraits } from './traits.js';
-import { definitionBatches } from './warnings.js';
+import { definitionCalls } from './warnings.js';
 
 /** The query of `RaftNode.barrier`. It waits like any other read, but never reaches the state machine. */
 export const NO_QUERY: unique symbol = Symbol('no query');
@@ -52,7 +52,6 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
   readonly inContext: InContext = captureContext();
   /** Receives failures that no caller waits for. */
   onFailure: (what: string, error: unknown) => void = () => {};
-  /** Called whenever a definition has applied commands that `traits` has no names for. */
   onHiddenCommands: () => void = () => {};
 
   constructor(
@@ -122,12 +121,18 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
   apply(entries: readonly Applied<Command>[]): readonly Result[] | Promise<readonly Result[]> {
     this.#usage.isChanged = true;
     this.stateIndex = entries.at(-1)?.index ?? this.stateIndex;
-    const { count } = definitionBatches;
-    const results = this.#track(this.inContext(() => this.#machine.apply(entries)));
-    const { commandNames } = this.traits;
-    if (definitionBatches.count > count && entries.every(({ command }) => commandNames?.of(command) === undefined))
+    const apply = () => this.inContext(() => this.#machine.apply(entries));
+    return this.#track(this.watchNames(entries, ({ command }) => command, apply));
+  }
+
+  /** Runs `task`, and reports if it passes the commands to a definition although `traits` has no names for them. */
+  watchNames<Item, T>(items: readonly Item[], commandOf: (item: Item) => Command, task: () => T): T {
+    const { count } = definitionCalls;
+    const result = task();
+    const names = this.traits.commandNames;
+    if (definitionCalls.count > count && !items.some((item) => names?.all.includes(names.of(commandOf(item))!)))
       this.onHiddenCommands();
-    return results;
+    return result;
   }
 
   /** Takes the version of any applied configuration, and passes it on only if it is higher than the last one. */

@@ -29,26 +29,23 @@ export interface MachineTraits {
 const protections = ['avoidsReplay', 'limitedDigest'] as const;
 type Protection = (typeof protections)[number];
 
-/** Returns the traits that hold for `outer`, which is the state machine itself or a wrapper of it. */
-type Offer = (outer: object) => MachineTraits;
+/** An object, because a tracing proxy would intercept a function. */
+interface Offer {
+  /** `outer` is the state machine itself, or a wrapper of it. */
+  traitsFor(outer: object): MachineTraits;
+}
 
 const OFFER = Symbol.for('raft.machineTraits');
 
-const offerOf = (carrier: unknown): Offer | undefined => Reflect.get(Object(carrier), OFFER) as Offer | undefined;
+const offerOf = (carrier: object): Offer | undefined => Reflect.get(carrier, OFFER) as Offer | undefined;
 
-/** Spread syntax copies the offer from the state machine. Any other wrapper has to forward the codecs. */
-function carriersOf(machine: StateMachineCodecs): object[] {
-  return [
-    machine,
-    machine.codec ?? [],
-    machine.resultCodec ?? [],
-    machine.queryCodec ?? [],
-    machine.answerCodec ?? [],
-  ].flat();
-}
+const codecsOf = ({ codec, resultCodec, queryCodec, answerCodec }: StateMachineCodecs): object[] =>
+  [codec, resultCodec, queryCodec, answerCodec].map(Object);
 
+/** Spread syntax copies the offer from the state machine. Any other wrapper has to forward a codec. */
 export function traitsOf(machine: object): MachineTraits {
-  return carriersOf(machine).map(offerOf).find(Boolean)?.(machine) ?? { identity: machine };
+  const offer = offerOf(machine) ?? offerOf(codecsOf(machine).find((codec) => OFFER in codec) ?? {});
+  return offer?.traitsFor(machine) ?? { identity: machine };
 }
 
 /**
@@ -60,7 +57,7 @@ export function offerTraits(
   offered: Omit<MachineTraits, 'identity'>,
   original: object = { ...machine },
 ): void {
-  const offer: Offer = (outer) => {
+  const traitsFor = (outer: object): MachineTraits => {
     const keeps = (name: string): boolean => methodOf(outer, name) === methodOf(original, name);
     const traits: MachineTraits = {
       ...offered,
@@ -79,12 +76,12 @@ export function offerTraits(
     };
     return { ...traits, lost: protections.filter((name) => offered[name] && !traits[name]) };
   };
-  for (const carrier of carriersOf(machine)) Object.assign(carrier, { [OFFER]: offer });
+  for (const carrier of [machine, ...codecsOf(machine)]) Object.assign(carrier, { [OFFER]: { traitsFor } });
 }
 
 /** For this project's own wrappers, which know what they preserve, and go straight to a node. */
 export function withTraits<Machine extends object>(machine: Machine, traits: MachineTraits): Machine {
-  return Object.assign(machine, { [OFFER]: () => traits });
+  return Object.assign(machine, { [OFFER]: { traitsFor: () => traits } });
 }
 
 /** A getter stands for the method that it returns, which may depend on the state. */

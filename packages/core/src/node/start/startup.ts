@@ -33,7 +33,8 @@ export async function prepareStartup(starting: Starting, opened: Restored): Prom
   const own = await persistentState(storage, restored, machine);
   const appliedIndex = Math.max(snapshotIndex, own.appliedIndex);
   const names = machine.traits.commandNames;
-  if (names !== undefined) {
+  // A wrapper that replays its log may translate commands that the definition no longer has.
+  if (names !== undefined && machine.traits.avoidsReplay === true) {
     const unapplied = entriesBetween(storage, Math.max(appliedIndex + 1, restored.firstIndex), restored.lastIndex);
     await checkLoggedCommands({ id: options.raft.id, names, codec: machine.codec }, configurations, unapplied);
   }

@@ -77,7 +77,7 @@ export class SnapshotTaker {
     if (reason === 'corruption') this.#isLatestCorrupt = true;
     this.#host.requested();
     const plan: SnapshotPlan = { reason, kind: 'full', compacts: true };
-    // The request may join a snapshot that began too early. The next one cannot have.
+    // If the request joins a snapshot that began before `atLeast` was applied, ask once more.
     const resolve = (info: SnapshotInfo): void =>
       info.index < atLeast ? this.ensure({ reason }, caller) : caller.resolve(info);
     this.#requests.push({ plan, resolve, reject: (error) => caller.reject(error) });
