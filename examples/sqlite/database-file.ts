@@ -1,6 +1,6 @@
 // An open SQLite file: its connections, its WAL, and long reads that run while writes continue.
 import { randomUUID } from 'node:crypto';
-import { closeSync, createReadStream, fsync, openSync, read, statfsSync, statSync } from 'node:fs';
+import { closeSync, createReadStream, fsync, openSync, read, statfsSync, type StatsFs, statSync } from 'node:fs';
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { backup, DatabaseSync } from 'node:sqlite';
@@ -131,8 +131,10 @@ export class DatabaseFile {
 
   /** The temporary copy and the node's snapshot must both fit, because a full disk would stop this member. */
   #requireSpaceForCopy(directory: string): void {
-    const { bavail, bsize } = statfsSync(directory);
-    if (bavail * bsize > 2 * (statSync(this.#path).size + this.#walBytes)) return;
+    const { bavail, blocks, bsize, frsize }: StatsFs & { frsize?: number } = statfsSync(directory);
+    const unit = frsize || bsize;
+    const isKnown = unit > 0 && blocks > 0 && bavail >= 0 && bavail <= blocks;
+    if (!isKnown || bavail * unit > 2 * (statSync(this.#path).size + this.#walBytes)) return;
     // The node has abandoned any digest by now. Without that reader, the next attempt does not need a copy.
     this.#abortViews('a snapshot needs the file');
     throw new Error(`not enough disk space to copy ${this.#path} while another reader is active; try again`);

@@ -18,6 +18,8 @@ const cases: [quirk: string, subject: string, outcome: RegExp][] = [
   ['no directory fsync', 'level', /LevelDB needs .* fsync of files and directories/],
   ['no file locks', 'simplefile', /the file system must support file locks/],
   ['no hard links', 'level', works],
+  ['block size 0', 'level', works],
+  ['block size 0', 'simplefile', works],
   ['no statfs', 'level', works],
   ['no sockets', 'joinCluster', works],
   ['no sockets', 'shared', /shared requires Unix sockets/],

@@ -3,6 +3,8 @@ export { checkConsistency } from './consistency.js';
 export { copyMarkerName, MarkedAsCopyError } from './copy-marker.js';
 export { checkIdentity, CorruptionError, existingCopyError, unfinishedChangeError } from './errors.js';
 export { isStorageFile } from './file-names.js';
+export { availableBytes } from './free-space.js';
+export type { BlockCounts } from './free-space.js';
 export { storedNodeId } from './node-id.js';
 export { planRecovery, repairFirstError } from './recovery-plan.js';
 export { chooseRepair, hardStateAfterLoss, newStoreIdStep } from './repair-plan.js';

@@ -44,7 +44,7 @@ function run(at) {
   if (operation === ${Operation.call}) {
     const [name, ...args] = JSON.parse(data.toString('utf8', offset, offset + length));
     const result = fs[name + 'Sync'](...args);
-    if (name === 'statfs') return { bavail: result.bavail, blocks: result.blocks, bsize: result.bsize };
+    if (name === 'statfs') return { bavail: result.bavail, blocks: result.blocks, bsize: result.bsize, frsize: result.frsize };
     if (!name.endsWith('stat')) return result ?? 0;
     return { dev: result.dev, ino: result.ino, nlink: result.nlink, size: result.size };
   }

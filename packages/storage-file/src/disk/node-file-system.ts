@@ -3,6 +3,7 @@ import { copyFile, mkdir } from 'node:fs/promises';
 import { dirname, normalize, resolve } from 'node:path';
 import { lockDirectory, watchDirectory } from '@raft/storage-common';
 import {
+  availableBytes,
   ignoreUnsupported,
   retryWhileBusy,
   retryWhileOutOfDescriptors,
@@ -138,7 +139,7 @@ export function createNodeFileSystem(startThread: () => Promise<IoThread>): File
       const calls = await systemOf(lane);
       // The call may be unsupported or forbidden. If the disk has failed, the write that follows reports it.
       const space = await calls.call('statfs', directory).catch(() => undefined);
-      return space === undefined || space.blocks === 0 ? undefined : space.bavail * space.bsize;
+      return space && availableBytes(space);
     },
     watch: (options) =>
       watchDirectory({ ...options, stat: async (path) => (await system()).call('stat', path, { bigint: true }) }),

@@ -1,4 +1,5 @@
-import type { BigIntStats, StatsFs } from 'node:fs';
+import type { BigIntStats } from 'node:fs';
+import type { BlockCounts } from '@raft/storage-common/internal';
 
 export type FileStatus = Pick<BigIntStats, 'dev' | 'ino' | 'nlink' | 'size'>;
 
@@ -10,7 +11,7 @@ export interface Calls {
   fdatasync(fd: number): void;
   fstat(fd: number, options: { bigint: true }): FileStatus;
   stat(path: string, options: { bigint: true }): FileStatus;
-  statfs(path: string): Pick<StatsFs, 'bavail' | 'blocks' | 'bsize'>;
+  statfs(path: string): BlockCounts;
   readdir(path: string): string[];
   rename(from: string, to: string): void;
   unlink(path: string): void;

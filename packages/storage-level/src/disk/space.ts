@@ -1,7 +1,7 @@
 import { statfs } from 'node:fs/promises';
 import { StorageError } from '@raft/core';
 import { realTime } from '@raft/core/internal';
-import { ignoreUnsupported } from '@raft/storage-common/internal';
+import { availableBytes, ignoreUnsupported } from '@raft/storage-common/internal';
 import { writeBufferBytes } from '../leveldb/options.js';
 
 /** `data` writes (entries) leave space for `control` writes (terms, votes, compactions, deletions). */
@@ -130,8 +130,8 @@ export class Space {
   }
 }
 
-/** Returns Infinity if the file system does not report its size, as is common with FUSE. */
+/** Returns Infinity if the free space is unknown. */
 export async function freeBytesIn(directory: string): Promise<number> {
   const space = await statfs(directory).catch(ignoreUnsupported);
-  return space === undefined || space.blocks === 0 ? Number.POSITIVE_INFINITY : space.bavail * space.bsize;
+  return (space && availableBytes(space)) ?? Number.POSITIVE_INFINITY;
 }

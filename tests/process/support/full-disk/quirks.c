@@ -41,7 +41,12 @@ int rename(const char *from, const char *to) { return hang(), is_held() ? -1 : R
 int unlink(const char *path) { return is_held() || fails("no deletions", EPERM) ? -1 : REAL(unlink)(path); }
 int link(const char *from, const char *to) { return fails("no hard links", EPERM) ? -1 : REAL(link)(from, to); }
 int flock(int fd, int operation) { return fails("no file locks", ENOLCK) ? -1 : REAL(flock)(fd, operation); }
-int statfs64(const char *path, struct statfs64 *space) { return fails("no statfs", ENOSYS) ? -1 : REAL(statfs64)(path, space); }
+
+int statfs64(const char *path, struct statfs64 *space) {
+  int result = fails("no statfs", ENOSYS) ? -1 : REAL(statfs64)(path, space);
+  if (result == 0 && has("block size 0")) space->f_bsize = space->f_frsize = 0;
+  return result;
+}
 
 int fsync(int fd) {
   struct stat file;
