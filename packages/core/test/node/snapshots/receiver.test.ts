@@ -10,14 +10,17 @@ async function* state(): AsyncGenerator<Uint8Array> {
   yield Uint8Array.of(1, 2, 3);
 }
 
-it('installs a snapshot once if its only chunk is duplicated while it is written', async () => {
+it.each([
+  ['installs a snapshot once if its only chunk is duplicated while it is written', 5, 1],
+  ['refuses a snapshot that is older than the one it needs', 6, 0],
+])('%s', async (_, neededIndex, installs) => {
   const install = vi.fn<() => Promise<boolean>>().mockResolvedValue(true);
   let responses = 0;
   const receiver = new SnapshotReceiver(
     {
       clock: systemClock(),
       logger() {},
-      neededIndex: () => 0,
+      neededIndex: () => neededIndex,
       reserve: async () => () => {},
       createSnapshot: async () => ({ async write() {}, async commit() {}, async abort() {} }),
       respond: () => void responses++,
@@ -34,5 +37,5 @@ it('installs a snapshot once if its only chunk is duplicated while it is written
   const chunk = { ...stream, offset: 0, data, checksum: crc32(data), done: true } as InstallSnapshot;
   receiver.receive([chunk, chunk]);
   await expect.poll(() => responses).toBe(2);
-  expect(install).toHaveBeenCalledOnce();
+  expect(install).toHaveBeenCalledTimes(installs);
 });
