@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from '../errors.js';
+import type { Extent } from './checks.js';
 import { Marker } from './marks.js';
-import type { Extent, Meter } from './marks.js';
+import type { Meter } from './marks.js';
 import { unmark } from './unmark.js';
 
 const encoder = new TextEncoder();
@@ -12,9 +13,14 @@ function textOf(value: unknown, what: string, extent: Extent, structured: boolea
   try {
     return new Marker(what, extent, structured, meter).stringify(value);
   } catch (error) {
-    if (!(error instanceof RangeError)) throw error;
-    throw new InvalidArgumentError(`${what} is too large or too deeply nested to encode: ${error.message}`);
+    throw explainLimit(error, what);
   }
+}
+
+/** The engine reports each of its limits with a `RangeError`. */
+export function explainLimit(error: unknown, what: string): unknown {
+  if (!(error instanceof RangeError)) return error;
+  return new InvalidArgumentError(`${what} is too large or too deeply nested to encode: ${error.message}`);
 }
 
 /**

@@ -1,0 +1,123 @@
+import { InvalidArgumentError } from '../errors.js';
+import { overlapping } from './objects.js';
+import type { Lock } from './objects.js';
+import { formatPath, formatValue } from './paths.js';
+import type { Path } from './paths.js';
+
+/** Each array hole is encoded explicitly, so more than this many would exceed V8's maximum string length. */
+const MAX_HOLES = 42_000_000;
+
+/**
+ * What encoding has to preserve. `call`: a tree of plain data. `initial`: also shared references, holes, undefined and
+ * non-finite numbers. `state`: everything that a command can observe.
+ *
+ * Only the state is checked that strictly, because only there does one replica keep the original while another gets the
+ * decoded copy. All replicas decode commands and the initial state, so all of them lose the same details.
+ */
+export type Extent = 'call' | 'initial' | 'state';
+
+/** The checks of one encoding. Each throws {@link InvalidArgumentError}, with the path, for a detail that would be lost. */
+export class ValueChecks {
+  /** Whether a value has needed `structuredCodec`. */
+  isStructured = false;
+  readonly #what: string;
+  readonly #extent: Extent;
+  readonly #allowsStructured: boolean;
+  readonly #byteArrays: { readonly bytes: Uint8Array; readonly path: Path }[] = [];
+
+  constructor(what: string, extent: Extent, allowsStructured: boolean) {
+    this.#what = what;
+    this.#extent = extent;
+    this.#allowsStructured = allowsStructured;
+  }
+
+  /** Returns the number of the array's keys, for {@link arrayEnd}. */
+  array(value: readonly unknown[], lock: Lock | undefined, path: Path): number {
+    const keys = Reflect.ownKeys(value).length;
+    if (value.length - keys > MAX_HOLES) throw this.unsupported(path, 'an array with too many holes');
+    if (this.#extent === 'state') {
+      if (Object.getPrototypeOf(value) !== Array.prototype) throw this.unsupported(path, formatValue(value));
+      if (lock !== 'frozen' && Reflect.getOwnPropertyDescriptor(value, 'length')?.writable !== true)
+        throw this.unsupported(path, 'an array with a read-only length');
+    }
+    return keys;
+  }
+
+  element(value: readonly unknown[], index: number, lock: Lock | undefined, at: Path): void {
+    if (this.#extent === 'state') this.#checkAttributes(Reflect.getOwnPropertyDescriptor(value, index), lock, at);
+  }
+
+  arrayEnd(keys: number, elements: number, path: Path): void {
+    // The length is a property too.
+    if (keys > elements + 1) throw this.unsupported(path, 'an array with other properties');
+  }
+
+  /** Returns the path of the property. */
+  property(value: object, key: string | symbol, lock: Lock | undefined, path: Path): Path {
+    const descriptor = Reflect.getOwnPropertyDescriptor(value, key);
+    if (typeof key === 'symbol' || descriptor?.enumerable !== true)
+      throw this.unsupported(path, 'an object with a hidden property');
+    const at = { parent: path, step: key };
+    if (this.#extent !== 'call') this.#checkAttributes(descriptor, lock, at);
+    return at;
+  }
+
+  /** For an object that is neither plain nor an array. */
+  instance(value: object, prototype: unknown, path: Path): void {
+    const kind = formatValue(value);
+    if (value instanceof Uint8Array) return this.#checkBytes(value, kind, path);
+    if (prototype !== Map.prototype && prototype !== Set.prototype && prototype !== Date.prototype)
+      throw this.unsupported(path, kind);
+    this.needStructured(path, kind);
+    if (Reflect.ownKeys(value).length > 0) throw this.unsupported(path, `${kind} with other properties`);
+  }
+
+  lock(lock: Lock, path: Path): void {
+    if (lock !== 'frozen') this.needStructured(path, `a ${lock} object`);
+  }
+
+  /** Called after the last value. */
+  end(): void {
+    for (const [first, second] of overlapping(this.#byteArrays)) {
+      throw this.unsupported(second.path, `a view of the same memory as ${formatPath(this.#what, first.path)}`);
+    }
+  }
+
+  needStructured(path: Path, kind: string): void {
+    if (!this.#allowsStructured)
+      throw this.unsupported(path, kind, 'pass `codec: structuredCodec()` from @raft/core to defineStateMachine');
+    this.isStructured = true;
+  }
+
+  unsupported(path: Path, kind: string, advice?: string): InvalidArgumentError {
+    const [format, types] = this.#allowsStructured
+      ? ['structuredCodec', 'plain objects, arrays, primitive values, Map, Set, Date and Uint8Array']
+      : ['JSON', 'plain objects, arrays, strings, finite numbers, booleans and null'];
+    return new InvalidArgumentError(
+      `${formatPath(this.#what, path)} is ${kind}, which ${format} cannot hold: ${advice ?? `use ${types}`}`,
+    );
+  }
+
+  /** Decoding creates ordinary properties and then locks the whole object, so no other attributes survive. */
+  #checkAttributes(descriptor: PropertyDescriptor | undefined, lock: Lock | undefined, path: Path): void {
+    if (descriptor?.get !== undefined) throw this.unsupported(path, 'computed by a getter');
+    if (this.#extent !== 'state') return;
+    if (descriptor?.set !== undefined) throw this.unsupported(path, 'a setter');
+    if (descriptor?.enumerable !== true) throw this.unsupported(path, 'a non-enumerable property');
+    if (lock === 'frozen') return;
+    if (descriptor.writable !== true) throw this.unsupported(path, 'a read-only property');
+    if (lock !== 'sealed' && descriptor.configurable !== true)
+      throw this.unsupported(path, 'a non-configurable property');
+  }
+
+  #checkBytes(bytes: Uint8Array, kind: string, path: Path): void {
+    this.needStructured(path, kind);
+    if (this.#extent === 'state') {
+      // A Buffer would come back as a Uint8Array, whose `toString` and `slice` behave differently.
+      if (Object.getPrototypeOf(bytes) !== Uint8Array.prototype)
+        throw this.unsupported(path, kind, 'convert it with new Uint8Array(bytes)');
+      if (!Object.isExtensible(bytes)) throw this.unsupported(path, 'a non-extensible Uint8Array');
+      this.#byteArrays.push({ bytes, path });
+    }
+  }
+}

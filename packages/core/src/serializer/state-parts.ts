@@ -1,0 +1,154 @@
+import { HOLE, MARK, MARKED, Marker, STRUCTURED, toBase64 } from './marks.js';
+import type { Tag } from './marks.js';
+import { isObject, lockOf } from './objects.js';
+import type { Lock } from './objects.js';
+import type { Path } from './paths.js';
+
+/** The characters of a string, or the bytes, in one part. A multiple of 3, so that base64 needs no padding in between. */
+const PART_LENGTH = 48 * 1024;
+
+/** A value whose text is not known yet: an object or a long string. */
+export interface Nested {
+  readonly value: object | string;
+  readonly path: Path;
+}
+
+export type Parts = Iterator<string | Nested, void>;
+type PartGenerator = Generator<string | Nested, void>;
+
+/**
+ * Splits the text that `Marker` writes for a state into short parts, and runs the same checks in the same order. The
+ * caller descends into nested values, so it can pause after any part, at any depth.
+ */
+export class StateParts {
+  readonly #marker: Marker;
+  #isMarked = false;
+
+  constructor(what: string, allowsStructured: boolean) {
+    this.#marker = new Marker(what, 'state', allowsStructured);
+  }
+
+  root(state: unknown): Parts {
+    return [this.#partOf(state, undefined)].values();
+  }
+
+  of({ value, path }: Nested): Parts {
+    if (typeof value === 'string') return this.#string(value);
+    const lock = lockOf(value);
+    const parts = this.#contents(value, lock, path);
+    return lock === undefined ? parts : this.#locked(lock, parts, path);
+  }
+
+  /** The text for an object that has already been written. */
+  reference(number: number): string {
+    return this.#mark(`${MARK}#${number}`);
+  }
+
+  /** Runs the last check, and returns the prefix of the document. */
+  end(): string {
+    const { checks } = this.#marker;
+    checks.end();
+    if (!this.#isMarked) return '';
+    return checks.isStructured ? STRUCTURED : MARKED;
+  }
+
+  #partOf(value: unknown, path: Path): string | Nested {
+    if (isObject(value) || (typeof value === 'string' && value.length > PART_LENGTH)) return { value, path };
+    return this.#primitive(value, path);
+  }
+
+  #primitive(value: unknown, path: Path): string {
+    const marked = this.#marker.mark(value, path);
+    return marked === value ? JSON.stringify(value) : this.#mark(marked);
+  }
+
+  #mark(mark: unknown): string {
+    this.#isMarked = true;
+    return JSON.stringify(mark);
+  }
+
+  #contents(value: object, lock: Lock | undefined, path: Path): PartGenerator {
+    const prototype: unknown = Object.getPrototypeOf(value);
+    if (Array.isArray(value)) return this.#elements(value, lock, path);
+    if (prototype === Object.prototype) return this.#properties(value, lock, path);
+    if (prototype === null) return this.#tagged('without prototype', this.#properties(value, lock, path));
+    this.#marker.checks.instance(value, prototype, path);
+    if (value instanceof Uint8Array) return this.#tagged('bytes', base64Parts(value));
+    if (value instanceof Date) return this.#tagged('Date', [JSON.stringify(value.getTime())]);
+    return this.#collection(value as Map<unknown, unknown>, prototype === Map.prototype ? 'Map' : 'Set', path);
+  }
+
+  *#locked(lock: Lock, contents: PartGenerator, path: Path): PartGenerator {
+    yield* this.#tagged(lock, contents);
+    this.#marker.checks.lock(lock, path);
+  }
+
+  *#tagged(tag: Tag, contents: Iterable<string | Nested>): PartGenerator {
+    yield `[${this.#mark(MARK + tag)},`;
+    yield* contents;
+    yield ']';
+  }
+
+  *#elements(value: readonly unknown[], lock: Lock | undefined, path: Path): PartGenerator {
+    const { checks } = this.#marker;
+    const keys = checks.array(value, lock, path);
+    let present = 0;
+    yield '[';
+    for (let i = 0; i < value.length; i++) {
+      if (i > 0) yield ',';
+      if (i in value) {
+        const at = { parent: path, step: String(i) };
+        present++;
+        checks.element(value, i, lock, at);
+        yield this.#partOf(value[i], at);
+      } else {
+        yield this.#mark(HOLE);
+      }
+    }
+    checks.arrayEnd(keys, present, path);
+    yield ']';
+  }
+
+  *#properties(value: object, lock: Lock | undefined, path: Path): PartGenerator {
+    let separator = '';
+    yield '{';
+    for (const key of Reflect.ownKeys(value)) {
+      const at = this.#marker.checks.property(value, key, lock, path);
+      yield `${separator}${JSON.stringify(key)}:`;
+      yield this.#partOf(Reflect.get(value, key), at);
+      separator = ',';
+    }
+    yield '}';
+  }
+
+  *#collection(value: Map<unknown, unknown>, tag: 'Map' | 'Set', path: Path): PartGenerator {
+    let keyAt = 0;
+    yield `[${this.#mark(MARK + tag)}`;
+    for (const [mapKey, element] of value.entries()) {
+      yield ',';
+      yield this.#partOf(mapKey, { parent: path, step: { keyAt: keyAt++ } });
+      if (tag === 'Set') continue;
+      yield ',';
+      yield this.#partOf(element, { parent: path, step: { mapKey } });
+    }
+    yield ']';
+  }
+
+  *#string(value: string): PartGenerator {
+    yield '"';
+    for (let start = 0, end = 0; start < value.length; start = end) {
+      end = start + PART_LENGTH;
+      // The halves of a surrogate pair would be escaped if they were in different parts.
+      if ((value.codePointAt(end - 1) ?? 0) > 0xffff) end++;
+      const part = value.slice(start, end);
+      yield (start === 0 ? this.#primitive(part, undefined) : JSON.stringify(part)).slice(1, -1);
+    }
+    yield '"';
+  }
+}
+
+function* base64Parts(bytes: Uint8Array): Generator<string> {
+  yield '"';
+  for (let at = 0; at < bytes.length; at += PART_LENGTH) yield toBase64(bytes.subarray(at, at + PART_LENGTH));
+  yield '"';
+}

@@ -1,0 +1,11 @@
+import { expect, test } from 'vitest';
+import { encodeJson } from '../../src/serializer/json.js';
+import { encodeInSlices, finish } from '../../src/serializer/slices.js';
+
+test('both encodings reject a state that could not be parsed as one string', () => {
+  const text = 'x'.repeat(2 ** 20);
+  const state = Array.from({ length: 512 }, () => text);
+  const message = 'state is too large or too deeply nested to encode: Invalid string length';
+  expect(() => encodeJson(state, 'state', 'state')).toThrow(message);
+  expect(() => finish(encodeInSlices(state, false))).toThrow(message);
+});

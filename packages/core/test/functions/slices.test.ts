@@ -1,0 +1,132 @@
+import * as fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { seed } from '../../../../tests/support/seed.js';
+import { decodeJson, encodeJson } from '../../src/serializer/json.js';
+import { describeValues, encodeInSlices, finish } from '../../src/serializer/slices.js';
+
+const sliced = (state: unknown, structured = true, length?: number) =>
+  Buffer.concat(finish(encodeInSlices(state, structured, length)));
+
+function outcome(encode: () => Uint8Array): string {
+  try {
+    return Buffer.from(encode()).toString('latin1');
+  } catch (error) {
+    return `threw ${String(error)}`;
+  }
+}
+
+function objectsOf(value: unknown, found = new Set<object>()): Set<object> {
+  if (typeof value !== 'object' || value === null || found.has(value)) return found;
+  found.add(value);
+  const children = value instanceof Map ? [...value].flat() : value instanceof Set ? [...value] : Object.values(value);
+  for (const child of children) objectsOf(child, found);
+  return found;
+}
+
+const ordinary = { configurable: true, enumerable: true, writable: true, value: 1 };
+const put = (target: object, value: unknown, key: PropertyKey = 0) =>
+  Reflect.defineProperty(target, key, { ...ordinary, value });
+const memory = new Uint8Array(8);
+
+/** Each gives an object a detail that needs a mark, or that cannot be encoded. */
+const twists: ((target: object, other: object) => unknown)[] = [
+  (target, other) => put(target, other),
+  (target, other) => put(target, other),
+  Object.freeze,
+  Object.seal,
+  Object.preventExtensions,
+  ...['\0#0', -0, Symbol.iterator, Date, /a/, Buffer.alloc(1), [memory, memory.subarray(1)], new Uint8Array(2)].map(
+    (value) => (target: object) => put(target, value),
+  ),
+  ...['__proto__', 'toJSON', Symbol.species].map((key) => (target: object) => put(target, undefined, key)),
+  ...['configurable', 'enumerable', 'writable'].map(
+    (name) => (target: object) => Reflect.defineProperty(target, 0, { ...ordinary, [name]: false }),
+  ),
+  ...['get', 'set'].map(
+    (name) => (target: object) => Reflect.defineProperty(target, 0, { enumerable: true, [name]() {} }),
+  ),
+  (target) => Reflect.defineProperty(target, 'length', { writable: false }),
+  (target) => Reflect.setPrototypeOf(target, {}),
+];
+
+const trees = fc.boolean().chain((more) =>
+  fc.anything({
+    maxDepth: 4,
+    maxKeys: 4,
+    stringUnit: 'binary',
+    withNullPrototype: true,
+    withSparseArray: true,
+    withMap: more,
+    withSet: more,
+    withDate: more,
+    withBigInt: more,
+  }),
+);
+
+test(`sliced and whole encodings have the same bytes and the same errors (seed ${seed})`, () => {
+  const kinds = new Set<string>();
+  const changes = fc.array(fc.tuple(fc.constantFrom(...twists), fc.nat(), fc.nat()), { maxLength: 3 });
+  const property = fc.property(
+    trees,
+    changes,
+    fc.boolean(),
+    fc.integer({ min: 1, max: 40 }),
+    (tree, edits, structured, length) => {
+      const state = decodeJson(encodeJson([tree], 'tree', 'state', true));
+      const objects = [...objectsOf(state)];
+      for (const [twist, at, other] of edits) twist(objects[at % objects.length]!, objects[other % objects.length]!);
+      const whole = outcome(() => encodeJson(state, 'state', 'state', structured));
+      expect(outcome(() => sliced(state, structured, length))).toBe(whole);
+      kinds.add(whole[0]!);
+    },
+  );
+  fc.assert(property, { seed, numRuns: 5000 });
+  expect([...kinds].toSorted()).toEqual(['\0', '\x01', '[', 't']);
+});
+
+const entries = Array.from({ length: 30_000 }, (_, i) => [`key ${i}`, i] as const);
+
+test.each<[string, () => unknown]>([
+  ['an array', () => entries.flat()],
+  ['an object', () => Object.freeze(Object.fromEntries(entries))],
+  ['an object without a prototype', () => Object.setPrototypeOf(Object.fromEntries(entries), null)],
+  ['a Map', () => new Map(entries)],
+  ['a Set', () => new Set(entries.flat())],
+  ['a string of surrogate pairs', () => `\0${'😀'.repeat(200_000)}\ud83d`],
+  ['a string of marks', () => '\0'.repeat(400_000)],
+  ['bytes', () => new Uint8Array(400_000).map((_, i) => i)],
+])('slices %s at any depth', (_, make) => {
+  const state = { a: [new Map([[1, { b: new Set([make()]) }]])] };
+  expect([...encodeInSlices(state, true)].length).toBeGreaterThan(7);
+  expect(sliced(state).equals(encodeJson(state, 'state', 'state', true))).toBe(true);
+});
+
+test('a small state takes one step', () => {
+  expect(encodeInSlices(entries.slice(0, 1000), false).next().done).toBe(true);
+});
+
+function valuesOf(state: unknown) {
+  let text = '';
+  const hasDuplicates = finish(describeValues(state, (line) => (text += line)));
+  return { text, hasDuplicates };
+}
+
+test(`the values of two states are equal if only their sharing differs (seed ${seed})`, () => {
+  const property = fc.property(trees, trees, (a, b) => {
+    expect(valuesOf([a, b, a])).toEqual(valuesOf([a, b, decodeJson(sliced(a))]));
+    expect(valuesOf([a, b, a]).text === valuesOf([a, b, b]).text).toBe(sliced(a).equals(sliced(b)));
+  });
+  fc.assert(property, { seed, numRuns: 500 });
+  expect([valuesOf([[1], [2]]).hasDuplicates, valuesOf([[1], [1]]).hasDuplicates]).toEqual([false, true]);
+});
+
+test('the values tell cycles apart, and sharing does not multiply the work', () => {
+  const [a, b] = ['a', 'b'].map((name) => {
+    const parent = { name, child: {} };
+    return Object.assign(parent, { child: { parent } });
+  });
+  expect(valuesOf([a, b, a!.child]).text).not.toBe(valuesOf([a, b, b!.child]).text);
+  let doubled: unknown[] = [];
+  for (let depth = 0; depth < 100; depth++) doubled = [doubled, doubled];
+  expect(valuesOf(doubled).text.length).toBeLessThan(2000);
+});
