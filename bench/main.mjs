@@ -33,6 +33,7 @@ const benchmarks = {
   maintenance: 'restart and backup time, next to etcd',
   members: 'join time, CPU time and write latency of a discovered cluster as it grows',
   memory: 'peak memory and event-loop pauses with many keys, large values and churn',
+  'large-state': 'pauses of a large defineStateMachine during a snapshot, a backup, a check and a join',
   objects: 'snapshots of 100 MB in defineObjects, with viewers and steady writes',
   micro: 'the Raft core, the message codec and the log encoder in isolation',
   storage: 'append rate and recovery time of a storage backend',
