@@ -126,6 +126,7 @@ export interface StateMachine<
    * index that matches the recovered state.
    *
    * {@link RaftNode.stop} waits for a persistent state machine's pending work, so its files can be closed afterward.
+   * If the index is still 0, it may also call {@link restore}, which the next start would otherwise have to do.
    */
   appliedIndex?(): LogIndex | Promise<LogIndex>;
   /**

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { CommandVersionError, StorageError, TransportError } from '@raft/core';
 import type { RaftNode, Storage } from '@raft/core';
+import { internalsOf, realTime } from '@raft/core/internal';
 import type { KvAnswer, KvQuery, KvResult } from '@raft/kv';
 import { totalMemoryBytes } from '@raft/kv/internal';
 import { hostApp, startMember } from '@raft/member/internal';
@@ -34,6 +35,9 @@ const names = {
   bootstrapExpect: 'bootstrapExpect',
   maxMemory: 'the maxMemoryBytes option',
 };
+
+/** Half the default timeout of a client's call. */
+const MAX_LISTENING_MS = 2500;
 
 /** Starts this instance's member. If that fails, nothing is left running. */
 export async function startLocalMember(
@@ -91,6 +95,9 @@ export async function startLocalMember(
   if (node.status().lastIndex === 0) warnOfWaitingToJoin(resolved, member.logger);
   // Unlike a server, an application neither waits for its peers nor exits because of them.
   void member.otherCluster.then((message) => message && logger('error', message, { event: 'other_cluster' }));
+  // With long election timeouts, a sole founder listens for a cluster for so long that the first call would time out.
+  const excessMs = internalsOf(node)!.listeningMs() - MAX_LISTENING_MS;
+  if (excessMs > 0) await new Promise<void>((resolve) => void realTime.setTimeout(resolve, excessMs));
   let respond: LocalMember['inspect'] | undefined;
   const inspect: LocalMember['inspect'] = async (request) => {
     // The import is needed only if a monitor was given a copy of the cluster without its `node`.

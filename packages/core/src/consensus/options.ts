@@ -50,6 +50,7 @@ export interface RaftOptions {
 /** The options that may change while the node runs. */
 export type RaftSettings = Pick<
   RaftOptions,
+  | 'avoidsReplay'
   | 'heartbeatIntervalMs'
   | 'slowsIdleHeartbeats'
   | 'electionTimeoutMs'

@@ -206,9 +206,14 @@ export class RaftState {
 
   /** Updates the options in place, because each follower's `Progress` holds a reference to the object. */
   configure({ heartbeatIntervalMs, electionTimeoutMs, commitNoticeDelayMs, ...limits }: RaftSettings): void {
-    const { maxUncommittedBytes, retainedEntries, slowsIdleHeartbeats } = limits;
+    const {
+      maxUncommittedBytes,
+      retainedEntries,
+      slowsIdleHeartbeats,
+      avoidsReplay = this.options.avoidsReplay,
+    } = limits;
     const times = { heartbeatIntervalMs, electionTimeoutMs, commitNoticeDelayMs };
-    Object.assign(this.options, times, { maxUncommittedBytes, retainedEntries, slowsIdleHeartbeats });
+    Object.assign(this.options, times, { maxUncommittedBytes, retainedEntries, slowsIdleHeartbeats, avoidsReplay });
     if (this.leader === undefined) return this.drawElectionTimeout();
     this.leader.heartbeatAt = Math.min(this.leader.heartbeatAt, this.now + heartbeatIntervalMs);
     // Restart the timeout, because the last contact times reflect the previous heartbeat interval.

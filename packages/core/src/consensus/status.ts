@@ -73,6 +73,12 @@ export class RaftStatus {
     return this.state.founding?.firstSnapshot;
   }
 
+  /** When a sole founder will stop listening for an existing cluster, and form its own. */
+  get listensUntil(): number | undefined {
+    const { currentTerm, electionDeadline, founding } = this.state;
+    return founding?.configuration.voters.length === 1 && currentTerm === 0 ? electionDeadline : undefined;
+  }
+
   /** The snapshot that the host must take of its initial state (`InitialState.storesInitialState`). */
   get initialSnapshot(): SnapshotMeta | undefined {
     const { configuration, founding } = this.state;

@@ -34,11 +34,6 @@ function fieldToBlame(error: unknown, missingField: () => string | undefined): s
   }
 }
 
-/** Returns a field of `initial` that the state lacks. */
-export function missingFieldOf(initial: unknown, state: unknown): string | undefined {
-  return Array.isArray(initial) ? undefined : Object.keys(Object(initial)).find((key) => !(key in Object(state)));
-}
-
 export function runQuery<State>(format: Format, name: string, state: State, query: (state: State) => unknown): unknown {
   try {
     const result = format.runQuery(state, (view) => requireSync(query(view), name));

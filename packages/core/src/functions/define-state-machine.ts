@@ -2,18 +2,23 @@ import { checkObject } from '../util/check-arguments.js';
 import { InvalidArgumentError } from '../errors.js';
 import { offerTraits } from '../node/machine/traits.js';
 import type { PauseLimit } from '../node/machine/digest-source.js';
+import { MachineHosts } from '../node/machine/hosts.js';
+import type { Meter } from '../serializer/marks.js';
+import type { Slices } from '../serializer/slices.js';
 import { joined } from '../node/snapshots/format/chunks.js';
-import { digestOf, dispatchCalls, missingFieldOf, runCommand, runQuery } from './calls.js';
-import { checkDefinition, definitionTraits } from './definition.js';
+import { digestOf, dispatchCalls, runCommand, runQuery } from './calls.js';
+import { checkDefinition, definitionTraits, missingFields } from './definition.js';
 import { formatOf } from './format.js';
 import { isObjectsSnapshot } from './keyed/snapshot.js';
+import { StateReaders } from './state-readers.js';
+import { hashValues, valueSource } from './value-digest.js';
 import type { FunctionsStateMachine, StateFunctions, StateMachineDefinition } from './types.js';
 
 /**
  * Defines a state machine from plain functions. By default, commands, results and snapshots are encoded as JSON.
  * Returns a factory, because a node needs a new instance each time it starts.
  *
- * A snapshot serializes the whole state in one step, so use {@link defineObjects} if the state is large.
+ * Commands wait while a snapshot encodes the whole state, so use {@link defineObjects} if the state is large.
  * Throws {@link InvalidArgumentError} if the initial state cannot be encoded.
  */
 export function defineStateMachine<
@@ -28,24 +33,35 @@ export function defineStateMachine<
   const { commands, queries, digest, commandVersions } = definition;
   return () => {
     let state = format.decode(initial) as State;
-    const missingField = (): string | undefined => missingFieldOf(definition.initial, state);
+    const missingField = (): string | undefined => missingFields(definition.initial, state)[0];
     let snapshotBytes = 0;
-    async function* encodeWithin(limit: PauseLimit): AsyncGenerator<Uint8Array> {
+    const hosts = new MachineHosts();
+    const readers = new StateReaders(hosts);
+    function startMeter(limit: PauseLimit): Meter {
       // Do not start if the state is known to be large, because listing the keys of one object can exceed the limit.
       limit()(2 * snapshotBytes);
-      yield format.encodeState(state, 'state', limit());
+      return limit();
+    }
+    async function* encodeWithin(limit: PauseLimit): AsyncGenerator<Uint8Array> {
+      yield format.encodeState(state, 'state', startMeter(limit));
+    }
+    function* encode(): Slices<Uint8Array> {
+      // A wrapper may rely on getting one chunk, which it can parse or encrypt.
+      return format.sliceState ? joined(yield* format.sliceState(state)) : format.encodeState(state);
     }
     const machine: FunctionsStateMachine<Commands, Queries> = {
       ...dispatchCalls<Commands, Queries>(format, {
         commands,
         queries,
         commandVersions,
-        execute: (name, args) =>
-          runCommand(format, name, () => commands[name]!.call(undefined, state, ...args), missingField),
+        execute(name, args) {
+          readers.finish();
+          return runCommand(format, name, () => commands[name]!.call(undefined, state, ...args), missingField);
+        },
         query: (name, args) => runQuery(format, name, state, (view) => queries[name]!.call(undefined, view, ...args)),
       }),
       async *snapshot() {
-        const bytes = format.encodeState(state);
+        const bytes = await readers.read(encode());
         snapshotBytes = bytes.length;
         yield bytes;
       },
@@ -59,6 +75,7 @@ export function defineStateMachine<
           );
         state = format.decode(bytes) as State;
         snapshotBytes = bytes.length;
+        hosts.first?.fieldsMissing(missingFields(definition.initial, state));
       },
     };
     const { canonical } = format;
@@ -67,6 +84,11 @@ export function defineStateMachine<
     offerTraits(machine, {
       ...definitionTraits(definition, commands),
       limitedDigest: machine.digest ? undefined : (limit) => ({ snapshot: () => encodeWithin(limit) }),
+      valueDigest: digest
+        ? undefined
+        : valueSource(format, async (limit) => readers.read(hashValues(state, limit && startMeter(limit)))),
+      hosts,
+      pause: () => readers.pause,
     });
     return machine;
   };

@@ -1,5 +1,6 @@
 import { InvalidArgumentError } from '../errors.js';
 import type { MachineTraits } from '../node/machine/traits.js';
+import { isObject } from '../serializer/objects.js';
 import { warnOfMisspeltOptions } from '../util/check-options.js';
 import type { StateFunctions, StateMachineDefinition } from './types.js';
 
@@ -56,4 +57,17 @@ export function definitionTraits(definition: object, commands: object): Omit<Mac
     avoidsReplay: true,
     ignoredMethods: machineMethods.filter((name) => Reflect.get(definition, name) !== undefined),
   };
+}
+
+const isRecord = (value: unknown): value is Record<string, unknown> =>
+  isObject(value) && (Reflect.getPrototypeOf(value) ?? Object.prototype) === Object.prototype;
+
+/** Returns the paths of the fields of `initial` that the state lacks, also in nested objects. */
+export function missingFields(initial: unknown, state: unknown, seen: Set<unknown> = new Set()): string[] {
+  if (!isRecord(initial) || !isObject(state) || seen.has(initial)) return [];
+  seen.add(initial);
+  return Object.entries(initial).flatMap(([key, value]) => {
+    if (!(key in state)) return value === undefined ? [] : key;
+    return isRecord(value) ? missingFields(value, Reflect.get(state, key), seen).map((field) => `${key}.${field}`) : [];
+  });
 }

@@ -4,6 +4,8 @@ import { describeThrown } from '../util/thrown.js';
 import { findDifference } from '../serializer/difference.js';
 import { copyJson, decodeJson, encodeJson } from '../serializer/json.js';
 import type { Meter } from '../serializer/marks.js';
+import { encodeInSlices } from '../serializer/slices.js';
+import type { Slices } from '../serializer/slices.js';
 import { runReadOnly } from './read-only.js';
 import { structuredCodec } from '../serializer/structured-codec.js';
 
@@ -13,6 +15,8 @@ export interface Format {
   encodeInitial(initial: unknown): Uint8Array;
   /** Throws unless decoding the result gives a state that behaves like this one. A custom codec ignores `meter`. */
   encodeState(state: unknown, what?: string, meter?: Meter): Uint8Array;
+  /** Like `encodeState`. Absent with a custom codec. */
+  sliceState?(state: unknown): Slices<Uint8Array[]>;
   /** Returns bytes that are equal for equal states. Absent if `encodeState` already does. */
   canonical?(state: unknown): Uint8Array;
   decode(bytes: Uint8Array): unknown;
@@ -30,6 +34,7 @@ function jsonFormat(structured: boolean): Format {
     encode: (value, what) => encodeJson(value, what, callExtent, structured),
     encodeInitial: (initial) => encodeJson(initial, 'initial', 'initial', structured),
     encodeState: (state, what = 'state', meter) => encodeJson(state, what, 'state', structured, meter),
+    sliceState: (state) => encodeInSlices(state, structured),
     decode: decodeJson,
     copy: (value, what) => copyJson(value, what, callExtent, structured),
     runQuery: runReadOnly,

@@ -11,7 +11,7 @@ import type { NodeSettings } from './options/options.js';
 export type Role = 'leader' | 'follower' | 'candidate' | 'preCandidate' | 'learner';
 
 export interface CallOptions {
-  /** Milliseconds after which the call rejects. Default 5000. */
+  /** Milliseconds after which the call rejects. Default 5000, plus the time until a sole founder forms its cluster. */
   readonly timeoutMs?: number | undefined;
   /** Aborts the call. */
   readonly signal?: AbortSignal | undefined;

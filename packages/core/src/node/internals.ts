@@ -6,6 +6,8 @@ export interface NodeInternals {
   readonly clock: Clock;
   /** Unlike the node's status, this is false before and during startup. */
   hasStopped(): boolean;
+  /** See `Founder.listeningMs`. */
+  listeningMs(): number;
   /** Raises `commandVersions.automatic`, at most to `latest`. For a service that needs a version before its first request. */
   raiseAutomaticVersion(version: number): void;
   /** Says that membership will be automatic. The node replays its log before the autopilot can start. */

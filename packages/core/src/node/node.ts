@@ -134,7 +134,9 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     const connector = () => options.transport.connector?.();
     this.#instruments = new Instruments({ node: this, clock, logger, hasStopped, connector });
     this.#events = new EventEmitter(logger);
+    const listeningMs = (): number => this.#driver?.founder.listeningMs ?? 0;
     setInternals(this, {
+      listeningMs,
       clock,
       hasStopped,
       raiseAutomaticVersion: (version) => this.#raiseAutomaticVersion(version),
@@ -148,11 +150,10 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#stalls = clock === systemClock() ? new StallWatch(clock, logger) : undefined;
     this.#storage = this.#instruments.observer.storage(this.#stalls?.wrap(options.storage) ?? options.storage);
     this.#transport = options.transport;
-    this.#lease = new MachineLease(options.stateMachine, traits, this.id, this.#options.groupId);
-    this.#lease.onFailure = (what, error) => this.#fail(what, error);
-    const warnings = new MachineWarnings(options, logger);
+    const warnings = new MachineWarnings(options, this.#options);
     warnings.atStart(traits);
-    this.#lease.onHiddenCommands = () => warnings.commandsHidden(raft.commandVersion);
+    this.#lease = new MachineLease(options.stateMachine, traits, warnings, this.id, this.#options.groupId);
+    this.#lease.onFailure = (what, error) => this.#fail(what, error);
     this.#machine = this.#lease as LeasedMachine<Command, Result, Query, Answer>;
     this.#attach = bindContext(() => options.stateMachine.attach?.({ node: this, clock, logger }));
     this.#incidents = new Incidents(
@@ -162,14 +163,14 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       this.#events,
       () => this.#isManaged || this.#driver?.control.manager !== undefined,
     );
-    this.#calls = new PendingCalls(clock);
+    this.#calls = new PendingCalls(clock, listeningMs);
     this.#jobs = new LeaderJobs({
       clock,
       logger,
       graceMs: () => raft.electionTimeoutMs.max,
       scheduleStep: () => this.#driver?.steps.schedule(),
     });
-    this.#subscriptions = new Subscriptions(traits, clock);
+    this.#subscriptions = new Subscriptions(traits);
     this.#events.on('applied', () => this.#subscriptions.refresh());
     this.#sessionCalls = new SessionCalls(
       {
@@ -335,7 +336,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   async #closeStorage(stopped: Promise<void> | undefined): Promise<void> {
     await this.#startup?.catch(() => 'start() reports this error');
     await stopped;
-    if (this.#failure === undefined) await this.#driver?.snapshots.finish();
+    if (this.#failure === undefined) await this.#driver?.finish();
     this.#lease.release();
     if (this.#isStorageOpen) await this.#storage.close();
   }

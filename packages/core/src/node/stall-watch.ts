@@ -39,6 +39,7 @@ export class StallWatch {
 
   wrap(storage: Storage): Storage {
     return {
+      volatile: storage.volatile,
       open: (...args) => this.#track('open the storage', storage.open(...args), extraSecondsToOpen),
       append: (batch) => this.#track('write the log', storage.append(batch)),
       entries: (from, to, maxBytes) => this.#track('read the log', storage.entries(from, to, maxBytes)),

@@ -54,7 +54,12 @@ export function logFailure(logger: Logger, name: string): (error: unknown) => vo
 }
 
 /** Mistakes in the application's state machine that can make replicas differ or stop. */
-const alwaysPrinted = new Set<unknown>(['replicas_differ', 'state_machine_unprotected']);
+const alwaysPrinted = new Set<unknown>([
+  'command_missing',
+  'field_missing',
+  'replicas_differ',
+  'state_machine_unprotected',
+]);
 
 /** Without a logger, a bug in the application's own callback or commands would otherwise leave no trace. */
 const noLogger: Logger = (level, message, fields) => {

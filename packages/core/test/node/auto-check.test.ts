@@ -35,6 +35,29 @@ test.each(Object.entries(shops))('%s: logs a difference once, and shows it on ev
   ]);
 });
 
+const DEFAULTS = Object.freeze({ tags: ['a'] });
+const withV8 = (fee: () => unknown) =>
+  defineStateMachine({ ...shopDefinition(fee), codec: { encode: serialize, decode: deserialize } })();
+
+test.each([
+  ['a frozen constant', shops.defineStateMachine, () => DEFAULTS],
+  ['a shallow copy', shops.defineStateMachine, () => ({ ...DEFAULTS })],
+  ['a constant in an object', shops.defineObjects, () => DEFAULTS],
+  ['a constant and a custom codec', withV8, () => DEFAULTS.tags],
+])('%s is not a difference, and does not hide one', async (_, make, constant) => {
+  shop = await startShop({ autoCheck: true, machine: (fee) => make(() => [constant(), fee()]) });
+  await shop.order();
+  await shop.restart('3');
+  await shop.order();
+  await shop.clock.advance(30_000);
+  expect(shop.differing()).toEqual([[], [], []]);
+  expect(await shop.run(shop.node('1').check({ repair: true }))).toMatchObject({ ok: true, repaired: [] });
+  shop.fees[2] = 2;
+  await shop.order();
+  await shop.clock.advance(60_000);
+  expect(shop.differing()).toEqual([['2'], ['2'], ['2']]);
+});
+
 test('prints a difference without a logger', async () => {
   const printed = vi.spyOn(console, 'error').mockImplementation(() => {});
   shop = await startShop({ logger: undefined });

@@ -133,6 +133,17 @@ it('a sole founder with a short election timeout still gives its peers time to r
   expect(leaders()).toEqual(['1']);
 });
 
+it("a sole founder's wait does not count toward the default timeout", async () => {
+  cluster = testCluster({ ids: ['1'], options: { ...defaults, electionTimeoutMs: { min: 4000, max: 8000 } } });
+  await start('1');
+  const { node } = cluster.member('1');
+  const calls = [node.propose('first'), node.barrier(), node.openSession()].map((call) => watch<unknown>(call));
+  await cluster.clock.advance(7900);
+  expect(leaders()).toEqual([]);
+  await cluster.clock.advance(2000);
+  expect(calls.map(({ end }) => end)).toEqual(['done', 'done', 'done']);
+});
+
 it('two empty founders do not start over once one has heard from a member that was added later', async () => {
   cluster = testCluster({ storage: newDisk, ids: ['1', '2'], options: defaults });
   const { node } = await cluster.elect();
@@ -174,6 +185,22 @@ describe('founders with imported on-disk state', () => {
     expect(commandsOf('3')).toEqual(['old', ...writes, 'new']);
   });
 
+  it.each([
+    ['without sync', {}, undefined],
+    ['with sync', { sync() {} }, undefined],
+    ['with a new log', {}, 'empty' as const],
+  ])('keep a table that the next release creates before the first command, %s', async (_, methods, log) => {
+    const disk = imported();
+    cluster = testCluster({ storage: newDisk, ids: ['1'], options: { ...defaults, ...on(disk, methods) } });
+    await cluster.elect();
+    await stop('1');
+    disk.applied = [...disk.applied, { index: 0, term: 0, command: 'table' }];
+    await start('1', on(disk, methods), log);
+    await write('1', 'new');
+    await stop('1');
+    expect(commandsOf('1')).toEqual(['old', 'table', 'new']);
+  });
+
   it('send a snapshot to a founder that loses everything before the first election', async () => {
     cluster = testCluster({ storage: newDisk, options: defaults });
     for (const id of ['1', '2', '3']) await start(id, on(imported()));
@@ -200,7 +227,7 @@ describe('founders with imported on-disk state', () => {
     cluster = testCluster({ storage: newDisk, ids: ['1'], options: defaults });
     const snapshot = () => ({ [Symbol.asyncIterator]: () => ({ next: () => new Promise(() => {}) }) });
     await start('1', on(imported(), { snapshot }));
-    const waiting = watch(cluster.member('1').node.propose('early'));
+    const waiting = watch(cluster.member('1').node.propose('early', { timeoutMs: 5000 }));
     await cluster.clock.advance(6000);
     expect(String(waiting.error)).toContain('waiting for the first snapshot');
     await start('1', on(imported()));

@@ -84,7 +84,7 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
     this.#store = store;
     this.#app = app;
     const traits = traitsOf(app);
-    const { commandNames: names, limitedDigest, scopeOf } = traits;
+    const { commandNames: names, limitedDigest, pause, scopeOf, valueDigest } = traits;
     this.#token = traits.identity;
     this.#changes = traits.changes ?? new Changes();
     const nameOf = (command: unknown): string | undefined => {
@@ -104,6 +104,21 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
           this.#isEnabled
             ? { snapshot: () => this.snapshot(), digest: () => digestOf(limitedDigest(limit), store) }
             : store),
+      valueDigest:
+        valueDigest &&
+        (async (limit) => {
+          if (!this.#isEnabled) return undefined;
+          const values = valueDigest(limit);
+          const hash = await digestOf(
+            { snapshot: () => app.snapshot(), digest: async () => (await values)?.hash ?? '' },
+            store,
+          );
+          return values.then((own) => own && { ...own, hash });
+        }),
+      pause() {
+        const current = pause?.();
+        return current && { ended: current.ended, holds: (command) => startsWith(command, mark) };
+      },
       changes: this.#changes,
       scopeOf: (query) => (query instanceof AppCall ? (scopeOf?.(query.value) ?? WHOLE_APP) : undefined),
     });

@@ -3,13 +3,16 @@ import { CommandRejectedError, InvalidArgumentError } from '../../errors.js';
 import { Changes } from '../../node/machine/changes.js';
 import type { Scope } from '../../node/machine/changes.js';
 import { offerTraits } from '../../node/machine/traits.js';
-import type { PauseLimit } from '../../node/machine/digest-source.js';
+import type { PauseLimit, ValueDigest } from '../../node/machine/digest-source.js';
+import { MachineHosts } from '../../node/machine/hosts.js';
+import { finish } from '../../serializer/slices.js';
 import { createHash } from '../../node/snapshots/digests/hash.js';
-import { digestOf, dispatchCalls, missingFieldOf, runCommand, runQuery } from '../calls.js';
+import { digestOf, dispatchCalls, runCommand, runQuery } from '../calls.js';
 import type { FunctionsStateMachine, StateFunctions } from '../types.js';
-import { checkDefinition, definitionTraits } from '../definition.js';
+import { checkDefinition, definitionTraits, missingFields } from '../definition.js';
 import { formatOf } from '../format.js';
 import type { Format } from '../format.js';
+import { hashValues, valueSource } from '../value-digest.js';
 import { readObjects, writeObjects } from './snapshot.js';
 import { ObjectTable } from './table.js';
 import type { Row } from './table.js';
@@ -48,13 +51,25 @@ function makeObjects<State, Commands extends StateFunctions<State>, Queries exte
   const { commands, queries, digest, commandVersions } = definition;
   const allCommands = { ...commands, $delete: true };
   const changes = new Changes();
+  const hosts = new MachineHosts();
   let table = new ObjectTable<State>();
   const stateOf = (row: Row<State> | undefined): State =>
     row === undefined ? (format.decode(initial) as State) : row.state;
   const stream = (encode: (row: Row<State>) => Uint8Array): AsyncIterable<Uint8Array> =>
-    writeObjects(table.scan(encode), changes.clock);
+    writeObjects(table.scan(encode), hosts.first?.clock);
   const snapshot = (limit?: PauseLimit): AsyncIterable<Uint8Array> =>
     stream(({ key, state }) => format.encodeState(state, `objects[${JSON.stringify(key)}]`, limit?.()));
+
+  async function valueDigest(limit?: PauseLimit): Promise<ValueDigest> {
+    let isAmbiguous = false;
+    const hashes = stream(({ state }) => {
+      const values = finish(hashValues(state, limit?.()));
+      isAmbiguous ||= values.isAmbiguous;
+      return asBytes(values.hash);
+    });
+    const hash = await hashOf(hashes);
+    return { hash, isAmbiguous };
+  }
 
   function execute(name: string, [key, ...args]: readonly unknown[]): unknown {
     // A client with another codec can get such a command into the log, where it must not stop every node.
@@ -72,7 +87,7 @@ function makeObjects<State, Commands extends StateFunctions<State>, Queries exte
       format,
       name,
       () => commands[name]!.call(undefined, state, ...args),
-      () => missingFieldOf(stateOf(undefined), state),
+      () => missingFields(definition.initial, state)[0],
     );
     if (row === undefined && !(result instanceof CommandRejectedError)) {
       table.add(key, state);
@@ -99,7 +114,13 @@ function makeObjects<State, Commands extends StateFunctions<State>, Queries exte
     snapshot: () => snapshot(),
     async restore(chunks) {
       const restored = new ObjectTable<State>();
-      await readObjects(chunks, changes.clock, (key, bytes) => restored.add(key, format.decode(bytes) as State));
+      const missing = new Set<string>();
+      await readObjects(chunks, hosts.first?.clock, (key, bytes) => {
+        const state = format.decode(bytes) as State;
+        for (const field of missingFields(definition.initial, state)) missing.add(field);
+        restored.add(key, state);
+      });
+      hosts.first?.fieldsMissing([...missing]);
       table = restored;
       changes.reportAll();
     },
@@ -111,6 +132,8 @@ function makeObjects<State, Commands extends StateFunctions<State>, Queries exte
   offerTraits(machine, {
     ...definitionTraits(definition, allCommands),
     limitedDigest: machine.digest ? undefined : (limit) => ({ snapshot: () => snapshot(limit) }),
+    valueDigest: digest ? undefined : valueSource(format, valueDigest),
+    hosts,
     changes,
     scopeOf: scopeOfCall,
   });

@@ -113,9 +113,9 @@ export class Admin {
           throw new InvalidArgumentError('cannot transfer leadership: the target must be a node id');
         return transfers.add(request.target, caller.options, caller);
       case 'digest':
-        if (request.isAutomatic === true) return this.#autoDigests.arm(request.marker, caller);
+        if (request.isAutomatic === true) return this.#autoDigests.arm(request, caller);
         this.autoCheck.cancel();
-        return digests.arm(request.marker, caller.options, caller);
+        return digests.arm(request, caller.options, caller);
       case 'checkSoon':
         return caller.resolve(this.autoCheck.request());
       case 'checked':

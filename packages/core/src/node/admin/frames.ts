@@ -14,6 +14,7 @@ import type { RaftErrorCode } from '../../errors.js';
 import { describeThrown } from '../../util/thrown.js';
 import type { LogIndex, NodeId, Term } from '../../types.js';
 import type { LastCheck, MembershipChange, MembershipOptions } from '../api.js';
+import type { DigestRequest } from '../snapshots/digests/digests.js';
 
 /** A request that one member sends to another. */
 export type AdminRequest =
@@ -23,7 +24,7 @@ export type AdminRequest =
       readonly options: Pick<MembershipOptions, 'expected' | 'failIfBehind' | 'allowUnreachable'>;
     }
   | { readonly type: 'transferLeadership'; readonly target: NodeId | undefined }
-  | { readonly type: 'digest'; readonly marker: number; readonly isAutomatic?: boolean }
+  | ({ readonly type: 'digest'; readonly isAutomatic?: boolean } & DigestRequest)
   | { readonly type: 'checkSoon' }
   | ({ readonly type: 'checked'; readonly isCompared: boolean } & LastCheck)
   | { readonly type: 'reload'; readonly term: Term; readonly index: LogIndex };

@@ -30,14 +30,21 @@ export type Expiry = 'deadline' | 'abort';
 export class PendingCalls {
   readonly clock: Clock;
   readonly #byDeadline = new PriorityQueue<Pending>(({ deadline }) => deadline);
+  readonly #delayMs: () => number;
   #size = 0;
   #timer: Timer | undefined;
   #timerAt = Number.POSITIVE_INFINITY;
   /** Creates the error for calls added after `stop`. */
   #stopError: (() => RaftError) | undefined;
 
-  constructor(clock: Clock) {
+  /** `delayMs` returns a wait that the node imposes on all calls, which does not count toward the default timeout. */
+  constructor(clock: Clock, delayMs: () => number = () => 0) {
     this.clock = clock;
+    this.#delayMs = delayMs;
+  }
+
+  get defaultTimeoutMs(): number {
+    return DEFAULT_TIMEOUT_MS + this.#delayMs();
   }
 
   /** The total weight of the pending calls. */
@@ -51,7 +58,7 @@ export class PendingCalls {
    */
   add<T>(
     caller: PendingCall<T>,
-    { timeoutMs = DEFAULT_TIMEOUT_MS, signal }: CallOptions,
+    { timeoutMs = this.defaultTimeoutMs, signal }: CallOptions,
     expired: (why: Expiry) => RaftError,
     weight: number = 1,
   ): TimedCall<T> {

@@ -7,6 +7,8 @@ import { outcomesOf } from '../sessions/outcomes.js';
 import type { Outcome } from '../sessions/outcomes.js';
 import type { SessionTable, Step } from '../sessions/table.js';
 import { BatchLimit, MAX_BATCH_ENTRIES } from './batch-limit.js';
+import { endBeforeHeld, isHeld } from './pause.js';
+import type { Pause } from './pause.js';
 
 /** Limits the commands of a batch. {@link BatchLimit} limits its results and its duration. */
 const MAX_BATCH_BYTES = 1024 * 1024;
@@ -19,6 +21,8 @@ export interface ApplierHost<Result> {
   entries(from: LogIndex, to: LogIndex, maxBytes: number): readonly Entry[] | Promise<readonly Entry[]>;
   /** `outcomes` has one element for each command or session entry in `entries`, in order. */
   applied(entries: readonly Entry[], outcomes: readonly Outcome<Result>[]): void;
+  /** See `MachineTraits.pause`. */
+  readonly pause?: (() => Pause | undefined) | undefined;
   /** Called when a session cannot cache a result because the state machine has no `resultCodec`. */
   resultNotKept(): void;
   /** {@link Applier.waitingSince} has changed. */
@@ -170,7 +174,9 @@ export class Applier<Command, Result> {
   /** Passes a batch to the state machine in parts, and ends it early once it reaches the limit. */
   #apply(fetched: readonly Entry[]): void {
     const batch = fetched.length > MAX_BATCH_ENTRIES ? fetched.slice(0, MAX_BATCH_ENTRIES) : fetched;
-    const entries = this.#endAtMarker(this.#endAtConfiguration(batch));
+    const pause = this.#host.pause?.();
+    if (pause !== undefined && batch[0] !== undefined && isHeld(pause, batch[0])) return this.#waitFor(pause);
+    const entries = this.#endAtMarker(this.#endAtConfiguration(endBeforeHeld(batch, pause)));
     this.#check(entries);
     const limit = this.#limit;
     const steps: Step[] = [];
@@ -212,6 +218,18 @@ export class Applier<Command, Result> {
       collect(commands, part);
     } while (count < entries.length && !limit.isReached && !this.#isStopped);
     finish();
+  }
+
+  /** This wait is not a stall. The encoding always ends, and another leader would soon pause in the same way. */
+  #waitFor({ ended }: Pause): void {
+    this.#isBusy = true;
+    // Resume in a later event-loop iteration, so that a wrapper can still add its own state to the snapshot.
+    void ended.then(() =>
+      this.#host.clock.defer(() => {
+        this.#isBusy = false;
+        this.advance(this.#target);
+      }),
+    );
   }
 
   /** Adds the entry's command, if the state machine must apply one, and its session steps. */

@@ -7,6 +7,7 @@ import type { ResolvedOptions } from '../options/resolve-options.js';
 import type { SnapshotsHost } from '../snapshots/host.js';
 import type { Snapshots } from '../snapshots/snapshots.js';
 import { FirstSnapshot } from './first-snapshot.js';
+import { indexInitialState } from './initial-state.js';
 import { RestoreOutcome } from './restore-outcome.js';
 
 /** Stores the snapshot that a new cluster's log begins with, when the Raft core or the autopilot has decided to found one. */
@@ -32,10 +33,15 @@ export class Founder {
 
   /** Why no leader is known, if nothing is wrong. */
   get expectedWait(): string {
-    const { configuration, initialSnapshot, lastIndex, term } = this.#host.raft;
+    const { initialSnapshot } = this.#host.raft;
     if (initialSnapshot !== undefined) return 'no leader is known: waiting for the first snapshot of the state machine';
-    const isListening = lastIndex === 0 && term === 0 && configuration.voters.length === 1;
-    return `no leader is known${isListening ? ': listening for an existing cluster before forming a new one' : ''}`;
+    return `no leader is known${this.#host.raft.listensUntil !== undefined ? ': listening for an existing cluster before forming a new one' : ''}`;
+  }
+
+  /** The remaining time for which a sole founder listens for an existing cluster, or 0. No call can succeed sooner. */
+  get listeningMs(): number {
+    const { listensUntil } = this.#host.raft;
+    return listensUntil === undefined ? 0 : Math.max(0, listensUntil - this.#host.clock.now());
   }
 
   /** Called after each step of the Raft core. */
@@ -60,6 +66,10 @@ export class Founder {
     this.#isStopped = true;
     this.#onApplied?.();
     await this.#work;
+  }
+
+  finish(): Promise<void> {
+    return indexInitialState(this.#host, this.#snapshots.stored);
   }
 
   /**

@@ -1,10 +1,7 @@
-import type { Clock } from '../../clock.js';
-
 /** Names a part of the state, such as one object. */
 export type Scope = string | symbol;
 
 export interface ChangeObserver {
-  readonly clock: Clock;
   changed(scope: Scope): void;
   allChanged(): void;
 }
@@ -13,11 +10,6 @@ export interface ChangeObserver {
 export class Changes {
   /** Usually one node, but the nodes of different groups may share a state machine. */
   readonly observers: Set<ChangeObserver> = new Set();
-
-  /** The node's clock, if there is a node. `attach` provides it too late for the restore at startup. */
-  get clock(): Clock | undefined {
-    return this.observers.values().next().value?.clock;
-  }
 
   report(scope: Scope): void {
     for (const observer of this.observers) observer.changed(scope);

@@ -17,6 +17,16 @@ export type PauseLimit = () => Meter;
 /** Returns a source with the state machine's own digest, which throws instead of exceeding the limit. */
 export type LimitedSource = (limit: PauseLimit) => DigestSource;
 
+/** A hash of the state's values that ignores which objects are shared. */
+export interface ValueDigest {
+  readonly hash: string;
+  /** Whether a state with equal values could have another ordinary digest. */
+  readonly isAmbiguous: boolean;
+}
+
+/** Describes the state at the time of the call. Resolves with undefined if only a custom codec can read the state. */
+export type ValueSource = (limit?: PauseLimit) => Promise<ValueDigest | undefined>;
+
 export function pauseLimit(clock: Clock, maxMs: number): PauseLimit {
   return () => {
     const startedAt = clock.now();

@@ -7,6 +7,7 @@ import type { GroupId, LogIndex, NodeId } from '../../types.js';
 import type { DigestSource, PauseLimit } from './digest-source.js';
 import type { MachineTraits } from './traits.js';
 import { definitionCalls } from './warnings.js';
+import type { MachineWarnings } from './warnings.js';
 
 /** The query of `RaftNode.barrier`. It waits like any other read, but never reaches the state machine. */
 export const NO_QUERY: unique symbol = Symbol('no query');
@@ -44,6 +45,7 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
   readonly #machine: StateMachine<Command, Result, Query, Answer>;
   readonly #holder: { readonly id: NodeId };
   readonly #usage: Usage;
+  readonly #warnings: MachineWarnings;
   /** The command version that the current state was told about. */
   #version = 0;
   /** What a persistent state machine's `appliedIndex` would return once its pending call has finished. */
@@ -52,16 +54,17 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
   readonly inContext: InContext = captureContext();
   /** Receives failures that no caller waits for. */
   onFailure: (what: string, error: unknown) => void = () => {};
-  onHiddenCommands: () => void = () => {};
 
   constructor(
     machine: StateMachine<Command, Result, Query, Answer>,
     traits: MachineTraits,
+    warnings: MachineWarnings,
     id: NodeId,
     groupId: GroupId,
   ) {
     this.#machine = machine;
     this.traits = traits;
+    this.#warnings = warnings;
     this.#holder = { id };
     const byGroup = usages.get(traits.identity) ?? new Map<GroupId, Usage>();
     this.#usage = byGroup.get(groupId) ?? { holder: undefined, isChanged: false, pendingCalls: 0 };
@@ -80,9 +83,11 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
       throw this.#reuseError('was already used by another node, so log entries would be applied twice');
     }
     this.#usage.holder = this.#holder;
+    this.traits.hosts?.add(this.#warnings);
   }
 
   release(): void {
+    this.traits.hosts?.delete(this.#warnings);
     if (this.#usage.holder === this.#holder) this.#usage.holder = undefined;
   }
 
@@ -131,7 +136,7 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
     const result = task();
     const names = this.traits.commandNames;
     if (definitionCalls.count > count && !items.some((item) => names?.all.includes(names.of(commandOf(item))!)))
-      this.onHiddenCommands();
+      this.#warnings.commandsHidden();
     return result;
   }
 

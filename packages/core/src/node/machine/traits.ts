@@ -1,8 +1,10 @@
 import type { StateMachineCodecs } from '../../state-machine.js';
 import type { CommandNames } from '../commands/command-names.js';
+import type { Pause } from '../commands/pause.js';
 import type { Attachment } from './attachment.js';
 import type { Changes, Scope } from './changes.js';
-import type { LimitedSource } from './digest-source.js';
+import type { LimitedSource, ValueSource } from './digest-source.js';
+import type { MachineHosts } from './hosts.js';
 
 /** What this project's own state machines offer a node beyond the `StateMachine` interface. */
 export interface MachineTraits {
@@ -12,11 +14,16 @@ export interface MachineTraits {
   readonly commandNames?: CommandNames | undefined;
   /** The commands may change with each deploy, so the node takes snapshots in order not to run old ones again. */
   readonly avoidsReplay?: boolean | undefined;
-  /** Snapshots never block the event loop for long, whatever their size. */
+  /** Snapshots never delay commands for long, whatever their size. */
   readonly isIncremental?: boolean | undefined;
   readonly attachment?: Attachment | undefined;
   /** Present if equal states have equal digests, which makes `autoCheck` the default. */
   readonly limitedDigest?: LimitedSource | undefined;
+  /** Confirms a difference between digests. */
+  readonly valueDigest?: ValueSource | undefined;
+  readonly hosts?: MachineHosts | undefined;
+  /** Returns the pause in progress. The node waits for it, because `apply` would have to end it in one blocking step. */
+  readonly pause?: (() => Pause | undefined) | undefined;
   readonly changes?: Changes | undefined;
   /** Returns the part of the state that a query reads, or undefined if it may read any part. */
   readonly scopeOf?: ((query: unknown) => Scope | undefined) | undefined;
@@ -71,7 +78,7 @@ export function offerTraits(
         attachment: undefined,
       }),
       // A trait that describes a method ends where that method is replaced.
-      ...(!(keeps('snapshot') && keeps('digest')) && { limitedDigest: undefined }),
+      ...(!(keeps('snapshot') && keeps('digest')) && { limitedDigest: undefined, valueDigest: undefined }),
       ...(!keeps('query') && { scopeOf: undefined }),
     };
     return { ...traits, lost: protections.filter((name) => offered[name] && !traits[name]) };

@@ -1,8 +1,12 @@
+import type { Clock } from '../../clock.js';
+import type { RaftOptions } from '../../consensus/options.js';
 import { secondVersion } from '../../consensus/extensions/version-pairs.js';
 import type { Logger } from '../../logger.js';
+import type { MachineHost } from './hosts.js';
 import type { MachineTraits } from './traits.js';
 
 const SEE = 'See docs/library/state-machines.md#wrappers';
+const MAX_LISTED = 10;
 
 /** Rises whenever a definition encodes or applies commands, which reveals a definition that a wrapper hides. */
 export const definitionCalls: { count: number } = { count: 0 };
@@ -17,20 +21,29 @@ interface Given {
   readonly autoCheck?: boolean | undefined;
 }
 
-/** Says once which protections a state machine lacks, and how to get them. */
-export class MachineWarnings {
-  readonly #given: Given;
-  readonly #logger: Logger;
+interface Resolved {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly raft: RaftOptions;
+  readonly snapshots: { readonly isAutomatic: boolean };
+}
 
-  constructor(given: Given, logger: Logger) {
+/** Says once what is wrong with an application's state machine, and how to fix it. */
+export class MachineWarnings implements MachineHost {
+  readonly clock: Clock;
+  readonly #given: Given;
+  readonly #options: Resolved;
+
+  constructor(given: Given, options: Resolved) {
+    this.clock = options.clock;
     this.#given = given;
-    this.#logger = logger;
+    this.#options = options;
   }
 
   atStart({ lost = [], ignoredMethods = [] }: MachineTraits): void {
     const { autoCheck, stateMachine } = this.#given;
     const problems: string[] = [];
-    if (lost.includes('avoidsReplay') && stateMachine.appliedIndex === undefined)
+    if (lost.includes('avoidsReplay') && stateMachine.appliedIndex === undefined && this.#options.snapshots.isAutomatic)
       problems.push(
         'A restart reruns old commands with the current code, and a reused instance is not detected, because the state machine only forwards to a definition. Use spread syntax instead, as in { ...machine, apply }, but first add any state of the wrapper itself to snapshot and restore, or the next stop will lose it.',
       );
@@ -42,24 +55,50 @@ export class MachineWarnings {
       problems.push(
         `A definition ignores ${ignoredMethods.join(' and ')}. Add methods with spread syntax, as in { ...machine, ${ignoredMethods.join(', ')} }.`,
       );
-    if (problems.length > 0) this.#warn(problems.join(' '));
+    if (problems.length > 0) this.#unprotected(problems.join(' '));
   }
 
   /** A definition has received commands whose names the node cannot see. */
-  commandsHidden(commandVersion: number = 0): void {
+  commandsHidden(): void {
+    const { commandVersion = 0 } = this.#options.raft;
     // Next to the key-value store, the application's version is the second of a pair.
     if (commandVersion > 0 && secondVersion(commandVersion) !== 0) return;
-    this.#warn(
+    this.#unprotected(
       "A wrapper hides the names of its commands, so a new command would stop the members that lack it during a rolling deploy. Use the definition's own codec and commands, or guard new commands with commandVersions.",
     );
   }
 
-  #warn(problem: string): void {
-    const warned = warnedByTransport.get(this.#given.transport) ?? new Set();
-    if (warned.has(problem)) return;
-    warnedByTransport.set(this.#given.transport, warned.add(problem));
-    this.#logger('warn', `the state machine is not fully protected. ${problem} ${SEE}`, {
+  fieldsMissing(fields: readonly string[]): void {
+    const names = fields.slice(0, MAX_LISTED).join(', ') + (fields.length > MAX_LISTED ? ', and more' : '');
+    if (fields.length === 0 || !this.#isNew(names)) return;
+    this.#options.logger(
+      'warn',
+      `the stored state lacks fields that initial has: ${names}. Adding a field to initial does not change a stored state, so commands read it as undefined. Unless a command has deleted the field, create it in a command; see docs/library/changing-state-machines.md#add-a-field`,
+      { event: 'field_missing' },
+    );
+  }
+
+  paused(ms: number): void {
+    const { logger, raft } = this.#options;
+    if (ms <= raft.electionTimeoutMs.min || !this.#isNew('pause')) return;
+    logger(
+      'warn',
+      `encoding the state for a snapshot or a check paused this member's commands for ${Math.round(ms)} ms; to avoid the pause, split the state into small objects with defineObjects`,
+      { event: 'state_too_large' },
+    );
+  }
+
+  #unprotected(problem: string): void {
+    if (!this.#isNew(problem)) return;
+    this.#options.logger('warn', `the state machine is not fully protected. ${problem} ${SEE}`, {
       event: 'state_machine_unprotected',
     });
+  }
+
+  #isNew(topic: string): boolean {
+    const warned = warnedByTransport.get(this.#given.transport) ?? new Set();
+    if (warned.has(topic)) return false;
+    warnedByTransport.set(this.#given.transport, warned.add(topic));
+    return true;
   }
 }

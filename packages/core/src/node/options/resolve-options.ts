@@ -80,7 +80,10 @@ export function resolveOptions(
   const automatic = wholeNumber('commandVersions.automatic', options.commandVersions?.automatic ?? commandVersion);
   const { commandNames } = traits;
   const isPersistent = Reflect.get(Object(options.stateMachine), 'appliedIndex') !== undefined;
-  const avoidsReplay = traits.avoidsReplay === true && !isPersistent;
+  const isAutomatic = options.snapshotThresholdEntries !== 0 || options.snapshotThresholdBytes !== 0;
+  // Another state machine's `snapshot` may be a stub, or omit what the application rebuilds from the replay.
+  const isOwn = traits.avoidsReplay === true || traits.isIncremental === true;
+  const avoidsReplay = traits.avoidsReplay === true && isAutomatic && !isPersistent;
   const replaysAtStart = !isPersistent && options.storage?.volatile !== true;
   const clock = options.clock ?? systemClock();
   checkType('clock.now', clock.now, 'function');
@@ -150,8 +153,9 @@ export function resolveOptions(
           ? Number.POSITIVE_INFINITY
           : count('maxSnapshotBytesPerSecond', options.maxSnapshotBytesPerSecond),
       avoidsReplay,
+      isAutomatic,
       isTakenAtStop: avoidsReplay && replaysAtStart,
-      allowsEarly: replaysAtStart && options.snapshotThresholdEntries === undefined,
+      allowsEarly: isOwn && replaysAtStart && options.snapshotThresholdEntries === undefined,
       isIncremental: traits.isIncremental === true,
       silenceMs: electionTimeoutMs.max,
       idleMs: 60 * electionTimeoutMs.max,

@@ -1,20 +1,17 @@
-import type { Clock } from '../../clock.js';
 import type { MachineTraits } from '../machine/traits.js';
 import type { ChangeObserver, Scope } from '../machine/changes.js';
 import type { Subscription } from './subscription.js';
 
 /** A node's subscriptions, indexed by the part of the state that they read. */
 export class Subscriptions<Answer> implements ChangeObserver {
-  readonly clock: Clock;
   readonly #traits: MachineTraits;
   /** Subscriptions without a scope rerun after every batch. */
   readonly #byScope = new Map<Scope | undefined, Set<Subscription<Answer>>>();
   /** The scopes that have subscriptions and have changed since the last refresh. */
   readonly #stale = new Set<Scope | undefined>();
 
-  constructor(traits: MachineTraits, clock: Clock) {
+  constructor(traits: MachineTraits) {
     this.#traits = traits;
-    this.clock = clock;
   }
 
   /** Returns the function that ends the subscription. */

@@ -4,7 +4,6 @@ import type { Logger } from '../../logger.js';
 import { EntryType } from '../../types.js';
 import type { LogIndex } from '../../types.js';
 import type { CallOptions, KeepSessionOptions, Session, SessionPosition } from '../api.js';
-import { DEFAULT_TIMEOUT_MS } from '../calls/pending-calls.js';
 import type { PendingCalls } from '../calls/pending-calls.js';
 import type { Payload } from '../calls/payload.js';
 import { ClientSession } from './client-session.js';
@@ -55,7 +54,7 @@ export class SessionCalls<Command, Result> {
    * Registers a session, retrying until the deadline if the outcome is unknown. Registering twice is harmless, because
    * the unused session expires.
    */
-  async #registerUntil({ timeoutMs = DEFAULT_TIMEOUT_MS, signal }: CallOptions): Promise<LogIndex> {
+  async #registerUntil({ timeoutMs = this.#host.calls.defaultTimeoutMs, signal }: CallOptions): Promise<LogIndex> {
     const { clock } = this.#host;
     const deadline = clock.now() + timeoutMs;
     for (;;) {

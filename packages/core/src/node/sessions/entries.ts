@@ -1,5 +1,5 @@
 import { EntryType } from '../../types.js';
-import type { LogIndex } from '../../types.js';
+import type { Entry, LogIndex } from '../../types.js';
 import { VarintReader, VarintWriter } from './varints.js';
 
 /**
@@ -102,4 +102,10 @@ export function validateSessionEntry(type: EntryType, data: Uint8Array): string 
   } catch (error) {
     return error instanceof Error ? error.message : String(error);
   }
+}
+
+/** Returns the encoded command in an entry, with or without a session. */
+export function commandOf({ type, data }: Entry): Uint8Array | undefined {
+  if (type === EntryType.sessionCommand) return decodeSessionCommand(data).command;
+  return type === EntryType.command ? data : undefined;
 }

@@ -10,6 +10,7 @@ import { Digests } from './digests/digests.js';
 import { isDiskFull } from './host.js';
 import type { SnapshotsHost } from './host.js';
 import { Mutex } from './mutex.js';
+import type { StoredSnapshot } from './restore.js';
 import type { RequestReason } from './taking/policy.js';
 import type { SnapshotBaseline } from './taking/schedule.js';
 import { SnapshotTaker } from './taking/taker.js';
@@ -88,6 +89,10 @@ export class Snapshots {
     );
   }
 
+  get stored(): StoredSnapshot | undefined {
+    return this.#taker.stored;
+  }
+
   get latestIndex(): LogIndex {
     return this.#taker.latest?.index ?? 0;
   }
@@ -139,8 +144,6 @@ export class Snapshots {
 
   /** Ends a clean stop. Call it after {@link stop} has resolved and applying has stopped. */
   async finish(): Promise<void> {
-    // In these cases, a snapshot from another node replaces the state.
-    if (this.installer.isReplacingState || this.#host.raft.isSwitchingCluster) return;
     if (this.commandIndex > this.latestIndex) await this.#taker.finish();
   }
 

@@ -1,32 +1,52 @@
-import type { ConfigurationAt } from '../../consensus/options.js';
+import { decodeConfiguration } from '../../consensus/configuration.js';
 import { CommandVersionError } from '../../errors.js';
-import type { Codec } from '../../state-machine.js';
-import { EntryType } from '../../types.js';
-import type { Entry, NodeId } from '../../types.js';
+import type { Restored } from '../../storage.js';
+import type { LogIndex } from '../../types.js';
+import { describeThrown } from '../../util/thrown.js';
 import { decodeNames, missingCommandMessage } from '../commands/command-names.js';
-import type { CommandNames } from '../commands/command-names.js';
-import { decodeSessionCommand } from '../sessions/entries.js';
+import { commandOf } from '../sessions/entries.js';
+import type { Starting } from '../starting.js';
+import { entriesBetween } from './persistent-state.js';
 
 /**
- * Throws {@link CommandVersionError} if an entry that the node has yet to apply needs a command that it lacks. Reads the
- * entries only if some member has had such a command, as after a rollback.
+ * Looks for commands that this release lacks. Throws {@link CommandVersionError} if it has yet to apply one, and warns if
+ * one has already changed the state. Reads the log only if some member has had such a command, as after a rollback.
  */
 export async function checkLoggedCommands(
-  { id, names, codec }: { id: NodeId; names: CommandNames; codec: Pick<Codec<unknown>, 'decode'> | undefined },
-  configurations: readonly ConfigurationAt[],
-  entries: AsyncIterable<Entry>,
+  { logger, machine: { codec, traits }, options, storage }: Starting,
+  { configurations, firstIndex, lastIndex, snapshot }: Restored,
+  appliedIndex: LogIndex,
 ): Promise<void> {
-  const records = new Set(
-    configurations.flatMap(({ configuration }) => Object.values(configuration.commandNames ?? {})),
-  );
+  const names = traits.commandNames;
+  if (names === undefined) return;
+  const known = [snapshot?.configuration, ...configurations.map(({ data }) => decodeConfiguration(data))];
+  const records = new Set(known.flatMap((configuration) => Object.values(configuration?.commandNames ?? {})));
   const missing = new Set([...records].flatMap((record) => decodeNames(record) ?? []));
   for (const name of names.all) missing.delete(name);
   if (missing.size === 0) return;
-  for await (const { type, index, data } of entries) {
-    if (type !== EntryType.command && type !== EntryType.sessionCommand) continue;
-    const bytes = type === EntryType.command ? data : decodeSessionCommand(data).command;
-    const name = names.of(codec === undefined ? bytes : codec.decode(bytes));
-    if (name !== undefined && missing.has(name))
-      throw new CommandVersionError(`cannot start node ${id}: at index ${index}, ${missingCommandMessage(name)}`);
+
+  const find = async (from: LogIndex, to: LogIndex): Promise<{ name: string; index: LogIndex } | undefined> => {
+    for await (const entry of entriesBetween(storage, from, to)) {
+      const bytes = commandOf(entry);
+      const name = bytes && names.of(codec === undefined ? bytes : codec.decode(bytes));
+      if (name !== undefined && missing.has(name)) return { name, index: entry.index };
+    }
+    return undefined;
+  };
+  // A wrapper that replays its log may translate commands that the definition no longer has.
+  const pending = traits.avoidsReplay === true && (await find(Math.max(appliedIndex + 1, firstIndex), lastIndex));
+  if (pending)
+    throw new CommandVersionError(
+      `cannot start node ${options.raft.id}: at index ${pending.index}, ${missingCommandMessage(pending.name)}`,
+    );
+  try {
+    const applied = await find(firstIndex, appliedIndex);
+    if (applied === undefined) return;
+    const message = `the command ${applied.name} changed the state at index ${applied.index}, but this version of the state machine does not define it, and may misread the state; if this is a rollback, return to a version that defines ${applied.name}`;
+    logger('warn', message, { event: 'command_missing' });
+  } catch (error) {
+    // The node can start without these entries.
+    const message = `cannot tell whether the log has commands that this version lacks (${[...missing].join(', ')}): ${describeThrown(error)}`;
+    logger('warn', message, { event: 'command_missing', error });
   }
 }

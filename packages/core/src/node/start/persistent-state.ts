@@ -24,6 +24,8 @@ export async function persistentState(
   if (!Number.isSafeInteger(index) || index < 0) {
     throw new TypeError(`the state machine's appliedIndex must return a log index or 0, not ${index}`);
   }
+  // Entry 1 is never a command, so this is the unchanged data of a founder (`founding/initial-state.ts`).
+  if (index === 1 && lastIndex === 0) return { appliedIndex: 0, isCurrent: true };
   if (index > lastIndex) {
     const message = `the state machine has applied entry ${index}, but the log ends at ${lastIndex}, so they come from different nodes or backups; restore both from the same backup, or delete both if other members have the data`;
     throw new StorageError('RAFT_STORAGE_IDENTITY', message);

@@ -7,8 +7,9 @@ import type { Configuration } from '../../types.js';
 import { validateMemberVersion } from '../commands/command-versions.js';
 import { finishRecovery } from '../founding/finish-recovery.js';
 import { backupToRestore, planFounding } from '../founding/plan.js';
+import { warnOfReset } from '../founding/initial-state.js';
 import { checkLoggedCommands } from './missing-commands.js';
-import { entriesBetween, persistentState, replaySessions } from './persistent-state.js';
+import { persistentState, replaySessions } from './persistent-state.js';
 import { StaleStateError } from '../snapshots/format/checkpoint.js';
 import { dropConflictingLog, isCorrupt, restoreSnapshot } from '../snapshots/restore.js';
 import type { StoredSnapshot } from '../snapshots/restore.js';
@@ -32,17 +33,8 @@ export async function prepareStartup(starting: Starting, opened: Restored): Prom
   const snapshotIndex = snapshot?.index ?? 0;
   const own = await persistentState(storage, restored, machine);
   const appliedIndex = Math.max(snapshotIndex, own.appliedIndex);
-  const names = machine.traits.commandNames;
-  // A wrapper that replays its log may translate commands that the definition no longer has.
-  if (names !== undefined && machine.traits.avoidsReplay === true) {
-    const unapplied = entriesBetween(storage, Math.max(appliedIndex + 1, restored.firstIndex), restored.lastIndex);
-    await checkLoggedCommands({ id: options.raft.id, names, codec: machine.codec }, configurations, unapplied);
-  }
-  if (snapshotIndex === 1 && own.appliedIndex === 0 && machine.appliedIndex !== undefined) {
-    const message =
-      'restoring the state that the cluster began with, because appliedIndex is 0; changes that were not made by commands are discarded';
-    logger('warn', message, { event: 'state_reset' });
-  }
+  await checkLoggedCommands(starting, restored, appliedIndex);
+  if (snapshotIndex === 1 && own.appliedIndex === 0 && machine.appliedIndex !== undefined) warnOfReset(logger);
   const stored =
     snapshot && (await tryRestore(() => restoreSnapshot(storage, starting, own), configurations, starting));
   const isRestored = snapshot === undefined || stored !== undefined;

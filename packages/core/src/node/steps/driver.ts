@@ -69,12 +69,12 @@ export class Driver<Command, Result, Query, Answer> {
   readonly transfers: LeadershipTransfers;
   readonly changes: MembershipChanges;
   readonly snapshots: Snapshots;
+  readonly founder: Founder;
   readonly admin: Admin;
   readonly control: MembershipControl;
   /** See `prepare-stop.ts`. */
   isLogFrozen = false;
   readonly #host: DriverHost<Command, Result, Query, Answer>;
-  readonly #founder: Founder;
   readonly #log: LogStorage;
   readonly #applier: Applier<Command, Result>;
   readonly #sessionExpiry: SessionExpiry;
@@ -98,7 +98,7 @@ export class Driver<Command, Result, Query, Answer> {
     const { maxInflightBytes, maxMessageBytes } = options.raft;
     const notLeader = (): NotLeaderError => notLeaderError(this.raft, transport);
     const noLeader = (): string | undefined =>
-      this.raft.leaderId === undefined ? (this.control.missingCluster ?? this.#founder.expectedWait) : undefined;
+      this.raft.leaderId === undefined ? (this.control.missingCluster ?? this.founder.expectedWait) : undefined;
     this.#host = host;
     this.steps = new StepScheduler(clock, () => this.step());
     this.raft = new Raft({ ...options.raft, storeId: restored.storeId }, initial, clock.now());
@@ -136,6 +136,7 @@ export class Driver<Command, Result, Query, Answer> {
       entries: (from, to, maxBytes) =>
         this.raft.cachedEntries(from, to, maxBytes) ?? storage.entries(from, to, maxBytes),
       applied: (entries, outcomes) => this.#applied(entries, outcomes),
+      pause: machine.traits.pause,
       resultNotKept: () => incidents.resultNotKept(),
       waitChanged: () => this.#applyWaitChanged(),
       failed: (error, where) => failed(`applying the log failed ${where}`, error),
@@ -185,7 +186,7 @@ export class Driver<Command, Result, Query, Answer> {
       emit: (name, event) => events.emit(name, event),
     };
     this.snapshots = new Snapshots(snapshotsHost, initial, baseline);
-    this.#founder = new Founder(snapshotsHost, this.snapshots, options, backup);
+    this.founder = new Founder(snapshotsHost, this.snapshots, options, backup);
     this.admin = new Admin({
       options,
       calls,
@@ -207,7 +208,7 @@ export class Driver<Command, Result, Query, Answer> {
     this.control = new MembershipControl({
       options,
       storeId,
-      founder: this.#founder,
+      founder: this.founder,
       raft,
       transport,
       steps,
@@ -327,7 +328,7 @@ export class Driver<Command, Result, Query, Answer> {
     this.control.dropDepartedPeers();
     for (const request of effects.loads) this.#log.load(request);
     this.snapshots.execute(effects);
-    this.#founder.step();
+    this.founder.step();
     if (effects.transfer !== undefined) this.transfers.settle(effects.transfer);
     incidents.report(effects, raft);
     incidents.reportApply(raft.isApplyStalled, this.appliedIndex);
@@ -415,7 +416,7 @@ export class Driver<Command, Result, Query, Answer> {
   #applied(entries: readonly Entry[], outcomes: readonly Outcome<Result>[]): void {
     this.proposals.applied(entries, outcomes, this.#host.options.clock.now());
     this.snapshots.applied(entries);
-    this.#founder.applied();
+    this.founder.applied();
     // Any entry can outdate a reported difference: a membership change may end a tie, and a check's marker may belong
     // to a repair whose result never reaches this member.
     const changedIndex = this.admin.lastCheck?.differing.length ? entries.at(-1)!.index : this.snapshots.commandIndex;
@@ -474,11 +475,19 @@ export class Driver<Command, Result, Query, Answer> {
     this.steps.stop();
     this.admin.stop();
     this.#wakeThrottle.stop();
-    const stopped = [this.#founder.stop(), this.snapshots.stop(), this.#applier.stop(), this.#stoppingCopy];
+    const stopped = [this.founder.stop(), this.snapshots.stop(), this.#applier.stop(), this.#stoppingCopy];
     this.proposals.stop(error);
     this.changes.stop(error);
     this.reads.stop();
     await Promise.all(stopped);
+  }
+
+  /** Ends a clean stop by preparing the next start. Call it after {@link stop} has resolved. */
+  async finish(): Promise<void> {
+    // In these cases, a snapshot from another node replaces the state.
+    if (this.snapshots.installer.isReplacingState || this.raft.isSwitchingCluster) return;
+    await this.snapshots.finish();
+    await this.founder.finish();
   }
 }
 

@@ -25,7 +25,7 @@ async function start({ stateBytes = 8, onSnapshot, members, traits, ...options }
       yield new Uint8Array(stateBytes);
     },
     async restore() {},
-    ...withTraits({ ...members }, { identity: {}, ...traits }),
+    ...withTraits({ ...members }, { identity: {}, isIncremental: true, ...traits }),
   });
   shop = await startShop({ ids: ['1'], machine, ...options });
 }
@@ -82,7 +82,7 @@ test.each<[string, number, Setup]>([
   ['an explicit threshold', 12_000, { snapshotThresholdEntries: 100_000 }],
   ['a watch history that does not fit', 12_000, { traits: { attachment: { covers: () => false, save() {} } } }],
   ['on-disk state', 12_000, { members: { appliedIndex: () => 0 } }],
-  ['a state machine that pauses', 12_000, { onSnapshot: slowly }],
+  ["an application's own state machine", 12_000, { traits: { isIncremental: false } }],
   ['a state that takes longer to load than the log', 12_000, { stateBytes: 13 * MiB }],
 ])('takes none with %s', async (_, entries, setup) => {
   await start(setup);
@@ -95,8 +95,18 @@ test.each<[string, number, Setup]>([
   expect(taken[1]).toEqual([]);
 });
 
+test.each([false, true])('a definition gets one unless it pauses: %s', async (pauses) => {
+  await start({ onSnapshot: () => pauses && slowly(), traits: { isIncremental: false, avoidsReplay: true } });
+  await write(1);
+  await shop.run(shop.node('1').snapshot());
+  await write(12_000);
+  await shop.clock.advance(30_000);
+  expect(taken[1]).toHaveLength(pauses ? 1 : 2);
+  await shop.run(shop.node('1').stop());
+});
+
 test.each([false, true])('a large restored state gets one only if it is incremental: %s', async (isIncremental) => {
-  await start({ stateBytes: 15e6, traits: { isIncremental } });
+  await start({ stateBytes: 15e6, traits: { isIncremental, avoidsReplay: true } });
   await write(1);
   await shop.run(shop.node('1').snapshot());
   await shop.run(shop.restart('1'));

@@ -61,6 +61,17 @@ describe.each(Object.entries(shops))('%s', (_, machine) => {
     expect(await shop.read('3')).toEqual([1, 1, 2]);
   });
 
+  test.each(['options', 'configure'])('takes no snapshot if %s disabled both thresholds', async (how) => {
+    const disabled = { snapshotThresholdEntries: 0, snapshotThresholdBytes: 0 };
+    shop = await startShop({ machine, retainedEntries: 0, ...(how === 'options' && disabled) });
+    if (how === 'configure') for (const { node } of shop.cluster.members) node.configure(disabled);
+    await shop.order();
+    await shop.restart('3', 'wiped');
+    expect(await shop.read('3')).toEqual([1]);
+    await shop.restart('1');
+    expect(shop.node('1').status()).toMatchObject({ snapshotIndex: 0, firstIndex: 1 });
+  });
+
   test('falls back to the log with a warning if the state cannot be encoded', async () => {
     shop = await startShop({ machine });
     shop.fees[1] = new Date(0);

@@ -5,8 +5,8 @@ import type { RemoteCaller } from '../incoming-calls.js';
 import type { ResolvedOptions } from '../../options/resolve-options.js';
 import type { CheckBudget } from './budget.js';
 import { pauseLimit } from '../../machine/digest-source.js';
-import type { DigestSource, LimitedSource } from '../../machine/digest-source.js';
-import type { Digest, Digests } from '../../snapshots/digests/digests.js';
+import type { LimitedSource } from '../../machine/digest-source.js';
+import type { Compute, Digest, DigestRequest, Digests } from '../../snapshots/digests/digests.js';
 
 /** The approximate CPU time of a check without its digest: the messages, one log entry, and waking an idle group. */
 const FIXED_COST_MS = 3;
@@ -38,7 +38,7 @@ export class AutoDigests {
     this.#host = host;
   }
 
-  arm(marker: number, caller: RemoteCaller): void {
+  arm({ marker, withValues }: DigestRequest, caller: RemoteCaller): void {
     const { options, budget, digests } = this.#host;
     if (!options.autoCheck) throw new InvalidArgumentError('autoCheck is off');
     budget.spend(FIXED_COST_MS);
@@ -46,6 +46,9 @@ export class AutoDigests {
     const resolve = (digest: Digest): void => {
       this.error = undefined;
       this.#failures = 0;
+      // A leader that cannot compare values would report a difference in sharing as a difference of the state.
+      if (withValues === undefined && digest.values?.isAmbiguous === true)
+        return caller.reject(new InvalidArgumentError('its state can be compared once the leader is upgraded'));
       caller.resolve({ ...digest, restMs: budget.restMs });
     };
     const reject = (error: unknown): void => {
@@ -54,23 +57,29 @@ export class AutoDigests {
         this.#skip(started.index, `the state is too large: its digest takes more than ${MAX_DIGEST_MS / 1000} s`);
       caller.reject(error);
     };
-    digests.arm(marker, caller.options, { ...caller, resolve, reject }, (index, compute) => {
-      started = { index, at: options.clock.now() };
-      return this.#measure(compute);
-    });
+    digests.arm(
+      { marker, withValues: withValues ?? true },
+      caller.options,
+      { ...caller, resolve, reject },
+      (index, compute) => {
+        started = { index, at: options.clock.now() };
+        return this.#measure(compute, withValues === true);
+      },
+    );
   }
 
-  async #measure(compute: (source: DigestSource) => Promise<Digest>): Promise<Digest> {
+  async #measure(compute: Compute, isSecondRound: boolean): Promise<Digest> {
     const { options, budget, digestSource } = this.#host;
     const { clock } = options;
     const { min } = options.raft.electionTimeoutMs;
     const startedAt = clock.now();
-    if (startedAt < budget.pausedUntil) throw new OverloadedError('the member has just checked another group');
+    if (startedAt < budget.pausedUntil && !isSecondRound)
+      throw new OverloadedError('the member has just checked another group');
     // An application's own digest cannot be interrupted, so its pause is known only afterward.
     if (this.#longPausesMs > min)
       throw new InvalidArgumentError('its digest blocks the event loop for long enough to cause an election');
     try {
-      const digest = compute(digestSource(pauseLimit(clock, min / 3)));
+      const digest = compute(digestSource(pauseLimit(clock, min / 3)), pauseLimit(clock, 2 * min));
       const pauseMs = clock.now() - startedAt;
       this.#longPausesMs = pauseMs > min / 2 ? this.#longPausesMs + pauseMs : 0;
       if (pauseMs > min / 10) budget.pausedUntil = clock.now() + pauseMs;

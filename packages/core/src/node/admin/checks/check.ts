@@ -9,14 +9,16 @@ import {
 } from '../../../errors.js';
 import { describeThrown } from '../../../util/thrown.js';
 import type { NodeId } from '../../../types.js';
-import type { CallOptions, CheckResult, MemberCheck } from '../../api.js';
+import type { CallOptions, CheckResult } from '../../api.js';
 import type { PendingCalls } from '../../calls/pending-calls.js';
 import { runTask } from '../../calls/task.js';
 import type { Task } from '../../calls/task.js';
 import type { ResolvedOptions } from '../../options/resolve-options.js';
 import type { MemberCalls } from '../member-calls.js';
 import type { CallOutcome } from '../outgoing-calls.js';
-import type { Digest } from '../../snapshots/digests/digests.js';
+import type { Digest, DigestRequest } from '../../snapshots/digests/digests.js';
+import { byValues, compare, needsValues } from './compare.js';
+import type { Report } from './compare.js';
 import type { Findings } from './findings.js';
 
 /** Hashing a large state takes longer than the default timeout of other calls. */
@@ -35,9 +37,6 @@ export interface ChecksHost {
   /** Proposes the entry that closes the session with this id. */
   proposeMarker(marker: number, options: CallOptions): Promise<unknown>;
 }
-
-/** A member's digest, or the reason why it has none. */
-type Report = { readonly id: NodeId; readonly digest: Digest } | MemberCheck;
 
 /**
  * Compares the state of all members at one log index, without pausing writes.
@@ -78,6 +77,30 @@ export class Checks {
 
   async #check(task: Task, isAutomatic: boolean): Promise<Report[]> {
     const { options, raft } = this.#host;
+    const ids = [...membersOf(raft.configuration)];
+    const first = ids.length === 0 ? [] : await this.#collect(ids, task, isAutomatic, false);
+    let reports = first;
+    if (needsValues(first)) {
+      const responding = first.flatMap((report) => ('status' in report ? [] : report.id));
+      const second = byValues(await this.#collect(responding, task, isAutomatic, true));
+      reports = second.length === 0 ? [] : first.map((report) => second.find(({ id }) => id === report.id) ?? report);
+    }
+    if (reports.length === 0) return [];
+    for (const id of membersOf(raft.configuration)) {
+      if (!ids.includes(id)) reports.push(reportOf(id, 'it was added during the check'));
+    }
+    task.signal.throwIfAborted();
+    const announcingMs = Math.min(options.raft.electionTimeoutMs.min, (task.deadline - options.clock.now()) / 2);
+    await Promise.race([
+      this.#announce(compare(reports), task),
+      task.sleep(announcingMs).catch(() => 'the check has ended'),
+    ]);
+    return reports;
+  }
+
+  /** Gets the digests at one marker. An automatic check gets no reports if too few members are ready. */
+  async #collect(ids: NodeId[], task: Task, isAutomatic: boolean, withValues: boolean): Promise<Report[]> {
+    const { options } = this.#host;
     this.#nextMarker ??= FIRST_MARKER + Math.floor(options.random() * 2 ** 48);
     const marker = this.#nextMarker++;
     // Both phases end before the deadline, so that one slow member does not turn the whole result into a timeout.
@@ -88,19 +111,12 @@ export class Checks {
     const armingEnded = after(armingMs, 'it was not ready in time; it may be writing or receiving a snapshot');
     const hashingEnded = after(leftMs * 0.95, 'it did not compute a digest in time');
 
-    const ids = [...membersOf(raft.configuration)];
-    if (ids.length === 0) return [];
-    const armed = await Promise.all(ids.map((id) => this.#arm(id, { marker, isAutomatic }, task, armingEnded)));
+    const armed = await Promise.all(
+      ids.map((id) => this.#arm(id, { marker, isAutomatic, withValues }, task, armingEnded)),
+    );
     if (isAutomatic && armed.filter(({ isReady }) => isReady).length < 2) return [];
     const ended = Promise.race([hashingEnded, this.#mark(marker, task).then((failure) => failure ?? hashingEnded)]);
-    const reports = await Promise.all(armed.map(async ({ id, end }) => reportOf(id, await Promise.race([end, ended]))));
-    for (const id of membersOf(raft.configuration)) {
-      if (!ids.includes(id)) reports.push(reportOf(id, 'it was added during the check'));
-    }
-    task.signal.throwIfAborted();
-    const announcingMs = Math.min(options.raft.electionTimeoutMs.min, (task.deadline - options.clock.now()) / 2);
-    await Promise.race([this.#announce(compare(reports), task), after(announcingMs, 'a member missed the result')]);
-    return reports;
+    return Promise.all(armed.map(async ({ id, end }) => reportOf(id, await Promise.race([end, ended]))));
   }
 
   async #announce(result: CheckResult, task: Task): Promise<void> {
@@ -116,7 +132,7 @@ export class Checks {
   /** Resolves once the member is watching for the marker or has dropped out. A string outcome explains why it did. */
   async #arm(
     id: NodeId,
-    request: { readonly marker: number; readonly isAutomatic: boolean },
+    request: DigestRequest & { readonly isAutomatic: boolean },
     { deadline, signal, sleep }: Task,
     armingEnded: Promise<string>,
   ): Promise<{ readonly id: NodeId; readonly isReady: boolean; readonly end: Promise<CallOutcome | string> }> {
@@ -171,22 +187,4 @@ function reportOf(id: NodeId, outcome: CallOutcome | string): Report {
     case 'noResponse':
       return { id, status: 'unreachable', reason: 'it does not respond' };
   }
-}
-
-/** Compares each digest with the most common one. If there is a tie, all members are reported as differing. */
-function compare(reports: readonly Report[]): CheckResult {
-  const digests = reports.flatMap((report) => ('status' in report ? [] : [report.digest]));
-  const index = digests.length === 0 ? 0 : Math.min(...digests.map((digest) => digest.index));
-  const counts = new Map<string, number>();
-  for (const { hash } of digests.filter((each) => each.index === index)) counts.set(hash, (counts.get(hash) ?? 0) + 1);
-  const [first, second] = [...counts].toSorted(([, a], [, b]) => b - a);
-  const reference = first?.[1] === second?.[1] ? undefined : first?.[0];
-
-  const members = reports.map((report): MemberCheck => {
-    if ('status' in report) return report;
-    const { id, digest } = report;
-    if (digest.index !== index) return { id, status: 'failed', reason: `it missed index ${index}` };
-    return { id, status: digest.hash === reference ? 'agrees' : 'differs', digest: digest.hash };
-  });
-  return { ok: members.length > 0 && members.every(({ status }) => status === 'agrees'), index, members };
 }

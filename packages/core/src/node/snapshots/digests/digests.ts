@@ -14,7 +14,8 @@ import { encodeSessionEntry } from '../../sessions/entries.js';
 import { checkedChunk } from '../format/framing.js';
 import type { Mutex } from '../mutex.js';
 import { TimeSlice } from '../time-slice.js';
-import type { DigestSource } from '../../machine/digest-source.js';
+import type { DigestSource, PauseLimit, ValueDigest } from '../../machine/digest-source.js';
+import type { MachineTraits } from '../../machine/traits.js';
 import { createHash } from './hash.js';
 import type { Hash } from './hash.js';
 import { simulatedChecks } from './simulated-checks.js';
@@ -26,19 +27,31 @@ export interface Digest {
   readonly index: LogIndex;
   /** SHA-256, in hexadecimal. */
   readonly hash: string;
+  /** Whether the member can also hash its values, and that hash if it was requested. */
+  readonly hasValues?: true;
+  readonly values?: ValueDigest | undefined;
   /** For an automatic check, see `CheckBudget`. */
   readonly restMs?: number;
 }
 
+export interface DigestRequest {
+  readonly marker: number;
+  /** Whether to add {@link Digest.values}. Absent if the sender's release cannot compare them. */
+  readonly withValues?: boolean;
+}
+
+/** `limit` applies to the hash of the values. */
+export type Compute = (source: DigestSource, limit?: PauseLimit) => Promise<Digest>;
+
 /** Wraps the computation for an automatic check. It is called at the marker, and must call `compute` synchronously. */
-export type Limiter = (index: LogIndex, compute: (source: DigestSource) => Promise<Digest>) => Promise<Digest>;
+export type Limiter = (index: LogIndex, compute: Compute) => Promise<Digest>;
 
 export interface DigestsHost {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly calls: PendingCalls;
   readonly applier: Pick<Applier<never, never>, 'appliedIndex' | 'afterMarker'>;
-  readonly machine: DigestSource;
+  readonly machine: DigestSource & { readonly traits: MachineTraits };
 }
 
 /**
@@ -63,7 +76,12 @@ export class Digests {
    * Computes a digest of the state at the entry that closes session `marker`. Calls `ready` once this node is watching
    * for that entry. An automatic check has a `limiter`.
    */
-  arm(marker: number, options: CallOptions, caller: PendingCall<Digest> & { ready(): void }, limiter?: Limiter): void {
+  arm(
+    { marker, withValues = false }: DigestRequest,
+    options: CallOptions,
+    caller: PendingCall<Digest> & { ready(): void },
+    limiter?: Limiter,
+  ): void {
     if (limiter === undefined) this.abandonAutomatic();
     if (this.#fail !== undefined) return caller.reject(new OverloadedError('another check is in progress'));
     if (!Number.isSafeInteger(marker) || marker < 1) return caller.reject(new InvalidArgumentError('invalid marker'));
@@ -84,7 +102,8 @@ export class Digests {
             waitsFor = 'the state machine';
             if (signal.aborted) return;
             const index = applier.appliedIndex;
-            const compute = (source: DigestSource): Promise<Digest> => this.#compute(source, index, hash, signal);
+            const compute: Compute = (source, limit) =>
+              this.#addValues(this.#compute(source, index, hash, signal), withValues, limit);
             resolve(limiter ? limiter(index, compute) : compute(machine).catch((error) => this.#report(error)));
           });
           // Once `#compute` starts, this promise settles with it, so the stream is closed before the lock is released.
@@ -126,6 +145,18 @@ export class Digests {
     const message = `its state machine could not compute a digest: ${describeThrown(error)}`;
     this.#host.logger('warn', `a check failed on this node: ${message}`, { event: 'check_failed', error });
     throw new InvalidArgumentError(message);
+  }
+
+  #addValues(digest: Promise<Digest>, isWanted: boolean, limit: PauseLimit | undefined): Promise<Digest> {
+    const { valueDigest } = this.#host.machine.traits;
+    if (valueDigest === undefined) return digest;
+    const values = Promise.resolve(isWanted ? valueDigest(limit) : undefined);
+    // Wait for both even if one fails, so that no stream stays open.
+    return Promise.allSettled([digest, values]).then(async () => ({
+      ...(await digest),
+      hasValues: true,
+      values: await values,
+    }));
   }
 
   /** Calls the state machine before the first `await`, while its state is still at `index`. */

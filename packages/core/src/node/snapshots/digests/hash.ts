@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from '../../../errors.js';
 
 export interface Hash {
-  update(data: Uint8Array): void;
+  update(data: Uint8Array | string): void;
   digest(encoding: 'hex'): string;
 }
 

@@ -12,6 +12,8 @@ export const VERSION = 2;
 /** Marks a checkpoint (`checkpoint.ts`), which is valid only next to the state machine's own files. */
 export const CHECKPOINT_VERSION = 3;
 export const CHECKSUM_BYTES = 4;
+/** A larger chunk is split, because computing its checksum and copying it would block the event loop. */
+const MAX_CHUNK_BYTES = 4 * 1024 * 1024;
 
 /**
  * Combines the session table and the state machine's snapshot into one stream. Requests the state machine's first chunk
@@ -28,8 +30,11 @@ export function frameSnapshot(
   first.catch(() => 'next() rethrows this error');
   let state: 'version' | 'table' | 'machine' | 'end' = 'version';
   let checksum = 0;
+  let rest: Uint8Array | undefined;
 
-  function counted(value: Uint8Array): IteratorResult<Uint8Array, undefined> {
+  function counted(chunk: Uint8Array): IteratorResult<Uint8Array, undefined> {
+    rest = chunk.length > MAX_CHUNK_BYTES ? chunk.subarray(MAX_CHUNK_BYTES) : undefined;
+    const value = rest === undefined ? chunk : chunk.subarray(0, MAX_CHUNK_BYTES);
     checksum = crc32(value, checksum);
     return { done: false, value };
   }
@@ -50,6 +55,7 @@ export function frameSnapshot(
         state = 'table';
         return counted(uint32(version));
       }
+      if (rest !== undefined) return counted(rest);
       const next = await (first ?? iterator.next());
       first = undefined;
       if (next.done !== true) return counted(checkedChunk(next.value));

@@ -24,7 +24,8 @@ export function capture(host: SnapshotsHost, { compacts, kind }: SnapshotPlan): 
   const attachment = !compacts || options.avoidsReplay ? machine.traits.attachment?.save(from) : undefined;
   const startedAt = clock.now();
   const bytes = frameSnapshot(encodeSessions(sessions, attachment), machine.snapshot());
-  return { meta, bytes, pauseMs: clock.now() - startedAt };
+  const elapsedMs = (): number => clock.now() - startedAt;
+  return { meta, bytes, pauseMs: machine.traits.pause?.()?.ended.then(elapsedMs) ?? elapsedMs() };
 }
 
 function metaAt(raft: Raft, index: LogIndex): SnapshotMeta {

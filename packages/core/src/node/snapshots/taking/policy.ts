@@ -21,6 +21,8 @@ export interface PolicyOptions {
   readonly adaptsEntries: boolean;
   readonly adaptsBytes: boolean;
   readonly retainedEntries: number;
+  /** False if both thresholds are disabled. */
+  readonly isAutomatic: boolean;
   readonly isTakenAtStop: boolean;
   readonly allowsEarly: boolean;
   /** See `MachineTraits`. */
@@ -120,8 +122,7 @@ function afterTransfers({ isSending, notBefore }: SnapshotFacts, at: number, del
 
 /** A log that cannot grow would never reach a threshold. */
 function isLogStuck({ isDiskFull, logEntries, options }: SnapshotFacts): boolean {
-  const hasThreshold = Number.isFinite(Math.min(options.thresholdEntries, options.thresholdBytes));
-  return isDiskFull && hasThreshold && logEntries > options.retainedEntries;
+  return isDiskFull && options.isAutomatic && logEntries > options.retainedEntries;
 }
 
 /**

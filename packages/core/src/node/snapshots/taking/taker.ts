@@ -66,6 +66,10 @@ export class SnapshotTaker {
     this.#schedule = new SnapshotSchedule(host, host.options, baseline, () => this.#startIfDue());
   }
 
+  get stored(): StoredSnapshot | undefined {
+    return this.#schedule.stored;
+  }
+
   /** Whether the storage holds a checkpoint, or is about to. */
   get hasCheckpoint(): boolean {
     return kindOf(this.#schedule.stored) === 'checkpoint' || this.#plan?.kind === 'checkpoint';

@@ -14,8 +14,8 @@ const SLICE_BYTES = 64 * 1024;
 export interface Capture {
   readonly meta: SnapshotMeta;
   readonly bytes: AsyncIterableIterator<Uint8Array, undefined>;
-  /** How long the state machine took to start the snapshot. */
-  readonly pauseMs?: number;
+  /** How long commands had to wait for the start of the snapshot. */
+  readonly pauseMs?: number | Promise<number>;
   /** Set for a checkpoint, which must not be stored before `synced` resolves. */
   readonly checkpoint?: { readonly stateIndex: LogIndex; readonly synced: Promise<void> };
 }
@@ -55,6 +55,7 @@ export async function writeSnapshot(
   let source: WriteFailure['source'] = 'machine';
   let writer: SnapshotWriter | undefined;
   let written = 0;
+  let longestMs = 0;
   try {
     // This wait cannot be interrupted, because a restore or a shutdown would close the files that are being synced.
     if (checkpoint !== undefined) await checkpoint.synced;
@@ -65,7 +66,7 @@ export async function writeSnapshot(
       signal?.throwIfAborted();
       const askedAt = clock.now();
       const next = await abortable(bytes.next(), signal);
-      pauseMs = Math.max(pauseMs, clock.now() - askedAt);
+      longestMs = Math.max(longestMs, clock.now() - askedAt);
       signal?.throwIfAborted();
       source = 'storage';
       if (next.done === true) break;
@@ -74,7 +75,7 @@ export async function writeSnapshot(
       await slice.worked(next.value.length);
     }
     await writer.commit();
-    return { bytes: written, stateIndex: checkpoint?.stateIndex, pauseMs };
+    return { bytes: written, stateIndex: checkpoint?.stateIndex, pauseMs: Math.max(longestMs, await pauseMs) };
   } catch (error) {
     await cleanUp('a partial snapshot could not be removed', () => writer?.abort());
     return { source: signal?.aborted === true && error === signal.reason ? 'signal' : source, error };

@@ -1,0 +1,20 @@
+import type { Clock } from '../../clock.js';
+
+/** A node, as our own state machines see it. */
+export interface MachineHost {
+  readonly clock: Clock;
+  /** A restored state lacks these fields of `initial`. */
+  fieldsMissing(fields: readonly string[]): void;
+  /** Encoding the state has kept commands waiting for this long. */
+  paused(ms: number): void;
+}
+
+/**
+ * The nodes that use a state machine, from before the first restore until after the final snapshot, which is longer than
+ * `attach` covers. There is usually one, but the nodes of different groups may share a state machine.
+ */
+export class MachineHosts extends Set<MachineHost> {
+  get first(): MachineHost | undefined {
+    return this.values().next().value;
+  }
+}
