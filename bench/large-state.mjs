@@ -9,7 +9,7 @@ import { failuresOf } from './harness/report.mjs';
 export const description = `Measures a large defineStateMachine in joinCluster, with three processes, directories and default election timeouts.
 
 Every process proposes commands steadily. The leader takes a snapshot, streams a backup and runs a check, and then a
-fourth process joins. The longest block of an event loop and the longest wait of a command are those of the first three.
+fourth process joins. The longest block of an event loop and the longest wait of a command are measured in the first three.
 
 Fails if this build has an election, or if one of its commands or operations fails.`;
 

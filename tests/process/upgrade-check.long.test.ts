@@ -121,6 +121,7 @@ it.concurrent.for([
     const { appliedIndex } = leader.status();
     await context.expect.poll(() => leader.status().lastCheck?.index ?? 0).toBeGreaterThan(appliedIndex);
     context.expect(leader.status().lastCheck?.differing).toEqual(isReal ? ['3'] : []);
+    context.expect(events.includes('check_skipped')).toBe(!isReal && !upgraded.includes('3'));
     context.expect(events.includes('replicas_differ')).toBe(isReal);
   },
 );

@@ -6,17 +6,18 @@ import { freePeers, start, temporaryDirectory } from './support.js';
 
 skipStalls();
 
+const block = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
 const listOf = (item: () => unknown) =>
   defineStateMachine({ initial: [] as unknown[], commands: { add: (list) => list.push(item()) }, queries: {} });
 
 it("the store's commands continue while the application's state is encoded", async () => {
   let [encoded, isSlow] = [0, true];
-  const ownKeys = (target: object) => {
+  const getPrototypeOf = (target: object) => {
     encoded++;
-    if (isSlow) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
-    return Reflect.ownKeys(target);
+    if (isSlow) block();
+    return Reflect.getPrototypeOf(target);
   };
-  const slices = Array.from({ length: 300 }, () => new Proxy({ text: 'x'.repeat(33_000) }, { ownKeys }));
+  const slices = Array.from({ length: 300 }, () => new Proxy({ text: 'x'.repeat(33_000) }, { getPrototypeOf }));
   await using cluster = await joinCluster({
     directory: await temporaryDirectory(),
     logger() {},
@@ -32,6 +33,23 @@ it("the store's commands continue while the application's state is encoded", asy
   isSlow = false;
   expect(await command).toBe(2);
   await snapshot;
+});
+
+it('a clean stop applies the commands that wait for an encoding', async () => {
+  const getPrototypeOf = (target: object) => (block(), Reflect.getPrototypeOf(target));
+  const slices = Array.from({ length: 50 }, () => new Proxy({ text: 'x'.repeat(33_000) }, { getPrototypeOf }));
+  await using cluster = await joinCluster({
+    directory: await temporaryDirectory(),
+    logger() {},
+    stateMachine: listOf(() => slices),
+  });
+  const { app, node } = cluster;
+  await app.propose(['add']);
+  const { lastIndex } = node.status();
+  void Promise.allSettled([node.snapshot(), app.propose(['add'], { timeoutMs: 3000 })]);
+  await expect.poll(() => node.status().commitIndex).toBeGreaterThan(lastIndex);
+  await node.stop();
+  expect(node.status().snapshotIndex).toBe(node.status().lastIndex);
 });
 
 it("a check compares the values of the application's state", async () => {

@@ -45,10 +45,11 @@ export function defineStateMachine<
     async function* encodeWithin(limit: PauseLimit): AsyncGenerator<Uint8Array> {
       yield format.encodeState(state, 'state', startMeter(limit));
     }
-    function* encode(): Slices<Uint8Array> {
-      // A wrapper may rely on getting one chunk, which it can parse or encrypt.
-      return format.sliceState ? joined(yield* format.sliceState(state)) : format.encodeState(state);
+    function* encode(): Slices<Uint8Array[]> {
+      return format.sliceState && hosts.size > 0 ? yield* format.sliceState(state) : [format.encodeState(state)];
     }
+    /** The encoding in progress, if the state is unchanged. The snapshot of a stop continues one that the stop abandoned. */
+    let encoding: Promise<Uint8Array[]> | undefined;
     const machine: FunctionsStateMachine<Commands, Queries> = {
       ...dispatchCalls<Commands, Queries>(format, {
         commands,
@@ -56,12 +57,15 @@ export function defineStateMachine<
         commandVersions,
         execute(name, args) {
           readers.finish();
+          encoding = undefined;
           return runCommand(format, name, () => commands[name]!.call(undefined, state, ...args), missingField);
         },
         query: (name, args) => runQuery(format, name, state, (view) => queries[name]!.call(undefined, view, ...args)),
       }),
       async *snapshot() {
-        const bytes = await readers.read(encode());
+        encoding ??= readers.read(encode()).finally(() => (encoding = undefined));
+        // A wrapper may rely on getting one chunk, which it can parse or encrypt.
+        const bytes = joined(await encoding);
         snapshotBytes = bytes.length;
         yield bytes;
       },
@@ -75,6 +79,7 @@ export function defineStateMachine<
           );
         state = format.decode(bytes) as State;
         snapshotBytes = bytes.length;
+        encoding = undefined;
         hosts.first?.fieldsMissing(missingFields(definition.initial, state));
       },
     };

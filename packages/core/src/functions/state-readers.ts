@@ -1,8 +1,14 @@
 import type { Pause } from '../node/commands/pause.js';
-import type { MachineHosts } from '../node/machine/hosts.js';
+import type { MachineHost, MachineHosts } from '../node/machine/hosts.js';
 import { finish } from '../serializer/slices.js';
 import type { Slices } from '../serializer/slices.js';
-import { pacer } from './pacer.js';
+
+const MIN_SLICE_MS = 5;
+/** Commands are waiting, so a read gets this many times as long as the other work of an event-loop iteration. */
+const PRIORITY = 4;
+
+/** The reads in progress. All groups with one clock share an event loop. */
+const readsByClock = new WeakMap<object, { count: number }>();
 
 /**
  * Reads a whole state in slices, while the node holds back the commands that would change it. Without a node, nothing
@@ -39,7 +45,8 @@ export class StateReaders {
     });
     const reader = { ended: Promise.allSettled([result]), holds: () => true, finish: () => finish(steps) };
     this.#running.add(reader);
-    void this.#drive(steps);
+    if (host === undefined) reader.finish();
+    else void drive(steps, host);
     return result;
   }
 
@@ -47,12 +54,18 @@ export class StateReaders {
   finish(): void {
     if (this.#running.size > 0) for (const reader of this.#running) reader.finish();
   }
+}
 
-  async #drive(steps: Slices<void>): Promise<void> {
-    const pace = pacer(this.#hosts.first?.clock);
-    while (steps.next().done !== true) {
-      const pause = pace();
-      if (pause !== undefined) await pause;
-    }
+async function drive(steps: Slices<void>, { clock, maxBlockMs }: MachineHost): Promise<void> {
+  const reads = readsByClock.get(clock) ?? { count: 0 };
+  readsByClock.set(clock, reads);
+  reads.count++;
+  for (let until = clock.now() + MIN_SLICE_MS; steps.next().done !== true;) {
+    const yieldedAt = clock.now();
+    if (yieldedAt < until) continue;
+    await new Promise<void>((resolve) => clock.defer(resolve));
+    const now = clock.now();
+    until = now + Math.min(Math.max(MIN_SLICE_MS, PRIORITY * (now - yieldedAt)), maxBlockMs / reads.count);
   }
+  reads.count--;
 }

@@ -268,7 +268,13 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
 
   async stop(): Promise<void> {
     if (this.#state === 'running' && this.#driver !== undefined && this.#handover === undefined) {
-      const parts = { options: this.#options, raft: this.#driver.raft, calls: this.#calls, jobs: this.#jobs };
+      const parts = {
+        options: this.#options,
+        raft: this.#driver.raft,
+        calls: this.#calls,
+        jobs: this.#jobs,
+        traits: this.#lease.traits,
+      };
       this.#handover = prepareStop({ ...parts, node: this, freezeLog: () => void (this.#driver!.isLogFrozen = true) });
       if (this.#handover !== undefined) this.#jobs.close(new NodeStoppedError(`node ${this.id} is stopping`));
     }

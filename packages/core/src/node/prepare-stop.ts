@@ -4,9 +4,12 @@ import { describeThrown } from '../util/thrown.js';
 import type { RaftNode } from './api.js';
 import type { PendingCalls } from './calls/pending-calls.js';
 import type { LeaderJobs } from './jobs/leader-jobs.js';
+import type { MachineTraits } from './machine/traits.js';
 import type { ResolvedOptions } from './options/resolve-options.js';
 
 const POLL_MS = 2;
+/** The same limit as for the final snapshot. */
+const MAX_PAUSE_MS = 10_000;
 
 interface Stopping {
   readonly node: Pick<RaftNode<never, unknown, never, unknown>, 'status' | 'transferLeadership'>;
@@ -14,6 +17,7 @@ interface Stopping {
   readonly raft: Raft;
   readonly calls: PendingCalls;
   readonly jobs: LeaderJobs;
+  readonly traits: MachineTraits;
   /** Makes the node reject calls and ignore new entries. */
   freezeLog(): void;
 }
@@ -53,8 +57,13 @@ function drain(stopping: Stopping): Promise<void> | undefined {
 
 async function untilDrained(stopping: Stopping): Promise<void> {
   const { clock, raft } = stopping.options;
-  const deadline = clock.now() + raft.electionTimeoutMs.min / 2;
-  while (!isDrained(stopping) && clock.now() < deadline) await stopping.calls.sleep({ timeoutMs: POLL_MS });
+  const startedAt = clock.now();
+  for (let since = startedAt; !isDrained(stopping) && clock.now() < since + raft.electionTimeoutMs.min / 2;) {
+    const isPaused = stopping.traits.pause?.() !== undefined;
+    await stopping.calls.sleep({ timeoutMs: POLL_MS });
+    // Commands that wait for an encoding get their time afterward.
+    if (isPaused) since = Math.min(clock.now(), startedAt + MAX_PAUSE_MS);
+  }
 }
 
 function isDrained({ node, raft }: Stopping): boolean {

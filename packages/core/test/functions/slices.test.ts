@@ -53,7 +53,7 @@ const trees = fc.boolean().chain((more) =>
   fc.anything({
     maxDepth: 4,
     maxKeys: 4,
-    stringUnit: 'binary',
+    stringUnit: more ? 'binary' : 'binary-ascii',
     withNullPrototype: true,
     withSparseArray: true,
     withMap: more,

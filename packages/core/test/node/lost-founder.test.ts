@@ -199,6 +199,17 @@ describe('founders with imported on-disk state', () => {
     await write('1', 'new');
     await stop('1');
     expect(commandsOf('1')).toEqual(['old', 'table', 'new']);
+    expect(logOf('1').includes('is not replicated')).toBe(log === undefined);
+  });
+
+  it.each(['a large import', 'a later snapshot'])('do not restore %s during a stop', async (what) => {
+    const disk = imported();
+    if (what === 'a large import') disk.applied = [{ index: 0, term: 0, command: 'x'.repeat(300_000) }];
+    cluster = testCluster({ storage: newDisk, ids: ['1'], options: { ...defaults, ...on(disk) } });
+    const { node } = await cluster.elect();
+    if (what === 'a later snapshot') await done(node.snapshot());
+    await done(stop('1'));
+    expect(disk.restored).toEqual([]);
   });
 
   it('send a snapshot to a founder that loses everything before the first election', async () => {

@@ -68,8 +68,8 @@ export class Founder {
     await this.#work;
   }
 
-  finish(): Promise<void> {
-    return indexInitialState(this.#host, this.#snapshots.stored);
+  async finish(): Promise<void> {
+    if (this.#snapshots.latestIndex === 1) await indexInitialState(this.#host, this.#snapshots.stored);
   }
 
   /**

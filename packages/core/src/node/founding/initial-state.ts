@@ -1,13 +1,23 @@
 import type { Logger } from '../../logger.js';
+import type { LogIndex } from '../../types.js';
 import { describeThrown } from '../../util/thrown.js';
 import type { SnapshotsHost } from '../snapshots/host.js';
 import { restoreSnapshot } from '../snapshots/restore.js';
 import type { StoredSnapshot } from '../snapshots/restore.js';
 
-/** Restoring a larger state could outlast the grace period of a stop. */
-const MAX_BYTES = 64 * 1024 * 1024;
+/** Enough for a schema and its seed rows. A larger import is left alone, because a stop may be cut short. */
+const MAX_BYTES = 256 * 1024;
 
-export function warnOfReset(logger: Logger): void {
+/** Called at startup with the index of an on-disk state whose only snapshot is the founder's. */
+export function warnOfUnusedState(logger: Logger, appliedIndex: LogIndex): void {
+  if (appliedIndex === 0) warnOfReset(logger);
+  if (appliedIndex !== 1) return;
+  const message =
+    'the cluster has formed but this node has applied no command; data that was added to this database since then is not replicated, so the members differ unless all of them got the same change';
+  logger('warn', message, { event: 'state_unverified' });
+}
+
+function warnOfReset(logger: Logger): void {
   const message =
     'restoring the state that the cluster began with, because appliedIndex is 0; changes that were not made by commands are discarded';
   logger('warn', message, { event: 'state_reset' });
@@ -26,7 +36,7 @@ export async function indexInitialState(host: SnapshotsHost, stored: StoredSnaps
   try {
     await restoreSnapshot(storage, host);
   } catch (error) {
-    logger('warn', `the restore failed, so the next start will retry it: ${describeThrown(error)}`, {
+    logger('warn', `restoring the initial state failed, so the next start will retry it: ${describeThrown(error)}`, {
       event: 'state_reset',
       error,
     });

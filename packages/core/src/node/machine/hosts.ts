@@ -3,6 +3,8 @@ import type { Clock } from '../../clock.js';
 /** A node, as our own state machines see it. */
 export interface MachineHost {
   readonly clock: Clock;
+  /** How long the event loop may be blocked without the risk of an election. */
+  readonly maxBlockMs: number;
   /** A restored state lacks these fields of `initial`. */
   fieldsMissing(fields: readonly string[]): void;
   /** Encoding the state has kept commands waiting for this long. */

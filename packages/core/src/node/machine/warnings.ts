@@ -40,6 +40,10 @@ export class MachineWarnings implements MachineHost {
     this.#options = options;
   }
 
+  get maxBlockMs(): number {
+    return this.#options.raft.electionTimeoutMs.min / 5;
+  }
+
   atStart({ lost = [], ignoredMethods = [] }: MachineTraits): void {
     const { autoCheck, stateMachine } = this.#given;
     const problems: string[] = [];
@@ -83,7 +87,7 @@ export class MachineWarnings implements MachineHost {
     if (ms <= raft.electionTimeoutMs.min || !this.#isNew('pause')) return;
     logger(
       'warn',
-      `encoding the state for a snapshot or a check paused this member's commands for ${Math.round(ms)} ms; to avoid the pause, split the state into small objects with defineObjects`,
+      `encoding the state for a snapshot or a check took ${Math.round(ms)} ms, during which this member cannot apply commands; to avoid the pause, split the state into small objects with defineObjects`,
       { event: 'state_too_large' },
     );
   }

@@ -80,7 +80,9 @@ export function resolveOptions(
   const automatic = wholeNumber('commandVersions.automatic', options.commandVersions?.automatic ?? commandVersion);
   const { commandNames } = traits;
   const isPersistent = Reflect.get(Object(options.stateMachine), 'appliedIndex') !== undefined;
-  const isAutomatic = options.snapshotThresholdEntries !== 0 || options.snapshotThresholdBytes !== 0;
+  const isAutomatic = ![options.snapshotThresholdEntries, options.snapshotThresholdBytes].every(
+    (value) => value === 0 || value === Number.MAX_SAFE_INTEGER,
+  );
   // Another state machine's `snapshot` may be a stub, or omit what the application rebuilds from the replay.
   const isOwn = traits.avoidsReplay === true || traits.isIncremental === true;
   const avoidsReplay = traits.avoidsReplay === true && isAutomatic && !isPersistent;

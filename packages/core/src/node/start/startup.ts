@@ -7,7 +7,7 @@ import type { Configuration } from '../../types.js';
 import { validateMemberVersion } from '../commands/command-versions.js';
 import { finishRecovery } from '../founding/finish-recovery.js';
 import { backupToRestore, planFounding } from '../founding/plan.js';
-import { warnOfReset } from '../founding/initial-state.js';
+import { warnOfUnusedState } from '../founding/initial-state.js';
 import { checkLoggedCommands } from './missing-commands.js';
 import { persistentState, replaySessions } from './persistent-state.js';
 import { StaleStateError } from '../snapshots/format/checkpoint.js';
@@ -34,7 +34,7 @@ export async function prepareStartup(starting: Starting, opened: Restored): Prom
   const own = await persistentState(storage, restored, machine);
   const appliedIndex = Math.max(snapshotIndex, own.appliedIndex);
   await checkLoggedCommands(starting, restored, appliedIndex);
-  if (snapshotIndex === 1 && own.appliedIndex === 0 && machine.appliedIndex !== undefined) warnOfReset(logger);
+  if (snapshotIndex === 1 && machine.appliedIndex !== undefined) warnOfUnusedState(logger, own.appliedIndex);
   const stored =
     snapshot && (await tryRestore(() => restoreSnapshot(storage, starting, own), configurations, starting));
   const isRestored = snapshot === undefined || stored !== undefined;

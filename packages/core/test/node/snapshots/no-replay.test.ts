@@ -61,8 +61,12 @@ describe.each(Object.entries(shops))('%s', (_, machine) => {
     expect(await shop.read('3')).toEqual([1, 1, 2]);
   });
 
-  test.each(['options', 'configure'])('takes no snapshot if %s disabled both thresholds', async (how) => {
-    const disabled = { snapshotThresholdEntries: 0, snapshotThresholdBytes: 0 };
+  test.each([
+    ['options', 0],
+    ['options', Number.MAX_SAFE_INTEGER],
+    ['configure', 0],
+  ])('takes no snapshot if %s set both thresholds to %i', async (how, never) => {
+    const disabled = { snapshotThresholdEntries: never, snapshotThresholdBytes: never };
     shop = await startShop({ machine, retainedEntries: 0, ...(how === 'options' && disabled) });
     if (how === 'configure') for (const { node } of shop.cluster.members) node.configure(disabled);
     await shop.order();

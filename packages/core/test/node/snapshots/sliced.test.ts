@@ -12,8 +12,8 @@ afterEach(async () => {
 
 type Machine = StateMachine<unknown>;
 
-/** Starts a cluster whose state takes three seconds to encode: 30 slices, with 100 ms of other work after each. */
-async function start(wrap = (inner: Machine): object => inner) {
+/** Starts a cluster whose leader takes three seconds to encode its state: 100 slices of 30 ms, with other work in between. */
+async function start(wrap = (inner: Machine): object => inner, otherWorkMs = 5) {
   shop = await startShop({
     autoCheck: false,
     quiesce: false,
@@ -21,24 +21,22 @@ async function start(wrap = (inner: Machine): object => inner) {
   });
   const { clock } = shop;
   const defer = clock.defer.bind(clock);
-  // Virtual time stands still while tasks are deferred, so a slice has to wait for a timer.
+  // Virtual time does not advance while tasks are deferred, so a slice has to wait for a timer.
   clock.defer = (task) => {
-    if (isEncoding) clock.setTimer(clock.now() + 100, task);
+    if (isEncoding) clock.setTimer(clock.now() + otherWorkMs, task);
     else defer(task);
     isEncoding = false;
   };
+  const plain = () => ({ text: 'x'.repeat(33_000) });
   const slice = () =>
-    new Proxy(
-      { text: 'x'.repeat(33_000) },
-      {
-        ownKeys(target) {
-          clock.stall(6);
-          isEncoding = true;
-          return Reflect.ownKeys(target);
-        },
+    new Proxy(plain(), {
+      getPrototypeOf(target) {
+        clock.stall(30);
+        isEncoding = true;
+        return Reflect.getPrototypeOf(target);
       },
-    );
-  for (const id of ['1', '2', '3']) shop.fees[id] = Array.from({ length: 30 }, slice);
+    });
+  for (const id of ['1', '2', '3']) shop.fees[id] = Array.from({ length: 100 }, id === '1' ? slice : plain);
   await shop.order();
   Object.assign(shop.fees, { 1: 1, 2: 1, 3: 1 });
   return shop.node('1');
@@ -68,9 +66,9 @@ test.each([
   const node = await start(wrap);
   const { term } = node.status();
   for (const count of [2, 3]) {
-    const operation = node[method]();
+    const operation = node[method]({ timeoutMs: 60_000 });
     await shop.clock.advance(200);
-    const command = node.propose(['order'] as never);
+    const command = node.propose(['order'] as never, { timeoutMs: 60_000 });
     const outcome = watch(command);
     await shop.clock.advance(2000);
     expect(outcome.end).toBe('hanging');
@@ -95,6 +93,24 @@ test('commands do not wait for the disk', async () => {
   expect([await shop.order(), node.status().snapshotIndex]).toEqual([2, 0]);
   await shop.run(snapshot);
   expect(await storedText()).toContain('{"text":""}]]}');
+});
+
+test('a stop continues the encoding in progress', async () => {
+  const node = await start();
+  const startedAt = shop.clock.now();
+  watch(node.snapshot());
+  await shop.clock.advance(200);
+  await shop.run(node.stop());
+  expect(shop.clock.now() - startedAt).toBeLessThan(4000);
+  expect(node.status().snapshotIndex).toBe(node.status().appliedIndex);
+});
+
+test('slices grow on a busy event loop, so that the pause stays short', async () => {
+  const node = await start(undefined, 50);
+  const startedAt = shop.clock.now();
+  await shop.run(node.snapshot({ timeoutMs: 60_000 }));
+  expect(shop.clock.now() - startedAt).toBeLessThan(5000);
+  expect(node.status().role).toBe('leader');
 });
 
 test('a direct call of apply finishes the encoding first', async () => {

@@ -35,7 +35,7 @@ export function needsValues(reports: readonly Report[]): boolean {
   return digests.some(({ hasValues }) => hasValues) && digests.some(({ hash }) => hash !== digests[0]!.hash);
 }
 
-/** Replaces each hash with that of the values. A member of an earlier release has the values of one with the same hash. */
+/** Switches to the hashes of the values. A member of an earlier release counts like any member with the same digest. */
 export function byValues(reports: readonly Report[]): Report[] {
   const known = digestsOf(reports).filter(({ values }) => values !== undefined);
   return reports.map((report) => {
