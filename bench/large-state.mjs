@@ -10,6 +10,7 @@ export const description = `Measures a large defineStateMachine in joinCluster, 
 
 Every process proposes commands steadily. The leader takes a snapshot, streams a backup and runs a check, and then a
 fourth process joins. The longest block of an event loop and the longest wait of a command are measured in the first three.
+Commands have a long timeout, so that the whole wait is measured.
 
 Fails if this build has an election, or if one of its commands or operations fails.`;
 
