@@ -1,5 +1,6 @@
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { levelStorage } from '@raft/storage-level';
 import { contentOf, entries, entry, identity, takeSnapshot } from './model.js';
 import type { Content } from './model.js';
@@ -15,6 +16,19 @@ export function writeFiles(directory: string, files: Files): void {
   rmSync(directory, { recursive: true });
   mkdirSync(join(directory, 'db'), { recursive: true });
   for (const [path, bytes] of files) writeFileSync(path, bytes);
+}
+
+/** Reads an open database as of one moment. LevelDB compacts in another thread, so two reads in a row must agree. */
+function filesAtOneMoment(directory: string): Files {
+  for (const deadline = Date.now() + 30_000; Date.now() < deadline;) {
+    try {
+      const files = filesOf(directory);
+      if (isDeepStrictEqual(files, filesOf(directory))) return files;
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+    }
+  }
+  throw new Error(`the files in ${directory} keep changing`);
 }
 
 /**
@@ -36,12 +50,9 @@ export async function written(directory: string, end: 'closed' | 'killed'): Prom
       const { lastIndex } = { lastIndex: first + (life % 2 === 0 ? 25 : 29) + i };
       await storage.append({ entries: [entry(lastIndex + 1, life, 3000)] });
     }
-    if (life === 5 && end === 'killed') cpSync(directory, `${directory}-killed`, { recursive: true });
+    const killed = life === 5 && end === 'killed' ? filesAtOneMoment(directory) : undefined;
     await storage.close();
-  }
-  if (end === 'killed') {
-    rmSync(directory, { recursive: true });
-    cpSync(`${directory}-killed`, directory, { recursive: true });
+    if (killed !== undefined) writeFiles(directory, killed);
   }
   const copy = filesOf(directory);
   const { content } = await openContent(directory);
