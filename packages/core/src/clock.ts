@@ -19,6 +19,8 @@ export interface Clock {
   defer(task: () => void): void;
 }
 
+export const wallTimeOf = (clock: Clock): number => clock.wallNow?.() ?? clock.now();
+
 /** A number from [0, 1). */
 export type Random = () => number;
 

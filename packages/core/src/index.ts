@@ -7,8 +7,10 @@ export type {
   FunctionsStateMachine,
   StateFunctions,
   StateMachineDefinition,
+  StateMachineFactory,
   ResultOf,
 } from './functions/types.js';
+export type { Alarm, CommandContext, ObjectCommandContext, VersionOptions } from './functions/versions/types.js';
 export { defineObjects } from './functions/keyed/define-objects.js';
 export type {
   KeyedFunctions,
@@ -51,6 +53,7 @@ export type {
   Session,
   SessionPosition,
   SnapshotInfo,
+  StateMachineVersion,
 } from './node/api.js';
 export type { CommandVersions } from './node/commands/command-versions.js';
 export type { NodeSettings, RaftNodeOptions } from './node/options/options.js';

@@ -73,7 +73,7 @@ export function encodeConfiguration(configuration: Configuration): Uint8Array {
 
 /** Throws if the data is not a valid configuration. */
 export function decodeConfiguration(data: Uint8Array): Configuration {
-  const value = JSON.parse(new TextDecoder().decode(data)) as Record<string, unknown>;
+  const value = entryFieldsOf(data);
   const configuration = {
     voters: idsOf(value['voters']),
     outgoing: idsOf(value['outgoing']),
@@ -88,6 +88,15 @@ export function decodeConfiguration(data: Uint8Array): Configuration {
   const reason = validateConfiguration(configuration);
   if (reason !== undefined) throw new Error(`malformed configuration: ${reason}`);
   return configuration;
+}
+
+/** Adds fields that describe one entry, and that later configurations do not inherit. */
+export function withEntryFields(data: Uint8Array, fields: object): Uint8Array {
+  return new TextEncoder().encode(JSON.stringify({ ...entryFieldsOf(data), ...fields }));
+}
+
+export function entryFieldsOf(data: Uint8Array): Record<string, unknown> {
+  return JSON.parse(new TextDecoder().decode(data)) as Record<string, unknown>;
 }
 
 export function validateConfiguration({ learners, returning }: Configuration): string | undefined {

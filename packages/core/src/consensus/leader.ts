@@ -8,6 +8,7 @@ import { heartbeatDelayMs } from './extensions/idle-heartbeats.js';
 import { schedulePriorityTransfer } from './extensions/priority.js';
 import { wakeGroup } from './extensions/quiescence.js';
 import { planRecording } from './extensions/store-identity.js';
+import { holdsForSwitch } from './extensions/version-switch.js';
 import { advanceCatchUp, applyConfiguration } from './followers.js';
 import { sizeOf } from './log.js';
 import type { Leader, RaftState } from './state.js';
@@ -62,7 +63,7 @@ export function validateProposal(state: RaftState, bytes: number): ProposalRejec
   // A transfer first waits for leader-only jobs, which may need their last commands to complete.
   if (state.transfer !== undefined && state.jobs !== 'running') return 'transferring';
   // Every release treats this reason as a request to keep the command and propose it again shortly.
-  if (isChoosingCommandVersion(state)) return 'transferring';
+  if (isChoosingCommandVersion(state) || holdsForSwitch(state)) return 'transferring';
   const fits =
     state.leader.uncommittedBytes === 0 || state.leader.uncommittedBytes + bytes <= state.options.maxUncommittedBytes;
   return fits ? undefined : 'overloaded';

@@ -28,11 +28,14 @@ import {
 } from './extensions/founding.js';
 import { announcesRestart, forgetStatedTimeout } from './extensions/idle-heartbeats.js';
 import { isHandingOver, jobLeaseMs, recordJobs } from './extensions/leader-jobs.js';
+import { appendTime } from './extensions/log-time.js';
 import { isResponsePassive, isWritePassive } from './extensions/passive-events.js';
 import { memberConnected, memberDisconnected, memberReturned, probeSoon, wakeGroup } from './extensions/quiescence.js';
 import { campaignIfSoleVoter } from './extensions/sole-voter.js';
 import type { JobActivity } from './extensions/state.js';
 import { recordVerification, verifyOwnStore } from './extensions/unverified-stores.js';
+import { appendSwitch } from './extensions/version-switch.js';
+import type { SwitchKind } from './extensions/version-switch.js';
 import { finalHeartbeats, wakeForMessage } from './extensions/wake-up.js';
 import { flush } from './flush.js';
 import { appendEntry, validateProposal } from './leader.js';
@@ -218,6 +221,22 @@ export class Raft extends RaftStatus {
    */
   awaitsCommandNames(isBlocked: boolean, now: number): boolean {
     return awaitsCommandNames(this.#atBusy(now), isBlocked);
+  }
+
+  /** Lets a leader accept commands although `switchVersion` is set, or makes it hold them again. */
+  postponeSwitch(isPostponed: boolean): void {
+    if (this.state.isLeader()) this.state.leader.isSwitchPostponed = isPostponed;
+  }
+
+  /** Enables `switchVersion`. Returns false if that is not possible yet. */
+  appendSwitch(kind: SwitchKind, now: number): boolean {
+    const state = this.#at(now);
+    return state.isLeader() && appendSwitch(state, kind);
+  }
+
+  /** Logs the wall clock of this step, if the state machine needs it. Call this before proposing a run of commands. */
+  appendTime(now: number): void {
+    appendTime(this.#at(now));
   }
 
   /**

@@ -1,6 +1,7 @@
 import type { ReadIndex, ReadIndexResponse } from '../messages.js';
 import type { LogIndex } from '../types.js';
 import { storeStatus } from './extensions/store-identity.js';
+import { holdsReads } from './extensions/version-switch.js';
 import { quorumOf } from './followers.js';
 import { startHeartbeatRound } from './leader.js';
 import { holdsLease } from './lease.js';
@@ -15,7 +16,8 @@ import type { Leader, RaftState, ReadRequest } from './state.js';
 const levels: readonly ReadLevel[] = ['linearizable', 'lease'];
 
 export function read(state: RaftState, reader: Reader, level: ReadLevel): void {
-  if (state.isLeader() && level === 'lease' && holdsLease(state)) completeRead(state, reader, state.log.commitIndex);
+  if (state.isLeader() && level === 'lease' && holdsLease(state) && !holdsReads(state))
+    completeRead(state, reader, state.log.commitIndex);
   else if (state.isLeader()) state.leader.waitingReads.push(reader);
   else if (typeof reader === 'number') state.readRequests[level].waiting.push(reader);
   else completeRead(state, reader, undefined);
@@ -45,6 +47,7 @@ export function startReads(state: Leader): void {
   // 1. A new leader does not know the latest commit index until it has committed an entry in its own term.
   if (leader.waitingReads.length === 0 || leader.readBatch !== undefined || log.commitIndex < leader.emptyEntryIndex)
     return;
+  if (holdsReads(state)) return;
   leader.readBatch = { round: startHeartbeatRound(state), index: log.commitIndex, readers: leader.waitingReads };
   leader.waitingReads = [];
   completeReads(state);
@@ -94,7 +97,7 @@ export function receiveReadIndex(state: RaftState, request: ReadIndex): void {
  */
 function confirmsLeadership(state: Leader, { from, storeId, term }: ReadIndex): boolean {
   const { configuration, leader, log } = state;
-  if (term !== state.currentTerm || log.commitIndex < leader.emptyEntryIndex) return false;
+  if (term !== state.currentTerm || log.commitIndex < leader.emptyEntryIndex || holdsReads(state)) return false;
   if (storeId === undefined || storeStatus(state, from, storeId) !== 'verified') return false;
   return quorumValue(configuration, (id) => (id === state.id || id === from ? 1 : 0)) === 1;
 }

@@ -60,6 +60,16 @@ export interface LeaderState {
   /** The command version that members have asked for in this term. */
   wantedVersion: number;
 
+  // `extensions/version-switch.ts`
+  /** The host is not ready for a switch, so the leader accepts commands although one is due. */
+  isSwitchPostponed: boolean;
+  /** The latest switch entry of this term, or 0. */
+  switchIndex: LogIndex;
+
+  // `extensions/log-time.ts`
+  /** The latest time entry of this term. */
+  loggedTime: number | undefined;
+
   // `extensions/command-names.ts`
   /** Reports that the configuration may not have yet. */
   readonly reportedNames: Map<NodeId, string>;
@@ -95,6 +105,9 @@ export function newLeaderState(emptyEntryIndex: LogIndex, now: number): LeaderSt
     mustRecord: false,
     newClusterUuid: '',
     wantedVersion: 0,
+    isSwitchPostponed: false,
+    switchIndex: 0,
+    loggedTime: undefined,
     reportedNames: new Map(),
     priorityCheckAt: now,
   };

@@ -1,6 +1,6 @@
 import type { Configuration, Entry, LogIndex, NodeId, SnapshotMeta, Term } from '../types.js';
 import type { ActiveRole } from './effects.js';
-import { isCommandVersionKnown, versionsOfMembers } from './extensions/command-version.js';
+import { isCommandVersionKnown, switchVersionOf, versionsOfMembers } from './extensions/command-version.js';
 import { isDiskHealthy, isDiskSlow } from './extensions/disk-health.js';
 import { CAMPAIGNS_UNTIL_NOTICE } from './extensions/missing-votes.js';
 import { awaitsReadmission, hasLostVote, readmission, wipedMembers } from './extensions/readmission.js';
@@ -149,6 +149,17 @@ export class RaftStatus {
   /** False while `commandVersion` may be lower than the version that the cluster uses or is about to use. */
   get isCommandVersionKnown(): boolean {
     return isCommandVersionKnown(this.state);
+  }
+
+  /** The command version that this leader would enable with `appendSwitch`, if a switch is due. */
+  get switchVersion(): number | undefined {
+    return this.state.isLeader() ? switchVersionOf(this.state) : undefined;
+  }
+
+  /** Whether this node has applied what was committed when it first heard from its leader, or when it was elected. */
+  get hasCaughtUpWithLeader(): boolean {
+    const { appliedIndex, follower, leader } = this.state;
+    return appliedIndex >= (leader?.emptyEntryIndex ?? follower?.firstCommit ?? Number.POSITIVE_INFINITY);
   }
 
   /** Each member's highest command version, where the leader knows it. Undefined if the leader has not reported them. */

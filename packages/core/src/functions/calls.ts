@@ -3,7 +3,10 @@ import { CommandRejectedError, CommandVersionError, InvalidArgumentError } from 
 import { missingCommandMessage } from '../node/commands/command-names.js';
 import type { CommandVersions } from '../node/commands/command-versions.js';
 import { definitionCalls } from '../node/machine/warnings.js';
+import type { LogIndex } from '../types.js';
 import { copyThrown, isFlatError } from '../serializer/deep-copy.js';
+import { keptCodeOf, withKeptCode } from '../util/kept-code.js';
+import type { KeptCode } from '../util/kept-code.js';
 import type { FunctionCall, FunctionResult, FunctionsStateMachine } from './types.js';
 import type { Format } from './format.js';
 
@@ -44,14 +47,16 @@ export function runQuery<State>(format: Format, name: string, state: State, quer
   }
 }
 
+export type CallKind = 'commands' | 'queries';
+
 /** The methods receive only names that are keys of `commands` or `queries`. */
 interface CallTarget<Commands> {
   readonly commands: object;
   readonly queries: object;
   readonly commandVersions: CommandVersions<FunctionCall<Commands>> | undefined;
   /** Rejects a call before it is encoded. */
-  checkArguments?(name: unknown, args: readonly unknown[]): void;
-  execute(name: string, args: readonly unknown[]): unknown;
+  checkCall(kind: CallKind, name: string, args: readonly unknown[]): void;
+  execute(name: string, args: readonly unknown[], index: LogIndex): unknown;
   query(name: string, args: readonly unknown[]): unknown;
 }
 
@@ -68,26 +73,30 @@ export function dispatchCalls<Commands, Queries>(
         const [name, ...args] = asCall(command);
         checkName(commands, name);
         definitionCalls.count++;
-        calls.checkArguments?.(name, args);
+        calls.checkCall('commands', String(name), args);
         return format.encode([name, ...args], `the command ${String(name)}`);
       },
       decode: (bytes) => format.decode(bytes) as FunctionCall<Commands>,
     },
     resultCodec: {
       encode(result) {
-        if (result instanceof CommandRejectedError) return format.encode({ error: result.message }, 'error');
-        return format.encode(result === undefined ? {} : { result }, 'result');
+        if (!(result instanceof CommandRejectedError))
+          return format.encode(result === undefined ? {} : { result }, 'result');
+        const code = keptCodeOf(result);
+        return format.encode({ error: result.message, ...(code !== undefined && { code }) }, 'error');
       },
       decode(bytes) {
-        const { result, error } = format.decode(bytes) as { result?: FunctionResult<Commands>; error?: string };
-        return (error === undefined ? result : new CommandRejectedError(error)) as FunctionResult<Commands>;
+        const { result, error, code } = format.decode(bytes) as { result?: unknown; error?: string; code?: KeptCode };
+        if (error === undefined) return result as FunctionResult<Commands>;
+        const rejection = new CommandRejectedError(error);
+        return (code === undefined ? rejection : withKeptCode(rejection, code)) as FunctionResult<Commands>;
       },
     },
     queryCodec: {
       encode(query) {
         const [name, ...args] = asCall(query);
         checkName(queries, name);
-        calls.checkArguments?.(name, args);
+        calls.checkCall('queries', String(name), args);
         return format.encode([name, ...args], `the query ${String(name)}`);
       },
       decode: (bytes) => format.decode(bytes),
@@ -105,7 +114,7 @@ export function dispatchCalls<Commands, Queries>(
           const [name, ...args] = command as readonly unknown[];
           if (!Object.hasOwn(commands, name as string))
             throw new CommandVersionError(missingCommandMessage(String(name)));
-          return calls.execute(String(name), args) as FunctionResult<Commands>;
+          return calls.execute(String(name), args, index) as FunctionResult<Commands>;
         } catch (error) {
           // Attach the entry's index. Otherwise the node could report only the index range of the batch.
           throw Object.assign(error as Error, { logIndex: index });

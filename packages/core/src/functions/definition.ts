@@ -2,15 +2,21 @@ import { InvalidArgumentError } from '../errors.js';
 import type { MachineTraits } from '../node/machine/traits.js';
 import { isObject } from '../serializer/objects.js';
 import { warnOfMisspeltOptions } from '../util/check-options.js';
-import type { StateFunctions, StateMachineDefinition } from './types.js';
+import type { AnyDefinition } from './model.js';
 
-const fields: Record<keyof StateMachineDefinition<never, never, never>, true> = {
+const fields: Record<keyof AnyDefinition, true> = {
   initial: true,
   commands: true,
   queries: true,
   codec: true,
   digest: true,
   commandVersions: true,
+  version: true,
+  previous: true,
+  migrate: true,
+  split: true,
+  automatic: true,
+  alarm: true,
 };
 
 const machineMethods = [
@@ -25,25 +31,31 @@ const machineMethods = [
   'upgraded',
 ];
 
-export function checkDefinition(definition: {
-  commands: StateFunctions<never>;
-  queries: StateFunctions<never>;
-  digest?: unknown;
-}): void {
+export function checkDefinition(definition: AnyDefinition): void {
   for (const [kind, functions] of Object.entries({ commands: definition.commands, queries: definition.queries })) {
     if (typeof functions !== 'object' || functions === null)
       throw new InvalidArgumentError(`${kind} is required: pass an object of functions, or {}`);
     const wrong = Object.keys(functions).find((name) => typeof functions[name] !== 'function');
     if (wrong !== undefined) throw new InvalidArgumentError(`${kind}.${wrong} is not a function`);
-    const asyncName = Object.keys(functions).find((name) => functions[name]?.constructor.name === 'AsyncFunction');
-    if (asyncName !== undefined)
-      throw new InvalidArgumentError(
-        `${kind}.${asyncName} is async, but must be synchronous; do any asynchronous work in the caller and pass the result as an argument`,
-      );
+    checkSync(`${kind}.`, functions);
   }
   if (definition.digest !== undefined && typeof definition.digest !== 'function')
     throw new InvalidArgumentError('digest is not a function');
   warnOfMisspeltOptions<object>(definition, fields);
+}
+
+export function checkSync(prefix: string, functions: Readonly<Record<string, object | undefined>>): void {
+  const name = Object.keys(functions).find((each) => functions[each]?.constructor?.name === 'AsyncFunction');
+  if (name === undefined) return;
+  throw new InvalidArgumentError(
+    `${prefix}${name} is async, but must be synchronous; do any asynchronous work in the caller and pass the result as an argument`,
+  );
+}
+
+export function checkReservedNames({ commands, queries }: AnyDefinition): void {
+  const reserved = Object.keys({ ...commands, ...queries }).find((name) => name.startsWith('$'));
+  if (reserved !== undefined)
+    throw new InvalidArgumentError(`invalid function name ${reserved}: names that start with $ are reserved`);
 }
 
 /** The traits that `defineStateMachine` and `defineObjects` have in common. `commands` includes the built-in ones. */

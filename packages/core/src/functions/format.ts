@@ -1,4 +1,5 @@
 import { InvalidArgumentError } from '../errors.js';
+import { joined } from '../node/snapshots/format/chunks.js';
 import type { Codec } from '../state-machine.js';
 import { describeThrown } from '../util/thrown.js';
 import { findDifference } from '../serializer/difference.js';
@@ -84,3 +85,10 @@ function codecFormat(codec: Codec<unknown>): Format {
     runQuery: (state, query) => query(state),
   };
 }
+
+/** Throws if the state cannot be stored. */
+export function* copyInSlices(format: Format, state: unknown): Slices<unknown> {
+  return format.decode(format.sliceState ? joined(yield* format.sliceState(state)) : format.encodeState(state));
+}
+
+export const copyState = (format: Format, state: unknown): unknown => format.decode(format.encodeState(state));

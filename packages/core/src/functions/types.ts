@@ -34,18 +34,26 @@ export interface FunctionsStateMachine<Commands, Queries> extends StateMachine<
   readonly functions?: { readonly commands: Commands; readonly queries: Queries };
 }
 
+/** Creates a state machine in its initial state. Pass it to `joinCluster` or `connect`, or to the next version as `previous`. */
+export interface StateMachineFactory<State, Commands, Queries> {
+  (): FunctionsStateMachine<Commands, Queries>;
+  /** Exists only at the type level, so that the compiler can check the next version's migration. */
+  readonly state?: State;
+}
+
 export interface StateMachineDefinition<State, Commands, Queries> {
   /**
    * The state before the first command: a plain JSON object or array, which commands mutate in place.
    *
    * Never change this value after a cluster has started, not even to add a field. Nodes that restore a snapshot would
-   * lack the field while nodes that replay the log would have it, so the replicas would differ. Instead, make
-   * the field optional and create it in a new command: `state.bids ??= []`.
+   * lack the field while nodes that replay the log would have it, so the replicas would differ. Instead, define the
+   * next {@link VersionOptions.version}.
    */
   readonly initial: State;
   /**
    * Functions that mutate the state and return a result to the caller. They must be deterministic: the same state and
-   * arguments must have the same effect on every node, so pass timestamps and random numbers as arguments.
+   * arguments must have the same effect on every node, so pass random numbers as arguments. For the time, use
+   * {@link CommandContext.now}.
    *
    * If a command throws, the caller receives a {@link CommandRejectedError}. Changes made before the throw are not
    * rolled back, so validate before you mutate.
@@ -72,7 +80,7 @@ export interface StateMachineDefinition<State, Commands, Queries> {
   readonly digest?: (state: State) => string | Uint8Array;
   /**
    * Guards a change that the names of the commands do not show, such as a new argument. A new command needs no version:
-   * it is rejected with {@link CommandVersionError} while a member lacks it.
+   * it is rejected with {@link CommandVersionError} while a member lacks it. Cannot be combined with `version`.
    */
   readonly commandVersions?: CommandVersions<FunctionCall<Commands>> | undefined;
 }

@@ -410,6 +410,8 @@ export interface NodeStatus {
    * ({@link RaftNodeOptions.commandVersions}). It never decreases.
    */
   readonly commandVersion?: number | undefined;
+  /** Present if the state machine is a definition with a `version`. */
+  readonly stateMachineVersion?: StateMachineVersion | undefined;
   /** Each member's `storeId`, where known. */
   readonly stores?: Readonly<Record<NodeId, string>>;
   /**
@@ -433,6 +435,20 @@ export interface NodeStatus {
   readonly peers: readonly PeerStatus[];
   /** The state of automatic membership. Absent unless the node was started with discovery. */
   readonly autopilot?: AutopilotStatus | undefined;
+}
+
+/** The progress of a deploy, for a definition with a `version`. Version 0 is the definition without one. */
+export interface StateMachineVersion {
+  /** The version that runs this node's commands and queries. */
+  readonly active: number;
+  /** The newest version that this node has. */
+  readonly latest: number;
+  /** The members that delay the switch to `latest`, because they lack it or the leader has not heard from them. */
+  readonly waitingFor: readonly NodeId[];
+  /** Whether this node holds the switch, as with `automatic: false`. */
+  readonly isHeld: boolean;
+  /** On the leader: why the migration failed when the switch was due. The leader keeps trying. */
+  readonly error?: string | undefined;
 }
 
 export interface AutopilotStatus {

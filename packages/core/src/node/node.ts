@@ -67,6 +67,7 @@ import { StallWatch } from './stall-watch.js';
 import { MachineLease, NO_QUERY } from './machine/lease.js';
 import type { LeasedMachine } from './machine/lease.js';
 import { traitsOf } from './machine/traits.js';
+import { commandVersionsOf, versionedUse } from './machine/versions.js';
 import { MachineWarnings } from './machine/warnings.js';
 import { prepareStartup } from './start/startup.js';
 import type { Startup } from './starting.js';
@@ -114,12 +115,16 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   #driver: Driver<Command, Result, Query, Answer> | undefined;
   /** Ends the work that `StateMachine.attach` started. */
   #detach: (() => unknown) | undefined;
+  #stopAlarms: (() => void) | undefined;
 
   constructor(options: RaftNodeOptions<Command, Result, Query, Answer>) {
     // `validateParts` reports a missing state machine.
     const stateMachine = options.stateMachine as typeof options.stateMachine | undefined;
-    this.#commandVersions = options.commandVersions ?? stateMachine?.commandVersions;
-    const traits = traitsOf(Object(stateMachine));
+    const traits = traitsOf(Object(stateMachine), { mayHideVersions: versionedUse.hasNewInstance });
+    this.#commandVersions = commandVersionsOf(
+      traits.versions,
+      options.commandVersions ?? stateMachine?.commandVersions,
+    );
     this.#given =
       this.#commandVersions === undefined ? options : { ...options, commandVersions: this.#commandVersions };
     this.#options = resolveOptions(this.#given, traits);
@@ -261,6 +266,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       if (typeof detach === 'function') this.#detach = () => this.#lease.inContext(detach as () => unknown);
       if (this.#state === 'stopped') this.#detachMachine();
     };
+    const { clock, logger } = this.#options;
+    this.#stopAlarms = this.#lease.inContext(() => this.#lease.traits.versions?.attach({ node: this, clock, logger }));
     const result = this.#attach();
     if (!isThenable(result)) return keep(result);
     onRejection(result.then(keep), (error) => this.#fail('attaching the state machine failed', error));
@@ -313,6 +320,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     const wasRunning = this.#state === 'running';
     this.#state = 'stopped';
     membershipControls.delete(this);
+    this.#stopAlarms?.();
     this.#detachMachine();
     this.#driver?.control.manager?.stop();
     if (wasRunning) this.#driver?.detach();
@@ -556,6 +564,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       appliedIndex: this.#driver?.appliedIndex ?? 0,
       snapshots: this.#driver?.snapshots,
       checks: this.#driver?.admin,
+      stateMachineVersion: this.#driver?.switcher?.status(),
       incidents: this.#incidents,
       isRunning: this.#state === 'running',
     });

@@ -16,13 +16,14 @@ interface Source {
   readonly appliedIndex: LogIndex;
   readonly snapshots: Snapshots | undefined;
   readonly checks: Pick<NodeStatus, 'lastCheck' | 'autoCheckError'> | undefined;
+  readonly stateMachineVersion: NodeStatus['stateMachineVersion'];
   readonly incidents: Incidents;
   readonly isRunning: boolean;
 }
 
 /** Builds the node's status. A stopped node reports its last term and indexes, but no leader or peers. */
 export function statusOf(source: Source): NodeStatus {
-  const { id, options, restored, raft, appliedIndex, snapshots, incidents, isRunning } = source;
+  const { id, options, restored, raft, appliedIndex, snapshots, stateMachineVersion, incidents, isRunning } = source;
   const { lastCheck, autoCheckError } = source.checks ?? {};
   return {
     id,
@@ -46,6 +47,7 @@ export function statusOf(source: Source): NodeStatus {
     ...(autoCheckError !== undefined && { autoCheckError }),
     membership: membershipOf(raft),
     commandVersion: raft?.commandVersion ?? 0,
+    ...(stateMachineVersion !== undefined && { stateMachineVersion }),
     stores: raft?.configuration.stores ?? {},
     healthy: isRunning && raft?.isHealthy === true,
     writeMs: raft?.writeMs,

@@ -53,10 +53,13 @@ export function logFailure(logger: Logger, name: string): (error: unknown) => vo
   return (error) => logger('error', `${name} threw an error`, { event: 'callback_failed', error });
 }
 
-/** Mistakes in the application's state machine that can make replicas differ or stop. */
+/** Mistakes in the application's state machine that can make replicas differ, stop or do nothing. */
 const alwaysPrinted = new Set<unknown>([
+  'alarm_failed',
+  'clock_skew',
   'command_missing',
   'field_missing',
+  'migration_failed',
   'replicas_differ',
   'state_machine_unprotected',
 ]);

@@ -120,7 +120,7 @@ test.each(['a late response', 'a snapshot'])(
 
 test('a deposed leader still reports the results of commands that are committed but not yet applied', async () => {
   const { outcome, proposals, clock } = proposed(2);
-  const leader = { role: 'leader', term: 2, lastIndex: 4, validateProposal() {}, propose() {} };
+  const leader = { role: 'leader', term: 2, lastIndex: 4, validateProposal() {}, appendTime() {}, propose() {} };
   proposals.propose(leader as unknown as Raft, 0);
   proposals.failDeposed({ role: 'follower', term: 3, commitIndex: 5 } as Raft);
   proposals.applied([{ index: 5, term: 2, type: EntryType.command, data: Uint8Array.of(1) }], ['first'], 0);

@@ -8,7 +8,7 @@ import {
   TimeoutError,
 } from '@raft/core';
 import type { Channel, Connector, JobContext, Logger, NodeId } from '@raft/core';
-import { captureContext, checkType, type InContext, realTime } from '@raft/core/internal';
+import { captureContext, checkType, type InContext, realTime, traitsOf } from '@raft/core/internal';
 import { instanceOf } from '../app/instance.js';
 import type { Backend } from '../backend.js';
 import { forwardingConnector } from '../local-connector.js';
@@ -53,10 +53,7 @@ export async function joinShared(
   code: MemberCode,
 ): Promise<Backend> {
   const roles = new Roles(options, resolved, directory, code);
-  const appVersion =
-    options.stateMachine === undefined
-      ? -1
-      : ((options.commandVersions ?? instanceOf(options.stateMachine).commandVersions)?.latest ?? 0);
+  const appVersion = appVersionOf(options);
   const state = { joinedAt: realTime.wallNow(), appVersion, hasJobs: false, isClosing: false };
   const deadline = realTime.now() + maxJoinMs;
   const role = await roles.find({
@@ -257,4 +254,11 @@ class SharedBackend implements Backend {
       cause,
     });
   }
+}
+
+function appVersionOf({ commandVersions, stateMachine }: LoadedOptions): number {
+  if (stateMachine === undefined) return -1;
+  if (commandVersions !== undefined) return commandVersions.latest;
+  const machine = instanceOf(stateMachine);
+  return (machine.commandVersions ?? traitsOf(machine).versions?.commandVersions)?.latest ?? 0;
 }

@@ -12,11 +12,13 @@ import type {
 import {
   Changes,
   checkInteger,
+  commandVersionsOf,
   firstVersion,
   isThenable,
   MAX_SECOND_VERSION,
   secondVersion,
   traitsOf,
+  versionedUse,
   versionPair,
   withTraits,
 } from '@raft/core/internal';
@@ -80,10 +82,11 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
   #wasEnabled = false;
   #hasCalledUpgraded = false;
 
-  constructor(store: KvStateMachine, app: AppMachine, versions: AppMachine['commandVersions'] = app.commandVersions) {
+  constructor(store: KvStateMachine, app: AppMachine, given: AppMachine['commandVersions'] = app.commandVersions) {
     this.#store = store;
     this.#app = app;
-    const traits = traitsOf(app);
+    const traits = traitsOf(app, { mayHideVersions: versionedUse.hasInstance });
+    const versions = commandVersionsOf(traits.versions, given);
     const { commandNames: names, limitedDigest, pause, scopeOf, valueDigest } = traits;
     this.#token = traits.identity;
     this.#changes = traits.changes ?? new Changes();
@@ -93,6 +96,18 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
       return command instanceof Uint8Array && startsWith(command, mark)
         ? names?.of(this.#decodeOwn(command))
         : undefined;
+    };
+    this.formats = valueFormats(codecsOf(app));
+    const { latest = 0, automatic = latest } = versions ?? {};
+    this.commandVersions = {
+      latest: versionPair(store.commandVersions.latest, latest),
+      automatic: versionPair(store.commandVersions.automatic ?? store.commandVersions.latest, automatic),
+      of(command) {
+        if (!(command instanceof AppCall)) return store.commandVersions.of(command);
+        const version = versions === undefined ? 0 : versions.of(command.value);
+        checkInteger('result of commandVersions.of', version, 0, MAX_SECOND_VERSION);
+        return versionPair(0, version);
+      },
     };
     withTraits(this, {
       ...traits,
@@ -121,19 +136,14 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
       },
       changes: this.#changes,
       scopeOf: (query) => (query instanceof AppCall ? (scopeOf?.(query.value) ?? WHOLE_APP) : undefined),
-    });
-    this.formats = valueFormats(codecsOf(app));
-    const { latest = 0, automatic = latest } = versions ?? {};
-    this.commandVersions = {
-      latest: versionPair(store.commandVersions.latest, latest),
-      automatic: versionPair(store.commandVersions.automatic ?? store.commandVersions.latest, automatic),
-      of(command) {
-        if (!(command instanceof AppCall)) return store.commandVersions.of(command);
-        const version = versions === undefined ? 0 : versions.of(command.value);
-        checkInteger('result of commandVersions.of', version, 0, MAX_SECOND_VERSION);
-        return versionPair(0, version);
+      versions: traits.versions && {
+        ...traits.versions,
+        commandVersions: this.commandVersions,
+        toCommandVersion: (version) => versionPair(0, version),
+        fromCommandVersion: secondVersion,
+        attach: (context) => traits.versions!.attach(appContext(context)),
       },
-    };
+    });
   }
 
   /**
@@ -268,17 +278,6 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
   }
 
   attach(context: AttachContext): () => void {
-    const { node } = context;
-    const appNode: AttachContext['node'] = {
-      id: node.id,
-      status: () => node.status(),
-      on: node.on.bind(node),
-      async propose(command, options) {
-        const { value } = (await node.propose(new AppCall(command), options)) as AppResult;
-        if (value instanceof CommandRejectedError) throw value;
-        return value;
-      },
-    };
     const detachStore = this.#store.attach(context);
     const detachBoth = (detachApp: unknown) => (): unknown => {
       detachStore();
@@ -289,13 +288,30 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
       throw error;
     };
     try {
-      const attached: unknown = this.#app.attach?.({ ...context, node: appNode });
+      const attached: unknown = this.#app.attach?.(appContext(context));
       // The node also accepts an async `attach`, although the interface does not.
       return isThenable(attached) ? (Promise.resolve(attached).then(detachBoth, fail) as never) : detachBoth(attached);
     } catch (error) {
       return fail(error);
     }
   }
+}
+
+function appContext(context: AttachContext): AttachContext {
+  const { node } = context;
+  return {
+    ...context,
+    node: {
+      id: node.id,
+      status: () => node.status(),
+      on: node.on.bind(node),
+      async propose(command, options) {
+        const { value } = (await node.propose(new AppCall(command), options)) as AppResult;
+        if (value instanceof CommandRejectedError) throw value;
+        return value;
+      },
+    },
+  };
 }
 
 function marked(bytes: Uint8Array): Uint8Array {

@@ -1,6 +1,7 @@
 import type { AppendEntries, MemberVersion, RequestVote, RequestVoteResponse } from '../../messages.js';
 import type { Configuration, NodeId } from '../../types.js';
-import { commonVersion, coveringVersion, supportsVersion } from './version-pairs.js';
+import { commonVersion, coveringVersion, supportsVersion, withAppVersionOf } from './version-pairs.js';
+import { holdsForSwitch } from './version-switch.js';
 import { membersOf } from '../configuration.js';
 import type { Progress } from '../progress.js';
 import type { Follower, Leader, RaftState } from '../state.js';
@@ -46,17 +47,33 @@ const automaticVersion = ({ options }: RaftState): number => options.automaticVe
 export const initialCommandVersion = (state: RaftState): number =>
   commonVersion(commonCommandVersion(state), automaticVersion(state));
 
-/** Returns the configuration with a higher command version, or the same object if the version cannot rise. */
+/** The version that the cluster can rise to now, or the one that it uses. */
+function attainableVersion(state: Leader): number {
+  const inUse = state.configuration.commandVersion ?? 0;
+  // This runs on every leader flush, so the common case returns without looking at the members.
+  const wanted = coveringVersion(automaticVersion(state), state.leader.wantedVersion);
+  if (supportsVersion(inUse, wanted)) return inUse;
+  const version = commonVersion(commonCommandVersion(state), coveringVersion(inUse, wanted));
+  return supportsVersion(version, inUse) ? version : inUse;
+}
+
+/** The attainable version, if it includes a new version of a definition (`version-switch.ts`). */
+export function switchVersionOf(state: Leader): number | undefined {
+  const { versionedFrom } = state.options;
+  if (versionedFrom === undefined) return undefined;
+  const version = attainableVersion(state);
+  const isSame = withAppVersionOf(version, state.configuration.commandVersion ?? 0) === version;
+  return isSame || !supportsVersion(version, versionedFrom) ? undefined : version;
+}
+
+/** Returns the configuration with a higher command version, or the same object if it cannot rise without a switch. */
 export function withCommonCommandVersion(state: Leader): Configuration {
   const { configuration } = state;
   const inUse = configuration.commandVersion ?? 0;
-  // This runs on every leader flush, so the common case returns without looking at the members.
-  const wanted = coveringVersion(automaticVersion(state), state.leader.wantedVersion);
-  if (supportsVersion(inUse, wanted)) return configuration;
-  const commandVersion = commonVersion(commonCommandVersion(state), coveringVersion(inUse, wanted));
-  return commandVersion > inUse && supportsVersion(commandVersion, inUse)
-    ? { ...configuration, commandVersion }
-    : configuration;
+  const attainable = attainableVersion(state);
+  if (attainable === inUse) return configuration;
+  const commandVersion = switchVersionOf(state) === undefined ? attainable : withAppVersionOf(attainable, inUse);
+  return commandVersion > inUse ? { ...configuration, commandVersion } : configuration;
 }
 
 /** Ignores a request that cannot be met now. Its command fails, so it must not cause a switch after a later upgrade. */
@@ -118,7 +135,8 @@ export function isCommandVersionKnown(state: RaftState): boolean {
     return committed.commandVersion === state.configuration.commandVersion;
   }
   if (!state.isLeader()) return !isNewCluster(state);
-  return !isChoosingCommandVersion(state) && withCommonCommandVersion(state) === state.configuration;
+  if (isChoosingCommandVersion(state) || holdsForSwitch(state)) return false;
+  return withCommonCommandVersion(state) === state.configuration;
 }
 
 // Telling other members

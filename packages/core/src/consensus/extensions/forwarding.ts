@@ -1,8 +1,10 @@
 import type { ForwardedCommand, Propose, ProposeRejection } from '../../messages.js';
+import { EntryType } from '../../types.js';
 import type { LogIndex } from '../../types.js';
 import { appendEntry, validateProposal } from '../leader.js';
 import type { Progress } from '../progress.js';
 import type { RaftState } from '../state.js';
+import { appendTime } from './log-time.js';
 
 // A follower forwards client commands to the leader. The transport may duplicate or delay messages, so each command has
 // a sequential request ID, which the leader uses to accept it at most once.
@@ -36,6 +38,7 @@ export function receivePropose(state: RaftState, message: Propose): void {
   // Rejected commands are remembered too: the sender may be a member when the message arrives again.
   remember(state, message);
   if (progress === undefined) return respond(state, message, 0, 0, 'notLeader');
+  if (commands.some(({ type }) => type !== EntryType.session)) appendTime(state);
   const index = state.log.lastIndex + 1;
   let rejection: ProposeRejection | undefined;
   let accepted = 0;

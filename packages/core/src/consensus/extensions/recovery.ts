@@ -1,4 +1,4 @@
-import { encodeConfiguration, membersOf } from '../configuration.js';
+import { encodeConfiguration, entryFieldsOf, membersOf, withEntryFields } from '../configuration.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { Configuration, LogIndex } from '../../types.js';
 
@@ -43,16 +43,11 @@ export function encodeRecoveryEntry(
       `cannot resume the log at index ${resumeIndex}: the index is too large. It may be derived from the current time, so check the system clock`,
     );
   }
-  const fields = fieldsOf(encodeConfiguration({ ...configuration, clusterUuid }));
-  return new TextEncoder().encode(JSON.stringify({ ...fields, resumeIndex }));
+  return withEntryFields(encodeConfiguration({ ...configuration, clusterUuid }), { resumeIndex });
 }
 
 /** Returns the index that the log jumps to after this configuration entry; undefined for an ordinary one. */
 export function resumeIndexOf(data: Uint8Array): LogIndex | undefined {
-  const { resumeIndex } = fieldsOf(data);
+  const { resumeIndex } = entryFieldsOf(data);
   return Number.isSafeInteger(resumeIndex) ? (resumeIndex as LogIndex) : undefined;
-}
-
-function fieldsOf(data: Uint8Array): Record<string, unknown> {
-  return JSON.parse(new TextDecoder().decode(data)) as Record<string, unknown>;
 }

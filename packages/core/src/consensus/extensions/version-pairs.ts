@@ -41,6 +41,11 @@ export function coveringVersion(a: number, b: number): number {
   return versionPair(Math.max(firstVersion(a), firstVersion(b)), Math.max(secondVersion(a), secondVersion(b)));
 }
 
+/** Takes the version of the application's state machine from `other`. That is the second of a pair, or a plain version. */
+export function withAppVersionOf(version: number, other: number): number {
+  return isPair(version) ? versionPair(firstVersion(version), secondVersion(other)) : other;
+}
+
 export function describeVersion(version: number): string {
   return isPair(version)
     ? `${firstVersion(version)} with stateMachine version ${secondVersion(version)}`

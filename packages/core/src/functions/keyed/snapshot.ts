@@ -2,6 +2,7 @@ import type { Clock } from '../../clock.js';
 import { InvalidArgumentError } from '../../errors.js';
 import { VarintWriter } from '../../node/sessions/varints.js';
 import { joined } from '../../node/snapshots/format/chunks.js';
+import { pacer } from '../pacer.js';
 
 // The format "defineObjects snapshot, format 1":
 //
@@ -16,22 +17,12 @@ const HEADER = `${MAGIC}1"\n`;
 const END = ']\n';
 const NEWLINE = 0x0a;
 const CHUNK_BYTES = 256 * 1024;
-const SLICE_MS = 5;
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
 export const isObjectsSnapshot = (bytes: Uint8Array): boolean =>
   decoder.decode(bytes.subarray(0, MAGIC.length)) === MAGIC;
-
-/** Yields to the event loop by time, because the cost per byte varies widely with the objects and the codec. */
-function pacer(clock: Clock | undefined): () => Promise<void> | undefined {
-  let since = clock?.now() ?? 0;
-  return () => {
-    if (clock === undefined || clock.now() - since < SLICE_MS) return undefined;
-    return new Promise<void>((resolve) => clock.defer(resolve)).then(() => void (since = clock.now()));
-  };
-}
 
 /** Starts iterating `objects` synchronously, when the first chunk is requested. */
 export async function* writeObjects(

@@ -17,6 +17,18 @@ export class ObjectTable<State> {
   readonly #scans = new Set<(row: Row<State>) => void>();
   #epoch = 0;
 
+  /** Takes the rows in key order. */
+  constructor(rows: readonly Row<State>[] = []) {
+    for (let at = 0; at < rows.length; at += MAX_PAGE_ROWS) this.#pages.push(rows.slice(at, at + MAX_PAGE_ROWS));
+  }
+
+  /** All rows at this moment, in key order. */
+  rows(): Row<State>[] {
+    const rows: Row<State>[] = [];
+    for (const page of this.#pages) rows.push(...page);
+    return rows;
+  }
+
   get(key: string): Row<State> | undefined {
     const { rows, at } = this.#locate(key);
     return rows[at]?.key === key ? rows[at] : undefined;
@@ -90,6 +102,27 @@ export class ObjectTable<State> {
     const page = Math.max(0, countLeading(this.#pages, (rows) => rows[0]!.key <= key) - 1);
     const rows = this.#pages[page] ?? [];
     return { page, rows, at: countLeading(rows, (row) => row.key < key) };
+  }
+}
+
+/** A row whose state is made from that of another on first use. If that throws, so does every later use. */
+export class LazyRow<State> implements Row<State> {
+  readonly key: string;
+  readonly epoch: number = 0;
+  #source: { readonly state: unknown } | undefined;
+  readonly #load: (source: unknown, key: string) => State;
+  #state: State | undefined;
+
+  constructor(source: Omit<Row<unknown>, 'epoch'>, load: (source: unknown, key: string) => State) {
+    this.key = source.key;
+    this.#source = source;
+    this.#load = load;
+  }
+
+  get state(): State {
+    if (this.#source !== undefined) this.#state = this.#load(this.#source.state, this.key);
+    this.#source = undefined;
+    return this.#state as State;
   }
 }
 

@@ -1,3 +1,4 @@
+import { wallTimeOf } from '../../clock.js';
 import { membersOf } from '../../consensus/configuration.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { Message } from '../../messages.js';
@@ -22,6 +23,7 @@ import { Checks } from './checks/check.js';
 import type { ChecksHost } from './checks/check.js';
 import { Findings } from './checks/findings.js';
 import { repair } from './checks/repair.js';
+import { ClockCheck } from './clock-check.js';
 import type { Reload } from '../snapshots/transfer/reload.js';
 import type { AdminRequest } from './frames.js';
 import type { RemoteCaller } from './incoming-calls.js';
@@ -41,6 +43,7 @@ export interface AdminHost extends Omit<PartsHost, 'findings' | 'members' | 'ser
 /** Routes administrative calls to this node or to another member, and serves the calls that other members send. */
 export class Admin {
   readonly autoCheck: AutoCheck;
+  readonly clockCheck: ClockCheck;
   readonly #autoDigests: AutoDigests;
   readonly #findings: Findings;
   readonly #host: AdminHost;
@@ -57,6 +60,7 @@ export class Admin {
     this.#findings = new Findings(raft, options.logger);
     this.#checks = new Checks({ options, raft, calls, members, proposeMarker, findings: this.#findings });
     this.autoCheck = new AutoCheck({ options, raft, members, budget, checks: this.#checks });
+    this.clockCheck = new ClockCheck(options, raft, members);
     const skipped = (index: LogIndex): void => this.autoCheck.covered(index);
     this.#autoDigests = new AutoDigests({ options, budget, digests, digestSource, skipped });
   }
@@ -118,6 +122,8 @@ export class Admin {
         return digests.arm(request, caller.options, caller);
       case 'checkSoon':
         return caller.resolve(this.autoCheck.request());
+      case 'clock':
+        return caller.resolve(wallTimeOf(options.clock));
       case 'checked':
         this.#findings.record(request);
         if (request.isCompared) this.autoCheck.covered(request.index);

@@ -26,6 +26,7 @@ export type AdminRequest =
   | { readonly type: 'transferLeadership'; readonly target: NodeId | undefined }
   | ({ readonly type: 'digest'; readonly isAutomatic?: boolean } & DigestRequest)
   | { readonly type: 'checkSoon' }
+  | { readonly type: 'clock' }
   | ({ readonly type: 'checked'; readonly isCompared: boolean } & LastCheck)
   | { readonly type: 'reload'; readonly term: Term; readonly index: LogIndex };
 

@@ -62,8 +62,8 @@ export async function verifyBackup(open: OpenBackup, host: RestoreHost): Promise
 }
 
 function checkOrigin({ commands = [], clusterId, groupId, nodeId, stale }: BackupInfo, options: ResolvedOptions): void {
-  // Every state machine from `defineObjects` has `$delete`.
-  const theirs = commands.filter((name) => name !== '$delete');
+  // Unrelated definitions have the same built-in commands.
+  const theirs = commands.filter((name) => name !== '$delete' && name !== '$alarm');
   const own = decodeNames(options.raft.commandNames ?? '');
   if (own !== undefined && theirs.length > 0 && !theirs.some((name) => own.includes(name))) {
     throw new InvalidArgumentError(

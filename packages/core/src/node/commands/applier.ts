@@ -1,5 +1,8 @@
 import type { Clock } from '../../clock.js';
 import { decodeConfiguration } from '../../consensus/configuration.js';
+import { timeOf } from '../../consensus/extensions/log-time.js';
+import { switchKindOf } from '../../consensus/extensions/version-switch.js';
+import type { SwitchKind } from '../../consensus/extensions/version-switch.js';
 import type { Applied, StateMachine } from '../../state-machine.js';
 import { EntryType } from '../../types.js';
 import type { Entry, LogIndex } from '../../types.js';
@@ -15,8 +18,14 @@ const MAX_BATCH_BYTES = 1024 * 1024;
 /** Small entries are prefetched for several batches, because every storage read costs disk I/O. */
 const MAX_FETCHED_ENTRIES = 8 * MAX_BATCH_ENTRIES;
 
+type Machine<Command, Result> = StateMachine<Command, Result, never, unknown> & {
+  upgraded?(version: number, kind?: SwitchKind): void;
+};
+
 export interface ApplierHost<Result> {
   readonly clock: Clock;
+  /** Receives the time entries, if the state machine reads the time. */
+  readonly time?: { record(index: LogIndex, time: number): void; endBatch(appliedIndex: LogIndex): void } | undefined;
   /** Returns cached entries synchronously, or a promise if they must be read from storage. */
   entries(from: LogIndex, to: LogIndex, maxBytes: number): readonly Entry[] | Promise<readonly Entry[]>;
   /** `outcomes` has one element for each command or session entry in `entries`, in order. */
@@ -33,7 +42,7 @@ export interface ApplierHost<Result> {
 
 /** Applies committed entries to the state machine exactly once and in order, one batch at a time. */
 export class Applier<Command, Result> {
-  readonly #machine: StateMachine<Command, Result, never, unknown>;
+  readonly #machine: Machine<Command, Result>;
   readonly #sessions: SessionTable;
   readonly #host: ApplierHost<Result>;
   readonly #limit: BatchLimit;
@@ -59,7 +68,7 @@ export class Applier<Command, Result> {
   appliedIndex: LogIndex;
 
   constructor(
-    machine: StateMachine<Command, Result, never, unknown>,
+    machine: Machine<Command, Result>,
     sessions: SessionTable,
     appliedIndex: LogIndex,
     host: ApplierHost<Result>,
@@ -241,6 +250,9 @@ export class Applier<Command, Result> {
     } else if (type === EntryType.session || type === EntryType.sessionCommand) {
       const command = this.#sessions.begin(entry, steps);
       if (command !== undefined) commands.push({ index, term, command: this.#decode(command) });
+    } else {
+      const time = timeOf(entry);
+      if (time !== undefined) this.#host.time?.record(index, time);
     }
   }
 
@@ -278,9 +290,10 @@ export class Applier<Command, Result> {
   #finish(entries: readonly Entry[], steps: readonly Step[], results: readonly Result[]): void {
     const outcomes = steps.length === 0 ? results : this.#outcomes(entries, steps, results);
     const last = entries.at(-1);
+    this.#host.time?.endBatch(this.appliedIndex + entries.length);
     if (last?.type === EntryType.configuration) {
       this.#suspect(last.index, last.index);
-      this.#machine.upgraded?.(decodeConfiguration(last.data).commandVersion ?? 0);
+      this.#machine.upgraded?.(decodeConfiguration(last.data).commandVersion ?? 0, switchKindOf(last));
     }
     if (last !== undefined && this.#isMarker(last)) {
       this.#afterBatch.unshift(this.#marker!.task);

@@ -8,6 +8,7 @@ import {
 } from '../../errors.js';
 import type { NotLeaderError, RaftError } from '../../errors.js';
 import type { ProposeResponse } from '../../messages.js';
+import { EntryType } from '../../types.js';
 import type { Entry, LogIndex, Term } from '../../types.js';
 import type { ProposeOptions } from '../api.js';
 import { diskFullError } from '../calls/errors.js';
@@ -132,6 +133,7 @@ export class Proposals {
           rejection = raft.validateProposal(0) === 'diskFull' ? 'diskFull' : 'outOfOrder';
           break;
         }
+        if (type !== EntryType.session) raft.appendTime(now);
         const index = raft.lastIndex + 1;
         let count = 0;
         for (; proposal.next + count < end; count++) {

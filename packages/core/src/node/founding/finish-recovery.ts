@@ -1,10 +1,9 @@
 import { ConfigurationLog } from '../../consensus/configuration-log.js';
-import { InvalidArgumentError, NodeStoppedError, StorageError } from '../../errors.js';
+import { InvalidArgumentError, StorageError } from '../../errors.js';
 import { resumeIndexOf } from '../../consensus/extensions/recovery.js';
 import type { Restored } from '../../storage.js';
-import { describeThrown } from '../../util/thrown.js';
 import type { LogIndex } from '../../types.js';
-import { Applier } from '../commands/applier.js';
+import { replayLog } from '../commands/replay.js';
 import { restoreSnapshot } from '../snapshots/restore.js';
 import type { Starting, Startup } from '../starting.js';
 import { FirstSnapshot } from './first-snapshot.js';
@@ -28,7 +27,8 @@ export async function finishRecovery(starting: Starting, startup: Startup): Prom
     throw new StorageError('RAFT_STORAGE_CORRUPT', message);
   }
   const { logger, machine, storage } = starting;
-  await applyLog(starting, startup);
+  const { appliedIndex } = startup;
+  await replayLog(starting, { appliedIndex, lastIndex: restored.lastIndex, failure: 'cannot finish the recovery' });
   const { term } = restored.hardState;
   const { configuration } = new ConfigurationLog(initial.configurations).latest;
   const snapshot = { index, term, configuration, configurationIndex: index };
@@ -73,27 +73,4 @@ function pendingJump({ configurations, hardState, lastIndex }: Restored): LogInd
   const entry = configurations.at(-1);
   if (entry?.index !== lastIndex || entry.term !== hardState.term) return undefined;
   return resumeIndexOf(entry.data);
-}
-
-function applyLog(
-  { clock, machine, sessions, storage }: Starting,
-  { appliedIndex, restored: { lastIndex } }: Startup,
-): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const applier: Applier<unknown, unknown> = new Applier(machine, sessions, appliedIndex, {
-      clock,
-      entries: (from, to, maxBytes) => storage.entries(from, to, maxBytes),
-      applied: () => {
-        if (applier.appliedIndex === lastIndex) resolve();
-      },
-      resultNotKept: () => {},
-      waitChanged: () => {},
-      failed: (cause, where) => {
-        const message = `cannot finish the recovery: applying the log failed ${where}: ${describeThrown(cause)}`;
-        reject(new NodeStoppedError(message, { cause }));
-      },
-    });
-    if (appliedIndex === lastIndex) resolve();
-    else applier.advance(lastIndex);
-  });
 }

@@ -1,4 +1,4 @@
-import { coveringVersion } from '../../consensus/extensions/version-pairs.js';
+import { coveringVersion, supportsVersion } from '../../consensus/extensions/version-pairs.js';
 import { StorageError } from '../../errors.js';
 import type { RecoveryContext } from '../../state-machine.js';
 import type { Configuration, LogIndex, SnapshotMeta } from '../../types.js';
@@ -112,6 +112,7 @@ export class Founder {
         // From here on, the state belongs to the new cluster.
         installer.hideMachine();
         if (backup !== undefined) await backup.loadInto(machine);
+        this.#switchVersion(meta.configuration, backup);
         await this.#first.store(meta, context).catch((error: unknown) => {
           // Local reads are now the only way to save the data.
           installer.resumeQueries();
@@ -127,6 +128,17 @@ export class Founder {
     } finally {
       release();
     }
+  }
+
+  /** No entry switches a new cluster to its version of a definition, so the first snapshot must already have it. */
+  #switchVersion({ commandVersion = 0 }: Configuration, backup: VerifiedBackup | undefined): void {
+    const { machine } = this.#host;
+    const { versions } = machine.traits;
+    if (versions === undefined || !supportsVersion(commandVersion, versions.toCommandVersion(versions.known[0]!)))
+      return;
+    // `isUsed` alone may differ between founders, because a reset restores the initial state from a snapshot.
+    const isRestored = backup !== undefined && versions.fromCommandVersion(backup.commandVersion) >= 0;
+    machine.upgraded?.(commandVersion, isRestored && versions.isUsed() ? 'migrate' : 'initial');
   }
 
   /** Takes `Raft.initialSnapshot`, which holds the data that a founder's state machine starts with. */

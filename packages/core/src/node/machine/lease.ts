@@ -1,6 +1,7 @@
 import { captureContext } from '../../util/async-context.js';
 import type { InContext } from '../../util/async-context.js';
 import { isThenable, onRejection } from '../../util/callbacks.js';
+import type { SwitchKind } from '../../consensus/extensions/version-switch.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { Applied, Codec, StateMachine } from '../../state-machine.js';
 import type { GroupId, LogIndex, NodeId } from '../../types.js';
@@ -19,7 +20,9 @@ export type LeasedMachine<Command = never, Result = unknown, Query = never, Answ
   Query,
   Answer
 > &
-  Pick<MachineLease<Command, Result, Query, Answer>, 'acquire' | 'digestSource' | 'stateIndex' | 'traits'>;
+  Pick<MachineLease<Command, Result, Query, Answer>, 'acquire' | 'digestSource' | 'stateIndex' | 'traits'> & {
+    upgraded?(version: number, kind?: SwitchKind): void;
+  };
 
 /** Tracks how the nodes of one group in this process have used a state machine. */
 interface Usage {
@@ -78,6 +81,9 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
   acquire(hasSnapshot: boolean): void {
     const { holder, isChanged, pendingCalls } = this.#usage;
     if (holder !== undefined) throw this.#reuseError(`is in use by node ${holder.id}`);
+    // Each group has its own version and time.
+    if (this.traits.versions !== undefined && this.traits.hosts?.first !== undefined)
+      throw this.#reuseError('has a version, and is in use by another group');
     if (pendingCalls > 0) throw this.#reuseError('is still running apply or restore for a node that has stopped');
     if (isChanged && !hasSnapshot && this.#machine.appliedIndex === undefined) {
       throw this.#reuseError('was already used by another node, so log entries would be applied twice');
@@ -141,12 +147,14 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
   }
 
   /** Takes the version of any applied configuration, and passes it on only if it is higher than the last one. */
-  get upgraded(): ((version: number) => void) | undefined {
-    if (this.#machine.upgraded === undefined) return undefined;
-    return (version) => {
+  get upgraded(): ((version: number, kind?: SwitchKind) => void) | undefined {
+    const { versions } = this.traits;
+    if (this.#machine.upgraded === undefined && versions === undefined) return undefined;
+    return (version, kind) => {
       if (version <= this.#version) return;
       this.#version = version;
       this.#usage.isChanged = true;
+      if (versions !== undefined) this.inContext(() => versions.switchTo(versions.fromCommandVersion(version), kind));
       onRejection(
         this.inContext(() => this.#machine.upgraded?.(version)),
         (error) => this.onFailure('upgrading the state machine failed', error),

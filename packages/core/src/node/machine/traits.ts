@@ -5,6 +5,8 @@ import type { Attachment } from './attachment.js';
 import type { Changes, Scope } from './changes.js';
 import type { LimitedSource, ValueSource } from './digest-source.js';
 import type { MachineHosts } from './hosts.js';
+import { KEEP_CODEC, rejectHiddenVersions, wrapperError } from './versions.js';
+import type { Versions } from './versions.js';
 
 /** What this project's own state machines offer a node beyond the `StateMachine` interface. */
 export interface MachineTraits {
@@ -27,6 +29,8 @@ export interface MachineTraits {
   readonly changes?: Changes | undefined;
   /** Returns the part of the state that a query reads, or undefined if it may read any part. */
   readonly scopeOf?: ((query: unknown) => Scope | undefined) | undefined;
+  /** Present for a definition with a `version`. */
+  readonly versions?: Versions | undefined;
   /** Methods of `StateMachine` that were put in a definition, where they have no effect. */
   readonly ignoredMethods?: readonly string[] | undefined;
   /** The protections that a wrapper has removed. */
@@ -49,9 +53,16 @@ const offerOf = (carrier: object): Offer | undefined => Reflect.get(carrier, OFF
 const codecsOf = ({ codec, resultCodec, queryCodec, answerCodec }: StateMachineCodecs): object[] =>
   [codec, resultCodec, queryCodec, answerCodec].map(Object);
 
-/** Spread syntax copies the offer from the state machine. Any other wrapper has to forward a codec. */
-export function traitsOf(machine: object): MachineTraits {
+/**
+ * Spread syntax copies the offer from the state machine. Any other wrapper has to forward a codec. Throws for a wrapper
+ * behind which a definition with a `version` cannot work. `mayHideVersions` also looks behind one without an offer.
+ */
+export function traitsOf(
+  machine: object,
+  { mayHideVersions = false }: { mayHideVersions?: boolean } = {},
+): MachineTraits {
   const offer = offerOf(machine) ?? offerOf(codecsOf(machine).find((codec) => OFFER in codec) ?? {});
+  if (offer === undefined && mayHideVersions) rejectHiddenVersions(machine);
   return offer?.traitsFor(machine) ?? { identity: machine };
 }
 
@@ -65,6 +76,7 @@ export function offerTraits(
   original: object = { ...machine },
 ): void {
   const traitsFor = (outer: object): MachineTraits => {
+    if (offered.versions !== undefined) checkVersionedWrapper(outer);
     const keeps = (name: string): boolean => methodOf(outer, name) === methodOf(original, name);
     const traits: MachineTraits = {
       ...offered,
@@ -84,6 +96,13 @@ export function offerTraits(
     return { ...traits, lost: protections.filter((name) => offered[name] && !traits[name]) };
   };
   for (const carrier of [machine, ...codecsOf(machine)]) Object.assign(carrier, { [OFFER]: { traitsFor } });
+}
+
+function checkVersionedWrapper(outer: StateMachineCodecs & { readonly appliedIndex?: unknown }): void {
+  // The node has to recognize the commands of each version, and to propose alarms.
+  if (offerOf(Object(outer.codec)) === undefined) throw wrapperError(KEEP_CODEC);
+  // Such a state machine would not see the switches and times that precede its index.
+  if (outer.appliedIndex !== undefined) throw wrapperError('cannot have appliedIndex');
 }
 
 /** For this project's own wrappers, which know what they preserve, and go straight to a node. */

@@ -78,7 +78,7 @@ export function resolveOptions(
     throw new InvalidArgumentError('cannot combine isNew with restoreFrom: a restore needs every voter in bootstrap');
   const commandVersion = wholeNumber('commandVersions.latest', options.commandVersions?.latest ?? 0);
   const automatic = wholeNumber('commandVersions.automatic', options.commandVersions?.automatic ?? commandVersion);
-  const { commandNames } = traits;
+  const { commandNames, versions } = traits;
   const isPersistent = Reflect.get(Object(options.stateMachine), 'appliedIndex') !== undefined;
   const isAutomatic = ![options.snapshotThresholdEntries, options.snapshotThresholdBytes].every(
     (value) => value === 0 || value === Number.MAX_SAFE_INTEGER,
@@ -132,6 +132,7 @@ export function resolveOptions(
       commandVersion,
       // An application may lower `latest` alone, to hold the cluster at a version.
       automaticVersion: commonVersion(automatic, commandVersion),
+      versionedFrom: versions?.toCommandVersion(versions.unversionedLatest + 1),
       commandNames: commandNames && encodeNames(commandNames.all),
       quiesce: checkFlag('quiesce', options.quiesce, false),
       mayHaveImportedState: isPersistent,

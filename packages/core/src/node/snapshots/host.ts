@@ -36,6 +36,8 @@ export interface SnapshotsHost extends Restorable {
   enqueue(input: (now: number) => void): void;
   send(message: Message): void;
   hasProposalsInFlight(): boolean;
+  /** Called after a snapshot has replaced the state. Rejects if a definition's migration fails on that state. */
+  readonly rehearse?: (() => Promise<void>) | undefined;
   /** Reports that the state machine was restored to `index`, so entries up to that index will not be applied. */
   skippedTo(index: LogIndex): void;
   /** Returns an error if this node's version is too old to apply the entries that follow the configuration. */

@@ -1,4 +1,5 @@
 import type { Effects } from '../../consensus/effects.js';
+import { switchKindOf } from '../../consensus/extensions/version-switch.js';
 import type { InitialState } from '../../consensus/options.js';
 import { NO_STREAM } from '../../consensus/snapshot.js';
 import { AbortedError, TimeoutError } from '../../errors.js';
@@ -19,12 +20,16 @@ import { SnapshotInstaller } from './transfer/installer.js';
 import { SnapshotReceiver } from './transfer/receiver.js';
 import { SnapshotSender } from './transfer/sender.js';
 
+/** Whether applying the entry runs the application's code, which the next release may have changed or dropped. */
+export const changesState = (entry: Entry): boolean =>
+  entry.type === EntryType.command || entry.type === EntryType.sessionCommand || switchKindOf(entry) !== undefined;
+
 /** Coordinates taking snapshots, sending them to followers, and receiving and installing them from the leader. */
 export class Snapshots {
   readonly digests: Digests;
   readonly installer: SnapshotInstaller;
-  /** The last command that this node has applied since it started, or 0. */
-  commandIndex: LogIndex = 0;
+  /** The last command or switch that this node has applied since it started, or 0. */
+  commandIndex: LogIndex;
   readonly #host: SnapshotsHost;
   /**
    * The index that a follower's next snapshot should cover. It stays fixed until the follower has installed one, even
@@ -39,6 +44,7 @@ export class Snapshots {
 
   constructor(host: SnapshotsHost, { snapshot, needsSnapshot }: InitialState, baseline: SnapshotBaseline) {
     this.#host = host;
+    this.commandIndex = baseline.commandIndex ?? 0;
     const { clock, logger, options, storage, raft } = host;
     const broken = (error: unknown): void => host.failed('the storage failed', error);
     this.digests = new Digests(host, this.#writing);
@@ -122,9 +128,9 @@ export class Snapshots {
 
   applied(entries: readonly Entry[]): void {
     let bytes = 0;
-    for (const { data, index, type } of entries) {
-      bytes += data.length;
-      if (type === EntryType.command || type === EntryType.sessionCommand) this.commandIndex = index;
+    for (const entry of entries) {
+      bytes += entry.data.length;
+      if (changesState(entry)) this.commandIndex = entry.index;
     }
     this.#taker.applied(entries.length, bytes);
   }

@@ -5,6 +5,7 @@ import { EntryType } from '../../types.js';
 import type { Entry, LogIndex } from '../../types.js';
 import type { SessionTable } from '../sessions/table.js';
 import type { OwnState } from '../snapshots/restore.js';
+import { changesState } from '../snapshots/snapshots.js';
 
 /** Maximum bytes of entries per storage read. */
 const BATCH_BYTES = 1024 * 1024;
@@ -34,10 +35,10 @@ export async function persistentState(
   if (snapshot === undefined || state.isCurrent || index < firstIndex - 1) return state;
   // A lost database also has index 0, and the snapshot may have imported data even if it covers no command.
   if (index === 0 && machine.appliedIndex !== undefined) return state;
-  // The state machine only sees commands. If no command lies between its index and the snapshot's, it is as current as
-  // the snapshot.
+  // The state machine only sees commands and switches. If none lies between its index and the snapshot's, it is as
+  // current as the snapshot.
   for await (const entry of entriesBetween(storage, index + 1, snapshot.index)) {
-    if (entry.type === EntryType.command || entry.type === EntryType.sessionCommand) return state;
+    if (changesState(entry)) return state;
   }
   return { ...state, isCurrent: true };
 }

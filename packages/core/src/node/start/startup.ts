@@ -10,6 +10,7 @@ import { backupToRestore, planFounding } from '../founding/plan.js';
 import { warnOfUnusedState } from '../founding/initial-state.js';
 import { checkLoggedCommands } from './missing-commands.js';
 import { persistentState, replaySessions } from './persistent-state.js';
+import { rehearseAtStart } from './rehearsal.js';
 import { StaleStateError } from '../snapshots/format/checkpoint.js';
 import { dropConflictingLog, isCorrupt, restoreSnapshot } from '../snapshots/restore.js';
 import type { StoredSnapshot } from '../snapshots/restore.js';
@@ -46,7 +47,7 @@ export async function prepareStartup(starting: Starting, opened: Restored): Prom
   }
   // Applied entries are committed, even if the stored commit index lags behind.
   const commitIndex = Math.max(hardState.commitIndex, appliedIndex);
-  return finishRecovery(starting, {
+  const startup = await finishRecovery(starting, {
     restored,
     backup,
     initial: {
@@ -63,6 +64,7 @@ export async function prepareStartup(starting: Starting, opened: Restored): Prom
     appliedIndex: isRestored ? appliedIndex : 0,
     baseline,
   });
+  return rehearseAtStart(starting, startup);
 }
 
 function configurationsOf({ snapshot, configurations }: Restored): ConfigurationAt[] {

@@ -34,6 +34,7 @@ import type { SnapshotsHost } from '../snapshots/host.js';
 import { Snapshots } from '../snapshots/snapshots.js';
 import type { Startup } from '../starting.js';
 import { roleOf } from '../status.js';
+import { Switcher } from '../versions/switcher.js';
 import { transportReceiver } from './transport-receiver.js';
 import { StepScheduler } from './step-scheduler.js';
 import { WakeThrottle } from './wake-throttle.js';
@@ -72,6 +73,8 @@ export class Driver<Command, Result, Query, Answer> {
   readonly founder: Founder;
   readonly admin: Admin;
   readonly control: MembershipControl;
+  /** Exists only for a definition with a `version`. */
+  readonly switcher: Switcher | undefined;
   /** See `prepare-stop.ts`. */
   isLogFrozen = false;
   readonly #host: DriverHost<Command, Result, Query, Answer>;
@@ -130,6 +133,17 @@ export class Driver<Command, Result, Query, Answer> {
       loaded: (request, entries) => this.steps.enqueue((now) => this.raft.entriesLoaded(request, entries, now)),
       failed: (error) => failed('the storage failed', error),
     });
+    const { versions } = machine.traits;
+    this.switcher =
+      versions &&
+      new Switcher({
+        options,
+        versions,
+        failed,
+        raft: this.raft,
+        appliedIndex: () => this.appliedIndex,
+        scheduleStep: () => this.steps.schedule(),
+      });
     this.raft.applied(appliedIndex);
     this.#applier = new Applier<Command, Result>(machine, sessions, appliedIndex, {
       clock,
@@ -137,6 +151,7 @@ export class Driver<Command, Result, Query, Answer> {
         this.raft.cachedEntries(from, to, maxBytes) ?? storage.entries(from, to, maxBytes),
       applied: (entries, outcomes) => this.#applied(entries, outcomes),
       pause: machine.traits.pause,
+      time: versions?.time,
       resultNotKept: () => incidents.resultNotKept(),
       waitChanged: () => this.#applyWaitChanged(),
       failed: (error, where) => failed(`applying the log failed ${where}`, error),
@@ -181,6 +196,7 @@ export class Driver<Command, Result, Query, Answer> {
       enqueue: (input) => this.steps.enqueue(input),
       send: (message) => transport.send(groupId, [message]),
       hasProposalsInFlight: () => this.proposals.areInFlight,
+      rehearse: this.switcher?.restored.bind(this.switcher),
       skippedTo: (index) => this.#skippedTo(index),
       validateVersion: (configuration) => this.#validateVersion(configuration),
       emit: (name, event) => events.emit(name, event),
@@ -306,6 +322,7 @@ export class Driver<Command, Result, Query, Answer> {
     raft.applying(this.#applier.waitingSince, now);
     this.#wakeThrottle.step(raft, now, this.#host.calls.size > 0);
     if (now >= raft.deadline) raft.tick(now);
+    this.switcher?.step(now);
     this.proposals.propose(raft, now);
     this.reads.request(raft, now, hasReadIndex);
     this.transfers.step(raft, now);
@@ -350,6 +367,7 @@ export class Driver<Command, Result, Query, Answer> {
       this.#sessionExpiry.deadline(this.raft),
       this.#wakeThrottle.deadline,
       this.#applyStallsAt,
+      this.switcher?.deadline ?? Number.POSITIVE_INFINITY,
       this.#host.jobs.deadline(this.raft),
     );
   }
@@ -433,6 +451,8 @@ export class Driver<Command, Result, Query, Answer> {
   #appliedIndexChanged(): void {
     this.raft.applied(this.appliedIndex);
     if (this.raft.mustReportCommandNames) this.steps.schedule();
+    this.switcher?.applied();
+    this.admin.clockCheck.applied();
     this.reads.applied(this.appliedIndex);
     this.#host.events.emit('applied', { index: this.appliedIndex });
     this.#host.jobs.start(this.raft, this.appliedIndex);
@@ -475,6 +495,7 @@ export class Driver<Command, Result, Query, Answer> {
     this.steps.stop();
     this.admin.stop();
     this.#wakeThrottle.stop();
+    this.switcher?.stop();
     const stopped = [this.founder.stop(), this.snapshots.stop(), this.#applier.stop(), this.#stoppingCopy];
     this.proposals.stop(error);
     this.changes.stop(error);

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '../../../clock.js';
 import type { Raft } from '../../../consensus/raft.js';
-import type { NodeId } from '../../../types.js';
+import type { LogIndex, NodeId } from '../../../types.js';
 import type { LeasedMachine } from '../../machine/lease.js';
 import type { StoredSnapshot } from '../restore.js';
 import { kindOf, nextSnapshot } from './policy.js';
@@ -20,6 +20,8 @@ export interface SnapshotBaseline extends Position {
   readonly stored: StoredSnapshot | undefined;
   /** The number of entries that the snapshot covers and the log still has. */
   readonly covered: number;
+  /** The last command that was applied during startup, if any. */
+  readonly commandIndex?: LogIndex;
 }
 
 export interface ScheduleHost {

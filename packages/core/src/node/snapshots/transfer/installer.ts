@@ -54,6 +54,7 @@ export class SnapshotInstaller {
         (applier.appliedIndex === meta.index && (this.reload.index > 0 || this.isInconsistent));
       // Race against shutdown, so that a hung `restore` cannot prevent the node from stopping.
       const stored = isNewer ? await Promise.race([this.#restore(), this.#stopping]) : undefined;
+      if (isNewer && !rethrows && !this.#isStopped) await this.#host.rehearse?.();
       if (this.#isStopped) return false;
       this.#taker.installed(meta, stored);
       enqueue((now) => {

@@ -1,0 +1,43 @@
+import { Changes } from '../node/machine/changes.js';
+import { MachineHosts } from '../node/machine/hosts.js';
+import { offerTraits } from '../node/machine/traits.js';
+import { dispatchCalls } from './calls.js';
+import { definitionTraits } from './definition.js';
+import type { Model } from './model.js';
+import { chainOf, withChain } from './versions/chain.js';
+import { createVersionedMachine } from './versions/machine.js';
+
+/** Returns what `defineStateMachine` and `defineObjects` return. Throws if the model's version fields are invalid. */
+export function factoryOf(createModel: () => Model): () => object {
+  const model = createModel();
+  const chain = chainOf(model);
+  const isVersioned = model.definition.version !== undefined;
+  return withChain(() => (isVersioned ? createVersionedMachine(chain) : createMachine(createModel())), chain);
+}
+
+function createMachine(model: Model): object {
+  const { commands, definition, format, queries, scopeOf } = model;
+  const [changes, hosts] = [new Changes(), new MachineHosts()];
+  const store = model.open(model, { changes, hosts });
+  const machine = {
+    ...dispatchCalls(format, {
+      commands,
+      queries,
+      commandVersions: definition.commandVersions,
+      checkCall: (_kind, name, args) => model.checkArguments?.(name, args),
+      execute: store.execute,
+      query: store.query,
+    }),
+    snapshot: store.snapshot,
+    restore: store.restore,
+    ...(store.digest && { digest: store.digest }),
+  };
+  offerTraits(machine, {
+    ...definitionTraits(definition, commands),
+    limitedDigest: store.digest ? undefined : (limit) => ({ snapshot: () => store.limitedSnapshot(limit) }),
+    valueDigest: store.valueDigest,
+    hosts,
+    ...(model.isKeyed ? { changes, scopeOf } : { pause: store.pause }),
+  });
+  return machine;
+}

@@ -1,0 +1,84 @@
+import type { Pause } from '../node/commands/pause.js';
+import type { Changes, Scope } from '../node/machine/changes.js';
+import type { PauseLimit, ValueSource } from '../node/machine/digest-source.js';
+import type { MachineHosts } from '../node/machine/hosts.js';
+import type { Format } from './format.js';
+import type { StateFunctions, StateMachineDefinition } from './types.js';
+
+/** The argument of `defineStateMachine` or `defineObjects`, without its types. */
+export interface AnyDefinition extends StateMachineDefinition<
+  unknown,
+  StateFunctions<unknown>,
+  StateFunctions<unknown>
+> {
+  readonly version?: number | undefined;
+  readonly previous?: object | undefined;
+  readonly migrate?: ((old: unknown) => unknown) | undefined;
+  readonly split?: ((old: unknown) => unknown) | undefined;
+  readonly automatic?: boolean | undefined;
+  readonly alarm?: { at(state: unknown): unknown; run(state: unknown): unknown } | undefined;
+}
+
+/** A validated definition. A state machine runs one model, or with versions, one after another. */
+export interface Model {
+  readonly definition: AnyDefinition;
+  readonly format: Format;
+  /** The encoded initial state. */
+  readonly initial: Uint8Array;
+  /** Whether there is one state per key. Otherwise, the only state has the key ''. */
+  readonly isKeyed: boolean;
+  /** These include the built-in calls. A store may implement one itself. */
+  readonly commands: StateFunctions<unknown>;
+  readonly queries: StateFunctions<unknown>;
+  /** Rejects a call before it is encoded. */
+  readonly checkArguments?: (name: string, args: readonly unknown[]) => void;
+  readonly scopeOf?: (query: unknown) => Scope | undefined;
+  /** Returns a store with the initial state. */
+  readonly open: (model: Model, owner: StoreOwner) => Store;
+}
+
+export interface StoreOwner {
+  readonly hosts: MachineHosts;
+  readonly changes: Changes;
+  /** Commands have a `this` only if the definition has a `version`. */
+  readonly time?: { readonly now: number } | undefined;
+}
+
+export interface Item {
+  readonly key: string;
+  /** Reading it throws if the object still has to be migrated, and that fails. */
+  readonly state: unknown;
+}
+
+/** The state of one model. */
+export interface Store {
+  readonly execute: (name: string, args: readonly unknown[]) => unknown;
+  readonly query: (name: string, args: readonly unknown[]) => unknown;
+  readonly snapshot: () => AsyncIterable<Uint8Array>;
+  readonly restore: (chunks: AsyncIterable<Uint8Array>) => Promise<void>;
+  /** Absent if equal states have equal snapshots. */
+  readonly digest: (() => string | Uint8Array | Promise<string>) | undefined;
+  limitedSnapshot(limit: PauseLimit): AsyncIterable<Uint8Array>;
+  readonly valueDigest: ValueSource | undefined;
+  readonly pause: () => Pause | undefined;
+
+  // For versions. The caller must not change the states that it gets.
+  get(key: string): Item | undefined;
+  /** In key order. */
+  items(): readonly Item[];
+  /** Resolves with a copy of the state at the time of the call. Absent for objects, which are small enough for one step. */
+  readonly copy?: () => Promise<unknown>;
+  /** Ends all reads of the state, so that the caller may change it. The store must not be used afterward. */
+  close(): void;
+  /**
+   * Replaces the state with `convert(state, key)` of each item, in key order. The store takes a copy, which proves that the
+   * result can be stored, and separates it from `initial` and other constants. It may do either as late as the first use.
+   */
+  adopt(items: readonly Item[], migration: Migration): void;
+}
+
+export interface Migration {
+  convert(old: unknown, key: string): unknown;
+  /** Returns the error to throw if `convert` or the copy has failed. */
+  failure(cause: unknown, key: string): Error;
+}

@@ -1,0 +1,127 @@
+import { MAX_SECOND_VERSION } from '../../consensus/extensions/version-pairs.js';
+import { InvalidArgumentError } from '../../errors.js';
+import type { CommandVersions } from '../../node/commands/command-versions.js';
+import { deepEqual } from '../../serializer/deep-equal.js';
+import { checkInteger, checkObject, checkOptional, checkType } from '../../util/check-arguments.js';
+import type { CallKind } from '../calls.js';
+import { checkReservedNames, checkSync } from '../definition.js';
+import type { Model } from '../model.js';
+
+/** A definition and those that precede it, oldest first. */
+export type Chain = readonly Model[];
+
+/** `previous` may come from another copy of this package. */
+const CHAIN = Symbol.for('raft.definitionChain');
+
+export const versionOf = ({ definition }: Model): number => definition.version ?? 0;
+
+export function withChain<Factory extends object>(factory: Factory, chain: Chain): Factory {
+  return Object.defineProperty(factory, CHAIN, { value: chain });
+}
+
+/** Throws {@link InvalidArgumentError} unless the model can follow its `previous`. */
+export function chainOf(model: Model): Chain {
+  const { definition } = model;
+  const { alarm, automatic, migrate, previous, split, version } = definition;
+  if (version === undefined) {
+    rejectAny({ previous, migrate, split, automatic, alarm }, 'a version, such as version: 1');
+    return [model];
+  }
+  checkInteger('version', version, 1, MAX_SECOND_VERSION);
+  checkReservedNames(definition);
+  checkOptional('migrate', migrate, 'function');
+  checkOptional('split', split, 'function');
+  checkOptional('automatic', automatic, 'boolean');
+  if (alarm !== undefined) {
+    checkObject('alarm', alarm);
+    for (const name of ['at', 'run']) checkType(`alarm.${name}`, Reflect.get(alarm, name), 'function');
+    checkSync('alarm.', { ...alarm });
+  }
+  checkSync('', { migrate, split });
+  if (definition.commandVersions !== undefined)
+    throw new InvalidArgumentError(
+      'cannot combine version with commandVersions; to hold the switch, set automatic: false',
+    );
+  if (previous === undefined) {
+    rejectAny({ migrate, split, automatic: automatic === false || undefined }, 'previous');
+    return [model];
+  }
+  const earlier = Reflect.get(Object(previous), CHAIN) as Chain | undefined;
+  if (earlier === undefined)
+    throw new InvalidArgumentError(
+      'previous must be the result of defineStateMachine or defineObjects, not an instance or a wrapper',
+    );
+  checkSuccession(earlier.at(-1)!, model);
+  return [...earlier, model];
+}
+
+function rejectAny(fields: Record<string, unknown>, needed: string): void {
+  const name = Object.keys(fields).find((each) => fields[each] !== undefined);
+  if (name !== undefined) throw new InvalidArgumentError(`${name} requires ${needed}`);
+}
+
+function checkSuccession(before: Model, model: Model): void {
+  const { migrate, split } = model.definition;
+  const used = before.definition.commandVersions?.latest ?? versionOf(before);
+  if (versionOf(model) <= used)
+    throw new InvalidArgumentError(`version must be greater than ${used}, which previous already uses`);
+  if (before.isKeyed && !model.isKeyed)
+    throw new InvalidArgumentError('cannot return from defineObjects to defineStateMachine');
+  const isSplit = model.isKeyed && !before.isKeyed;
+  if (isSplit && (split === undefined || migrate !== undefined))
+    throw new InvalidArgumentError('to move from defineStateMachine to defineObjects, use split instead of migrate');
+  if (!isSplit && split !== undefined)
+    throw new InvalidArgumentError('split only moves from defineStateMachine to defineObjects; use migrate');
+  if (!sharesEncoding(before, model))
+    throw new InvalidArgumentError(
+      'cannot change the codec, because members with either version read the same log; use the codec of previous, or add structuredCodec() if it has none',
+    );
+}
+
+/** Two custom codecs cannot be compared, and each definition may have its own literal. So this tries a sample. */
+function sharesEncoding(before: Model, model: Model): boolean {
+  if (before.definition.codec !== undefined && model.definition.codec === undefined) return false;
+  const call = ['name', 'key', { count: 1 }];
+  const reads = (reader: Model, writer: Model): boolean =>
+    deepEqual(reader.format.decode(writer.format.encode(call, 'call')), writer.format.copy(call, 'call'));
+  try {
+    return before.definition.codec === model.definition.codec || (reads(before, model) && reads(model, before));
+  } catch {
+    // One codec rejects what the other wrote.
+    return false;
+  }
+}
+
+export interface Defined {
+  /** The version from which the name has existed without a gap. */
+  readonly since: number;
+  /** The newest model that has the name. */
+  readonly model: Model;
+}
+
+/** Returns every name of the chain, because callers do not know which version is active. */
+export function namesOf(chain: Chain, kind: CallKind): Record<string, Defined> {
+  const names = Object.create(null) as Record<string, Defined>;
+  for (const [position, model] of chain.entries()) {
+    for (const name of Object.keys(model[kind])) {
+      const isKept = position > 0 && names[name]?.model === chain[position - 1];
+      names[name] = { since: isKept ? names[name]!.since : versionOf(model), model };
+    }
+  }
+  return names;
+}
+
+export function commandVersionsOfChain(chain: Chain): CommandVersions<readonly unknown[]> {
+  const commands = namesOf(chain, 'commands');
+  const own = chain[0]!.definition.commandVersions as CommandVersions<readonly unknown[]> | undefined;
+  const automatic = chain.findLast(({ definition }) => definition.automatic !== false)!;
+  return {
+    latest: versionOf(chain.at(-1)!),
+    automatic: versionOf(automatic) || (own?.automatic ?? own?.latest ?? 0),
+    of(command) {
+      // The codec rejects a malformed command.
+      const defined = Array.isArray(command) ? commands[command[0] as string] : undefined;
+      return defined === undefined ? 0 : defined.since || (own?.of(command) ?? 0);
+    },
+  };
+}

@@ -1,0 +1,143 @@
+import { CommandRejectedError, CommandVersionError, InvalidArgumentError } from '../../errors.js';
+import type { Scope } from '../../node/machine/changes.js';
+import { offerTraits } from '../../node/machine/traits.js';
+import { KEEP_CODEC, versionedUse, wrapperError } from '../../node/machine/versions.js';
+import type { Versions } from '../../node/machine/versions.js';
+import { joined } from '../../node/snapshots/format/chunks.js';
+import type { LogIndex } from '../../types.js';
+import { keepCode } from '../../util/kept-code.js';
+import { realTime } from '../../util/real-time.js';
+import { dispatchCalls } from '../calls.js';
+import type { CallKind } from '../calls.js';
+import { definitionTraits } from '../definition.js';
+import { ALARM, deadlineOf } from './alarm-command.js';
+import { attachAlarms } from './alarms.js';
+import { commandVersionsOfChain, namesOf, versionOf } from './chain.js';
+import type { Chain } from './chain.js';
+import { withHeader } from './snapshot.js';
+import { VersionedState } from './state.js';
+
+/** Creates the state machine of a definition with a `version`. It passes each call to the version that is active. */
+export function createVersionedMachine(chain: Chain): object {
+  const latest = chain.at(-1)!;
+  const names = { commands: namesOf(chain, 'commands'), queries: namesOf(chain, 'queries') };
+  const commandVersions = commandVersionsOfChain(chain);
+  const state = new VersionedState(chain);
+  const { changes, hosts, time } = state;
+
+  function unavailable(kind: CallKind, name: string): CommandVersionError {
+    const call = `the ${kind === 'commands' ? 'command' : 'query'} ${name}`;
+    const { since } = names[kind][name]!;
+    return new CommandVersionError(
+      since > state.version
+        ? `${call} needs version ${since} of the state machine, but the cluster is still at version ${state.version}`
+        : `${call} no longer exists in version ${state.version} of the state machine`,
+    );
+  }
+
+  function execute(name: string, args: readonly unknown[], index: LogIndex): unknown {
+    if (hosts.size === 0)
+      throw new InvalidArgumentError(
+        `cannot apply commands without a node, which provides the version and the time; a wrapper ${KEEP_CODEC}, and a test can use testStateMachine of @raft/testkit`,
+      );
+    if (!time.advanceTo(index)) throw wrapperError('must pass on the index of each entry');
+    const { model, store } = state;
+    state.willChange(model.isKeyed ? String(args[0]) : '');
+    // The command was proposed just before the switch that removed it.
+    if (!Object.hasOwn(model.commands, name)) return new CommandRejectedError(unavailable('commands', name));
+    if (!model.isKeyed) changes.report('');
+    const result = store.execute(name, args);
+    return state.version > 0 && result instanceof CommandRejectedError ? keepCode(result, result.cause) : result;
+  }
+
+  function query(name: string, args: readonly unknown[]): unknown {
+    if (!Object.hasOwn(state.model.queries, name)) throw unavailable('queries', name);
+    try {
+      return state.store.query(name, args);
+    } catch (error) {
+      throw state.version > 0 ? keepCode(error, error) : error;
+    }
+  }
+
+  const header = (): VersionedState['header'] => state.header;
+  const snapshot = (): AsyncIterable<Uint8Array> => withHeader(header, () => state.store.snapshot());
+  const hasDigest = chain.some(
+    ({ definition, format }) => definition.digest !== undefined || format.canonical !== undefined,
+  );
+  const machine = {
+    ...dispatchCalls(latest.format, {
+      ...names,
+      commandVersions,
+      checkCall(kind, name, args) {
+        const { model } = names[kind][name]!;
+        if (versionOf(model) < state.version) throw unavailable(kind, name);
+        model.checkArguments?.(name, args);
+      },
+      execute,
+      query,
+    }),
+    snapshot() {
+      versionedUse.snapshots++;
+      return snapshot();
+    },
+    restore: (chunks: AsyncIterable<Uint8Array>) => state.restore(chunks),
+    // The digest of a version must not depend on which other versions a member has.
+    ...(hasDigest && { digest: () => state.store.digest?.() ?? bytesOf(snapshot()) }),
+  };
+  const versions: Versions = {
+    known: chain.map(versionOf).filter((version) => version > 0),
+    unversionedLatest: chain[0]!.definition.commandVersions?.latest ?? 0,
+    commandVersions,
+    time,
+    toCommandVersion: (version) => version,
+    fromCommandVersion: (version) => version,
+    active: () => state.version,
+    isUsed: () => state.isUsed,
+    backlog: () => state.backlog,
+    rehearse: (isCanceled) => state.rehearse(isCanceled),
+    switchTo: (version, kind) => state.switchTo(version, kind),
+    attach: (context) =>
+      attachAlarms(context, changes, {
+        isEnabled: () => state.version > 0 && state.model.definition.alarm !== undefined,
+        keys: () => state.store.items().map(({ key }) => key),
+        deadlineOf(key) {
+          const item = state.store.get(key);
+          return item === undefined ? Infinity : deadlineOf(state.model.definition, state.model.format, item.state);
+        },
+        commandOf: (key) => (state.model.isKeyed ? [ALARM, key] : [ALARM]),
+      }),
+  };
+  offerTraits(machine, {
+    ...definitionTraits(latest.definition, names.commands),
+    limitedDigest: hasDigest
+      ? undefined
+      : (limit) => ({ snapshot: () => withHeader(header, () => state.store.limitedSnapshot(limit)) }),
+    valueDigest: async (limit) => state.store.valueDigest?.(limit),
+    hosts,
+    pause: () => state.store.pause(),
+    changes,
+    scopeOf: (call) => scopeOf(state, call),
+    versions,
+  });
+  recordInstance();
+  return machine;
+}
+
+/**
+ * A subscription keeps its scope, so the scope has to be valid in every later version. A query of a single state has none,
+ * and reruns after every write.
+ */
+function scopeOf({ model }: VersionedState, query: unknown): Scope | undefined {
+  return model.scopeOf?.(query);
+}
+
+function recordInstance(): void {
+  versionedUse.hasInstance = versionedUse.hasNewInstance = true;
+  realTime.setImmediate(() => (versionedUse.hasNewInstance = false));
+}
+
+async function bytesOf(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
+  const parts: Uint8Array[] = [];
+  for await (const chunk of chunks) parts.push(chunk);
+  return joined(parts);
+}

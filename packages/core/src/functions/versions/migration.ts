@@ -1,0 +1,88 @@
+import { InvalidArgumentError } from '../../errors.js';
+import { isObject } from '../../serializer/objects.js';
+import type { Slices } from '../../serializer/slices.js';
+import { requireSync } from '../../util/callbacks.js';
+import { describeThrown } from '../../util/thrown.js';
+import { copyInSlices, copyState } from '../format.js';
+import type { Item, Migration, Model, Store } from '../model.js';
+import { versionOf } from './chain.js';
+import type { Chain } from './chain.js';
+
+const AFTER_SWITCH =
+  '; nothing is lost: deploy a release whose migration also accepts this data, and gives the same results as before for all other data';
+
+/** Moves the state of `from` into `to`, which belongs to the next model. Objects migrate on first use. */
+export function migrate(before: Model, from: Store, model: Model, to: Store): void {
+  from.close();
+  const migration = migrationOf(before, model, AFTER_SWITCH);
+  const items = from.items();
+  to.adopt(model.isKeyed && !before.isKeyed ? split(model, items[0]!.state, AFTER_SWITCH) : items, migration);
+}
+
+/**
+ * Does the work of all migrations in the chain, and discards the results. It changes no object, but may change the state of
+ * `defineStateMachine`, so pass a copy of that.
+ */
+export function* rehearse([before, ...later]: Chain, item: Item): Slices<void> {
+  const model = later[0];
+  if (model === undefined) return;
+  const migration = migrationOf(before!, model, '');
+  for (const { key, state } of model.isKeyed && !before!.isKeyed ? split(model, item.state, '') : [item]) {
+    let migrated: unknown;
+    try {
+      const converted = migration.convert(state, key);
+      migrated = model.isKeyed ? copyState(model.format, converted) : yield* copyInSlices(model.format, converted);
+    } catch (error) {
+      throw migration.failure(error, key);
+    }
+    yield* rehearse(later, { key, state: migrated });
+    yield;
+  }
+}
+
+function migrationOf(before: Model, model: Model, advice: string): Migration {
+  const { migrate } = model.definition;
+  return {
+    convert(old) {
+      if (migrate === undefined) return old;
+      // A snapshot may still be reading the old object, and a migration that fails has to leave it intact.
+      return checkState(
+        requireSync(migrate(before.isKeyed ? copyState(before.format, old) : old), 'migrate'),
+        'migrate',
+      );
+    },
+    failure: (cause, key) =>
+      migrationError(model, model.isKeyed ? `the object ${JSON.stringify(key)}` : 'the state', cause, advice),
+  };
+}
+
+/** Returns the objects in key order. */
+function split(model: Model, old: unknown, advice: string): Item[] {
+  try {
+    const pairs = requireSync(model.definition.split!(old), 'split') as Iterable<unknown>;
+    if (!isObject(pairs) || !(Symbol.iterator in pairs))
+      throw new Error('split must return a list of [key, state] pairs');
+    const items = Array.from(pairs, (pair): Item => {
+      const [key, state]: readonly unknown[] = Array.isArray(pair) ? pair : [];
+      if (typeof key !== 'string') throw new Error('split must return [key, state] pairs whose keys are strings');
+      return { key, state: checkState(state, 'split') };
+    });
+    items.sort((a, b) => (a.key < b.key ? -1 : 1));
+    const duplicate = items.find(({ key }, position) => key === items[position + 1]?.key);
+    if (duplicate !== undefined) throw new Error(`split returned the key ${JSON.stringify(duplicate.key)} twice`);
+    return items;
+  } catch (error) {
+    throw migrationError(model, 'the state', error, advice);
+  }
+}
+
+/** Catches a migration that changes its argument and returns nothing, as a command would. */
+function checkState(state: unknown, name: string): unknown {
+  if (isObject(state)) return state;
+  throw new Error(`${name} must return the new state, not ${state === null ? 'null' : typeof state}`);
+}
+
+function migrationError(model: Model, what: string, cause: unknown, advice: string): Error {
+  const message = `cannot migrate ${what} to version ${versionOf(model)}: ${describeThrown(cause)}${advice}`;
+  return Object.assign(new InvalidArgumentError(message), { cause });
+}

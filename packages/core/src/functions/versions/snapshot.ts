@@ -1,0 +1,63 @@
+import { InvalidArgumentError } from '../../errors.js';
+import { joined } from '../../node/snapshots/format/chunks.js';
+
+// The format "versioned snapshot, format 1":
+//
+//   `\0["\u0000versioned snapshot, format 1",version,time]\n` | the snapshot of that version's store
+//
+// A definition without a `version` writes no header, because members of earlier releases may read its snapshots. Version 0
+// in a header means that the cluster has no state yet.
+
+const MAGIC = '\0["\\u0000versioned snapshot, format ';
+const PREFIX = `${MAGIC}1",`;
+const MAX_HEADER_BYTES = 100;
+
+export interface Header {
+  readonly version: number;
+  readonly time: number;
+}
+
+/** Requests the store's first chunk before it yields anything, so that the header and the state are from one index. */
+export async function* withHeader(
+  header: () => Header | undefined,
+  chunks: () => AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
+  let pending = header();
+  for await (const chunk of chunks()) {
+    yield pending ? joined([new TextEncoder().encode(`${PREFIX}${pending.version},${pending.time}]\n`), chunk]) : chunk;
+    pending = undefined;
+  }
+}
+
+export async function readHeader(
+  chunks: AsyncIterable<Uint8Array>,
+): Promise<{ readonly header: Header | undefined; readonly body: AsyncIterable<Uint8Array> }> {
+  const rest = (async function* () {
+    yield* chunks;
+  })();
+  let head: Uint8Array = new Uint8Array(0);
+  while (head.length < MAX_HEADER_BYTES) {
+    const next = await rest.next();
+    if (next.done === true) break;
+    head = head.length === 0 ? next.value : joined([head, next.value]);
+  }
+  async function* from(offset: number): AsyncGenerator<Uint8Array> {
+    yield head.subarray(offset);
+    yield* rest;
+  }
+  const text = new TextDecoder().decode(head.subarray(0, MAX_HEADER_BYTES));
+  if (!text.startsWith(MAGIC)) return { header: undefined, body: from(0) };
+  const match = text.startsWith(PREFIX) ? /^(\d+),(-?\d+)\]\n/.exec(text.slice(PREFIX.length)) : null;
+  if (match !== null)
+    return {
+      header: { version: Number(match[1]), time: Number(match[2]) },
+      body: from(PREFIX.length + match[0].length),
+    };
+  await drain(rest);
+  throw new InvalidArgumentError('cannot restore the snapshot: it has an unknown versioned format; upgrade this node');
+}
+
+/** Call this before rejecting a snapshot. If the cause is corruption, the stream throws, and the node fetches another one. */
+export async function drain(chunks: AsyncIterable<Uint8Array>): Promise<void> {
+  for await (const chunk of chunks) void chunk;
+}

@@ -1,0 +1,117 @@
+import type { ArgumentsOf, FunctionsStateMachine, StateMachineDefinition } from '../types.js';
+
+/** `this` in the commands and the alarm of a definition with a `version`. Arrow functions do not receive it. */
+export interface CommandContext {
+  /**
+   * The leader's wall clock when it appended the command, in milliseconds since 1970. It is the same on every member and
+   * in every replay. If that clock goes back by up to 5 s, as after an election, this value stalls instead.
+   */
+  readonly now: number;
+}
+
+/** `this` in the commands and the alarm of `defineObjects`. */
+export interface ObjectCommandContext extends CommandContext {
+  /** Deletes the object when the command or alarm returns. Has no effect if it throws. */
+  delete(): void;
+}
+
+/** A deadline that is derived from the state, or from each object. */
+export interface Alarm<State, Context = CommandContext> {
+  /** Returns the deadline in milliseconds since 1970, or undefined for none. Like a query, it must not change the state. */
+  readonly at: (state: State) => number | undefined;
+  /**
+   * Runs as a command once `this.now` has reached the deadline. It should handle everything that is due. If the deadline
+   * does not move, it runs again, with a backoff of up to a minute.
+   */
+  readonly run: (this: Context, state: State) => void;
+}
+
+/** The optional fields that make a definition replaceable. Never edit a released definition: add the next version. */
+export interface VersionOptions<State, OldState, Context = CommandContext> {
+  /**
+   * A positive integer, greater than that of `previous`. The other fields here, and `this` in commands, require it. The
+   * cluster switches to this version, at one log index, once every member has it. That ends the option to roll back.
+   */
+  readonly version?: number | undefined;
+  /**
+   * The released definition that this one replaces. It runs all calls until the switch, and is needed to read older
+   * snapshots, backups and log entries. A new application omits it.
+   */
+  readonly previous?: (() => unknown) | undefined;
+  /**
+   * Returns the new form of the state, or of one object. It must be deterministic, and may change its argument. Without it,
+   * the state stays as it is. A member refuses to start if it throws.
+   */
+  readonly migrate?: (old: OldState) => State;
+  /** Replaces `migrate` if `previous` is from `defineStateMachine`, and this version is from `defineObjects`. */
+  readonly split?: (old: OldState) => Iterable<readonly [key: string, state: State]>;
+  /**
+   * If false, the cluster stays on `previous` after the deploy, so that you can still roll back. It switches when a
+   * command that `previous` lacks is first used, or when a member starts without this setting.
+   * @defaultValue true
+   */
+  readonly automatic?: boolean | undefined;
+  readonly alarm?: Alarm<State, Context>;
+}
+
+export type DefinitionField = keyof StateMachineDefinition<never, never, never> | keyof VersionOptions<never, never>;
+
+/**
+ * {@link VersionOptions}, with the rules that relate a definition to `previous`. A broken rule adds a sentence to the type
+ * of `version`, so that the compiler prints that sentence instead of the whole definition. `Fields` has the fields that
+ * the definition sets.
+ * @inline
+ */
+export type Versioned<State, Commands, Queries, Context, Version, Previous, Fields extends string> = VersionOptions<
+  NoInfer<State>,
+  NoInfer<StateOf<Previous>>,
+  Context
+> & { readonly [Field in Fields]?: unknown } & {
+  readonly version?: Version;
+  readonly previous?: Previous;
+  // oxlint-disable-next-line typescript/no-generated-empty-object-type -- `ThisType` is an empty marker.
+  readonly commands: ThisType<Version extends number ? Context : DefinitionWithoutVersion>;
+} & NoInfer<
+    [Previous] extends [undefined]
+      ? unknown
+      : Rejecting<
+          | MissingMigration<State, Context, NonNullable<Previous>, Fields>
+          | ChangedArguments<'command', Commands, FunctionsOf<NonNullable<Previous>>['commands']>
+          | ChangedArguments<'query', Queries, FunctionsOf<NonNullable<Previous>>['queries']>
+        >
+  >;
+
+/** `this` is undefined without a `version`. */
+interface DefinitionWithoutVersion {}
+
+interface Mistake<Message> {
+  readonly mistake: Message;
+}
+
+type Rejecting<Message> = [Message] extends [never] ? unknown : { readonly version: Mistake<Message> };
+
+type StateOf<Previous> = Previous extends { readonly state?: infer State } ? State : unknown;
+
+type FunctionsOf<Previous> = Previous extends () => FunctionsStateMachine<infer Commands, infer Queries>
+  ? { commands: Commands; queries: Queries }
+  : { commands: unknown; queries: unknown };
+
+type MissingMigration<State, Context, Previous, Fields> = [Fields & ('migrate' | 'split')] extends [never]
+  ? [Context, keyof FunctionsOf<Previous>['commands'] & '$delete'] extends [ObjectCommandContext, never]
+    ? 'previous has a single state: add split'
+    : [StateOf<Previous>] extends [State]
+      ? never
+      : 'the state differs from that of previous: add migrate'
+  : never;
+
+/** Either version may run a call, so a function that keeps its name must keep its arguments. */
+type ChangedArguments<Kind extends string, Functions, Old> = string extends keyof Functions | keyof Old
+  ? never
+  : {
+      [Name in keyof Functions & keyof Old & string]: [ArgumentsOf<Functions[Name]>, ArgumentsOf<Old[Name]>] extends [
+        ArgumentsOf<Old[Name]>,
+        ArgumentsOf<Functions[Name]>,
+      ]
+        ? never
+        : `the ${Kind} ${Name} has other arguments than in previous: give it a new name`;
+    }[keyof Functions & keyof Old & string];

@@ -1,0 +1,87 @@
+import { coveringVersion } from '../../consensus/extensions/version-pairs.js';
+import type { SwitchKind } from '../../consensus/extensions/version-switch.js';
+import { InvalidArgumentError } from '../../errors.js';
+import type { AttachContext, StateMachine } from '../../state-machine.js';
+import type { CommandVersions } from '../commands/command-versions.js';
+import type { LogTime } from './log-time.js';
+
+/**
+ * How a node drives a definition with a `version`. This is a trait, and not `upgraded` and `attach`, because a wrapper may
+ * drop or replace those methods. The numbers are versions of the definition, and 0 is the one without a `version`.
+ */
+export interface Versions {
+  /** The versions above 0 that this release has, in ascending order. */
+  readonly known: readonly number[];
+  /** The highest command version of the definition without a `version`. Only a switch enables a higher one. */
+  readonly unversionedLatest: number;
+  readonly commandVersions: CommandVersions<never>;
+  readonly time: LogTime;
+  /** Next to the key-value store, a command version is a pair. */
+  toCommandVersion(version: number): number;
+  fromCommandVersion(commandVersion: number): number;
+  active(): number;
+  /** False only if it is certain that no command has been applied. */
+  isUsed(): boolean;
+  /** How many objects the next rehearsal has to migrate. Infinity means the whole state, whatever its size. */
+  backlog(): number;
+  /**
+   * Tries the migrations to the latest version on copies, while commands continue. Rejects with
+   * {@link InvalidArgumentError} if one fails.
+   */
+  rehearse(isCanceled: () => boolean): Promise<void>;
+  /** Called with the version of each applied configuration. `kind` is set if the entry is a switch. */
+  switchTo(version: number, kind: SwitchKind | undefined): void;
+  /** Starts the alarms, and returns the function that stops them. */
+  attach(context: AttachContext): () => void;
+}
+
+export const latestOf = ({ known }: Versions): number => known.at(-1)!;
+
+/**
+ * Returns the command versions that a node runs with. `given` is its option, or else what the state machine has. It may
+ * hold a definition at an earlier version, but the definition still decides which version a command needs.
+ */
+export function commandVersionsOf<Command>(
+  versions: Versions | undefined,
+  given: CommandVersions<Command> | undefined,
+): CommandVersions<Command> | undefined {
+  if (versions === undefined) return given;
+  const own = versions.commandVersions as CommandVersions<Command>;
+  if (given === undefined || given === own) return own;
+  if (typeof given?.of !== 'function') return given;
+  for (const name of ['latest', 'automatic'] as const) {
+    const version = versions.fromCommandVersion(given[name] ?? 0);
+    if (version >= versions.known[0]! && !versions.known.includes(version))
+      throw new InvalidArgumentError(`commandVersions.${name} is ${version}, but the definition has no such version`);
+  }
+  return { ...given, of: (command) => coveringVersion(given.of(command), own.of(command)) };
+}
+
+export function wrapperError(problem: string): InvalidArgumentError {
+  return new InvalidArgumentError(
+    `a wrapper of a definition with a version ${problem}; see docs/library/state-machines.md#wrappers`,
+  );
+}
+
+export const KEEP_CODEC = "must keep the definition's codec, as in { ...machine, apply }";
+
+/** Whether this process has created an instance with a `version`: ever, or in this event-loop iteration. */
+export const versionedUse: { hasInstance: boolean; hasNewInstance: boolean; snapshots: number } = {
+  hasInstance: false,
+  hasNewInstance: false,
+  snapshots: 0,
+};
+
+/**
+ * Throws if a state machine without traits hides a definition with a `version`, which would never learn the time. Every
+ * wrapper has to pass on `snapshot`, so this starts one. Call it only if `versionedUse` gives a reason to suspect that.
+ */
+export function rejectHiddenVersions(machine: Partial<StateMachine<never>>): void {
+  if (machine.appliedIndex !== undefined) return;
+  const { snapshots } = versionedUse;
+  const begin = async (): Promise<void> => {
+    for await (const chunk of machine.snapshot!()) return void chunk;
+  };
+  begin().catch(() => 'the node reports this error when it needs a snapshot');
+  if (versionedUse.snapshots > snapshots) throw wrapperError(KEEP_CODEC);
+}

@@ -1,0 +1,387 @@
+import { afterEach, describe, expect, test } from 'vitest';
+import { defineObjects, defineStateMachine } from '../../src/index.js';
+import { watch } from './support/outcome.js';
+import { startTickets, v0, v1, v1With, v2, v2With, v3, v3With } from './support/tickets.js';
+import type { Tickets } from './support/tickets.js';
+
+let t: Tickets;
+afterEach(() => t.cluster.end());
+
+const thrice = <T>(value: T): T[] => [value, value, value];
+/** A node then starts from its log alone, as after a crash. */
+const noSnapshots = { snapshotThresholdEntries: 0, snapshotThresholdBytes: 0 };
+const statusOf = (id: string) => t.node(id).status().stateMachineVersion;
+
+function rejectBad<T extends string[]>(sold: T): T {
+  if (sold.some((seat) => seat.startsWith('bad'))) throw new Error('unexpected seat');
+  return sold;
+}
+const pickyV3 = v3With({ migrate: pickyObject });
+const heldV3 = v3With({ automatic: false, migrate: pickyObject, commands: { sell() {}, added() {} } });
+
+describe('a rolling deploy', () => {
+  test.each([{}, { quiesce: true }, noSnapshots])('runs previous until all members switch (%o)', async (options) => {
+    t = await startTickets(v0, undefined, options);
+    const expected: string[] = [];
+    for (const [version, release] of [v1, v2, v3].entries()) {
+      for (const id of ['1', '2', '3']) {
+        await t.propose('1', 'sell', 'a', id);
+        expected.push(`${id}@${version}`);
+        await t.deploy(release, [id]);
+      }
+      expect(t.versions()).toEqual(thrice(version + 1));
+      expect(await t.readAll('sold', 'a')).toEqual(thrice(expected));
+      expect((await t.run(t.node('1').check())).ok).toBe(true);
+    }
+    expect(t.errors()).toEqual([]);
+  });
+
+  test('migrates once, however often the members restart', async () => {
+    t = await startTickets(v0);
+    await t.propose('1', 'sell', 'a', '1');
+    await t.deploy(v1);
+    await t.deploy(v1);
+    expect(await t.readAll('migrations')).toEqual(thrice(1));
+    expect(
+      t
+        .logged('version_switched')
+        .map(({ id }) => id)
+        .toSorted(),
+    ).toEqual(['1', '2', '3']);
+  });
+
+  test('rejects new names before the switch, and names the members that delay it', async () => {
+    t = await startTickets(v0);
+    await t.propose('1', 'sell', 'a', '1');
+    await t.deploy(v1, ['3']);
+    expect(statusOf('3')).toEqual({ active: 0, latest: 1, waitingFor: ['1', '2'], isHeld: false });
+    await expect(t.propose('3', 'now')).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
+    await expect(t.read('3', 'migrations')).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
+    await t.propose('3', 'reset', 'a');
+    await t.deploy(v1, ['1', '2']);
+    expect(statusOf('3')).toEqual({ active: 1, latest: 1, waitingFor: [], isHeld: false });
+    await expect(t.propose('3', 'reset', 'a')).rejects.toThrow('the command reset no longer exists in version 1');
+  });
+
+  test('rejects a command that the switch removes while it waits, on every member alike', async () => {
+    t = await startTickets(v0);
+    await t.propose('1', 'sell', 'a', '1');
+    await t.deploy(v1With({ automatic: false }));
+    const leader = t.node(t.leader());
+    const switched = leader.propose(['now']);
+    await t.clock.turn();
+    await expect(t.run(leader.propose(['reset', 'a']))).rejects.toMatchObject({ code: 'RAFT_COMMAND_REJECTED' });
+    await switched;
+    expect(await t.readAll('sold', 'a')).toEqual(thrice(['1@0']));
+  });
+
+  test('can be rolled back until the switch, and not afterward', async () => {
+    t = await startTickets(v0);
+    await t.deploy(v1, ['1', '2']);
+    await t.propose('1', 'sell', 'a', '1');
+    await t.deploy(v0, ['1', '2']);
+    expect(await t.readAll('sold', 'a')).toEqual(thrice(['1@0']));
+    await t.deploy(v1);
+    await expect(t.restart('2', v0)).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
+  });
+
+  test.each(['a new command', 'a member without the hold'])('with automatic: false waits for %s', async (trigger) => {
+    t = await startTickets(v0);
+    await t.propose('1', 'sell', 'a', '1');
+    await t.deploy(v1With({ automatic: false }));
+    await t.propose('2', 'sell', 'a', '2');
+    expect(statusOf('2')).toEqual({ active: 0, latest: 1, waitingFor: [], isHeld: true });
+    const follower = t.leader() === '1' ? '2' : '1';
+    await (trigger === 'a new command' ? t.propose(follower, 'now') : t.deploy(v1, [follower]));
+    await t.propose('2', 'sell', 'a', '3');
+    expect(await t.readAll('sold', 'a')).toEqual(thrice(['1@0', '2@0', '3@1']));
+  });
+
+  test('can skip releases', async () => {
+    t = await startTickets(v0);
+    await t.propose('1', 'sell', 'a', '1');
+    await t.deploy(v3);
+    await t.propose('1', 'sell', 'a', '2');
+    expect(await t.readAll('sold', 'a')).toEqual(thrice(['1@0', '2@3']));
+  });
+
+  test('does not switch to a version that the leader skips', async () => {
+    t = await startTickets(v0, undefined, { priority: 0 });
+    await t.propose('1', 'sell', 'a', '1');
+    await t.restart('1', v1With({ version: 2 }), { priority: 2 });
+    await t.deploy(v1With({ version: 2 }), ['2']);
+    await t.clock.advance(10_000);
+    await t.deploy(v1, ['3']);
+    await t.propose('1', 'sell', 'a', '2');
+    expect(await t.readAll('sold', 'a')).toEqual(thrice(['1@0', '2@0']));
+  });
+
+  test('reruns subscriptions at the switch', async () => {
+    t = await startTickets(v2);
+    await t.propose('1', 'sell', 'a', '1');
+    const upper = v3With({ migrate: () => ({ seats: ['migrated'] }) });
+    await t.deploy(upper, ['1', '2']);
+    const seen: unknown[] = [];
+    t.node('1').subscribe(['sold', 'a'], (value) => seen.push(value));
+    await t.clock.advance(500);
+    await t.deploy(upper, ['3']);
+    expect(seen).toEqual([['1@2'], ['migrated']]);
+  });
+});
+
+test.each(['linearizable', 'lease'] as const)("a single node's first calls see the new version (%s)", async (level) => {
+  t = await startTickets(v0, ['1']);
+  await t.propose('1', 'sell', 'a', '1');
+  await t.restart('1', v1);
+  const calls = [t.node('1').read(['migrations'], { level }), t.node('1').propose(['sell', 'a', '2'])];
+  expect(await t.run(Promise.all(calls))).toEqual([1, 2]);
+  expect(await t.read('1', 'sold', 'a')).toEqual(['1@0', '2@1']);
+});
+
+describe('the initial state', () => {
+  test.each([false, true])('of a new cluster is not migrated (bootstrapFromClock: %s)', async (bootstrapFromClock) => {
+    const alone = v1With({ previous: undefined, migrate: undefined });
+    const releases = [v1, alone, v1];
+    t = await startTickets(() => releases.shift()!(), undefined, { bootstrapFromClock });
+    expect(await t.readAll('migrations')).toEqual(thrice(0));
+    expect(t.errors()).toEqual([]);
+  });
+
+  test('is migrated if commands have returned to it', async () => {
+    const counter = defineStateMachine({
+      initial: { n: 0 },
+      commands: { add: (s, n: number) => (s.n += n) },
+      queries: {},
+    });
+    t = await startTickets(counter);
+    await t.propose('1', 'add', 0);
+    await t.deploy(v1With({ previous: counter, migrate: () => ({ shows: {}, migrations: 1 }) }));
+    expect(await t.readAll('migrations')).toEqual(thrice(1));
+  });
+
+  test('of an unused cluster is treated alike by members with and without a snapshot', async () => {
+    for (const snapshotter of ['1', '2', '3']) {
+      if (snapshotter !== '1') await t.cluster.end();
+      t = await startTickets(v0);
+      await t.clock.advance(2000);
+      await t.run(t.node(snapshotter).snapshot());
+      await t.deploy(v1);
+      expect(new Set(await t.readAll('migrations')).size).toBe(1);
+    }
+  });
+
+  test('is not shared with the result of a migration', async () => {
+    const initial = { shows: {}, migrations: 0 };
+    t = await startTickets(v0);
+    await t.propose('1', 'sell', 'a', '1');
+    await t.deploy(v1With({ initial, migrate: () => ({ ...initial }) }));
+    await t.propose('1', 'sell', 'a', '2');
+    expect(await t.readAll('sold', 'a')).toEqual(thrice(['2@1']));
+    expect(initial.shows).toEqual({});
+  });
+
+  test('is not shared between the objects of a split', async () => {
+    const shared = { sold: [], holds: [], expired: [] };
+    t = await startTickets(v1);
+    await t.deploy(v2With({ split: () => ['b', 'a'].map((key) => [key, shared]) }));
+    await t.propose('1', 'sell', 'a', '1');
+    expect(await t.readAll('sold', 'b')).toEqual(thrice([]));
+    expect(await t.read('1', '$keys')).toEqual({ keys: ['a', 'b'] });
+  });
+});
+
+describe('a release without previous', () => {
+  const alone = v1With({ previous: undefined, migrate: undefined });
+
+  test('starts after a clean stop that follows the switch', async () => {
+    t = await startTickets(v0);
+    await t.propose('1', 'sell', 'a', '1');
+    await t.deploy(v1);
+    await t.deploy(alone);
+    await t.restart('3', alone, { isWiped: true });
+    expect(await t.readAll('sold', 'a')).toEqual(thrice(['1@0']));
+  });
+
+  test.each([
+    ['the snapshot has', {}],
+    ['the log has commands of', noSnapshots],
+  ])('refuses to start if %s the old version', async (subject, options) => {
+    t = await startTickets(v0, undefined, options);
+    for (const seat of ['1', '2']) await t.propose('1', 'sell', 'a', seat);
+    await expect(t.restart('2', alone)).rejects.toThrow(`${subject} a definition without a version`);
+    await t.restart('2', v0);
+    expect(await t.read('2', 'sold', 'a')).toEqual(['1@0', '2@0']);
+  });
+
+  test('refuses a log that has switched to a version which it skips', async () => {
+    t = await startTickets(v1, undefined, noSnapshots);
+    for (const seat of ['1', '2']) await t.propose('1', 'sell', 'a', seat);
+    await expect(t.restart('2', v1With({ version: 2 }))).rejects.toThrow('the log switches to version 1');
+  });
+});
+
+test.each([{}, noSnapshots])('refuses a version that commandVersions has already used (%o)', async (options) => {
+  t = await startTickets(() => ({ ...v0(), commandVersions: { latest: 1, of: () => 0 } }), undefined, options);
+  for (const seat of ['1', '2']) await t.propose('1', 'sell', 'a', seat);
+  await expect(t.restart('2', v1)).rejects.toThrow('set version to more than 1');
+  await t.deploy(v1With({ version: 2 }), ['2', '1', '3']);
+  expect(await t.readAll('migrations')).toEqual(thrice(1));
+});
+
+describe('a faulty migration', () => {
+  test.each([{}, noSnapshots])('stops the deploy at its first member (%o)', async (options) => {
+    t = await startTickets(v2, undefined, options);
+    for (const key of ['b', 'a']) await t.propose('1', 'sell', key, key === 'b' ? 'bad' : '1');
+    await expect(t.restart('2', pickyV3)).rejects.toMatchObject({
+      code: 'RAFT_INVALID_ARGUMENT',
+      message: expect.stringContaining('cannot migrate the object "b" to version 3: unexpected seat'),
+    });
+    await t.restart('2', v2);
+    expect(await t.readAll('sold', 'b')).toEqual(thrice(['bad@2']));
+  });
+
+  test.each([
+    ['returns nothing', () => {}, 'migrate must return the new state, not undefined'],
+    ['returns a promise', () => Promise.resolve({}), 'migrate returned a promise'],
+    ['returns what cannot be stored', () => ({ shows: new Map() }), 'state.shows'],
+  ])('is found if it %s', async (_, migrate, message) => {
+    t = await startTickets(v0, ['1']);
+    await t.propose('1', 'sell', 'a', '1');
+    await expect(t.restart('1', v1With({ migrate }))).rejects.toThrow(message);
+  });
+
+  test.each([
+    [() => ({ a: {} }), 'a list of [key, state] pairs'],
+    [() => [[1, {}]], 'whose keys are strings'],
+    [() => ['a', 'b', 'a'].map((key) => [key, {}]), 'the key "a" twice'],
+    [() => [['a', { at: new Date(0) }]], 'cannot migrate the object "a"'],
+  ])('is found in the split %s', async (split, message) => {
+    t = await startTickets(v1, ['1']);
+    await t.propose('1', 'sell', 'a', '1');
+    await expect(t.restart('1', v2With({ split }))).rejects.toThrow(message);
+  });
+
+  test('is not blamed for data that the log has since corrected', async () => {
+    t = await startTickets(v2, undefined, noSnapshots);
+    await t.propose('1', 'sell', 'b', 'bad');
+    await t.run(t.node('1').snapshot());
+    await t.propose('1', '$delete', 'b');
+    await t.propose('1', 'sell', 'a', '1');
+    await t.deploy(pickyV3);
+    expect(t.versions()).toEqual(thrice(3));
+  });
+
+  test.each([{}, noSnapshots])('stops an empty member (%o)', async (options) => {
+    t = await startTickets(v2, undefined, options);
+    await t.propose('1', 'sell', 'b', 'bad');
+    await t.restart('3', pickyV3, { isWiped: true });
+    const read = watch(t.node('3').read(['sold', 'b']));
+    await t.clock.advance(4000);
+    expect(t.logged('node_failed')).toMatchObject([{ id: '3', message: expect.stringContaining('the object "b"') }]);
+    // With a snapshot, the member never looks ready.
+    if (options !== noSnapshots) expect(read.end).toBe('RAFT_NODE_STOPPED');
+  });
+
+  test.each([
+    ['state', v0, v1With({ automatic: false, migrate: pickyState }), ['now'], ['reset', 'b']],
+    ['objects', v2, heldV3, ['added', 'a'], ['$delete', 'b']],
+  ] as const)('keeps the old version if later writes break it: %s', async (_, old, held, added, repair) => {
+    t = await startTickets(old);
+    await t.propose('1', 'sell', 'a', '1');
+    await t.deploy(held);
+    const [leader, before] = [t.leader(), t.versions()[0]!];
+    await t.propose('1', 'sell', 'b', 'bad');
+    await expect(t.propose('1', ...(added as unknown as [string]))).rejects.toMatchObject({ maybeDone: false });
+    await t.clock.advance(20_000);
+    const cause = expect.stringContaining('unexpected seat');
+    expect(t.logged('migration_failed')).toMatchObject([{ id: leader, message: cause }]);
+    expect(statusOf(leader)).toMatchObject({ active: before, error: cause });
+    await t.propose('1', ...(repair as unknown as [string]));
+    await t.clock.advance(30_000);
+    expect(t.versions()).toEqual(thrice(before + 1));
+    expect(statusOf(leader)?.error).toBeUndefined();
+  });
+
+  test('is caught for a command that is in flight when the switch becomes due', async () => {
+    t = await startTickets(v2);
+    await t.propose('1', 'sell', 'a', '1');
+    await t.deploy(heldV3);
+    const leader = t.node(t.leader());
+    const sold = leader.propose(['sell', 'b', 'bad']);
+    await t.clock.turn();
+    const added = watch(leader.propose(['added', 'a']));
+    await t.run(sold);
+    await t.clock.advance(6000);
+    expect(added.end).not.toBe('done');
+    expect(await t.readAll('sold', 'b')).toEqual(thrice(['bad@2']));
+    expect(t.versions()).toEqual(thrice(2));
+  });
+
+  test('loses nothing if it fails only after the switch', async () => {
+    let isBroken = false;
+    const flaky = v3With({
+      migrate: (old: { sold: string[] }) => ({ seats: isBroken ? rejectBad(old.sold) : old.sold }),
+    });
+    t = await startTickets(v2);
+    await t.propose('1', 'sell', 'b', 'bad');
+    await t.deploy(flaky);
+    isBroken = true;
+    await t.propose('1', 'sell', 'a', '1');
+    await expect(t.read('1', 'sold', 'b')).rejects.toThrow('cannot migrate the object "b" to version 3');
+    await expect(t.run(t.node('1').snapshot())).rejects.toThrow('the object "b"');
+    await expect(t.propose(t.leader(), 'sell', 'b', '2')).rejects.toThrow('nothing is lost: deploy a release whose');
+    await t.clock.advance(3000);
+    for (const id of ['1', '2', '3']) await t.restart(id, v3);
+    expect(await t.readAll('sold', 'a')).toEqual(thrice(['1@3']));
+    expect(await t.readAll('sold', 'b')).toEqual(thrice(['bad@2', '2@3']));
+  });
+});
+
+function pickyState({ shows }: { shows: Record<string, string[]> }) {
+  rejectBad(Object.values(shows).flat());
+  return { shows, migrations: 1 };
+}
+
+function pickyObject(old: { sold: string[] }) {
+  return { seats: rejectBad(old.sold) };
+}
+
+test('objects migrate on first use', async () => {
+  let count = 0;
+  t = await startTickets(v2, ['1']);
+  await t.run(t.node('1').proposeMany(Array.from({ length: 2000 }, (_, key) => ['sell', `${key}`, '1'])));
+  await t.restart('1', v3With({ migrate: (old: { sold: string[] }) => (count++, { seats: old.sold }) }));
+  expect(count).toBe(2000);
+  await t.propose('1', 'sell', '7', '2');
+  expect(await t.read('1', 'sold', '7')).toEqual(['1@2', '2@3']);
+  expect(count).toBe(2001);
+});
+
+test.each([v0, v1, v2, v3].map((release, version) => [version, release] as const))(
+  'restores a backup of version %i with the latest release',
+  async (version, release) => {
+    t = await startTickets(release);
+    await t.propose('1', 'sell', 'a', '1');
+    const chunks: Uint8Array[] = [];
+    await t.run(
+      (async () => {
+        for await (const chunk of t.node('1').backup()) chunks.push(chunk);
+      })(),
+    );
+    await t.cluster.end();
+    const restoreFrom = async function* () {
+      yield* chunks;
+    };
+    t = await startTickets(v3, undefined, { restoreFrom });
+    await t.clock.advance(3000);
+    await t.propose('2', 'sell', 'a', '2');
+    expect(await t.readAll('sold', 'a')).toEqual(thrice([`1@${version}`, '2@3']));
+    const alone = defineObjects({
+      version: 3,
+      initial: { seats: [] },
+      commands: { sell() {} },
+      queries: { sold: (show) => show.seats },
+    });
+    await t.restart('3', alone);
+  },
+);
