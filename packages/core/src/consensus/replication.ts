@@ -30,7 +30,8 @@ export function receiveAppendEntries(state: RaftState, message: AppendEntries): 
   if (message.term < state.currentTerm) return replyWithTerm(state, from);
   recognizeLeader(state, message);
   adoptLeaderVersions(state, message);
-  state.follower.firstCommit ??= leaderCommit;
+  // An unordered heartbeat has neither a log position nor the commit index.
+  if (prevLogIndex + entries.length + leaderCommit > 0) state.follower.firstCommit ??= leaderCommit;
   state.leaderCommit = Math.max(state.leaderCommit, leaderCommit);
   // 2. Reply false if the log has no entry at prevLogIndex whose term matches prevLogTerm. The log of another
   //    cluster matches nothing, whatever its terms are.

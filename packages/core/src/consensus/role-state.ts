@@ -132,7 +132,7 @@ export interface FollowerState {
   since: number | undefined;
   /** The command version to ask for in the next reply. */
   wantedVersion: number | undefined;
-  /** The commit index in the first AppendEntries of this leader (`extensions/command-names.ts`). */
+  /** The first commit index that this leader has sent (`extensions/command-names.ts`). */
   firstCommit: LogIndex | undefined;
   /** When this node had applied `firstCommit`. */
   caughtUpAt: number | undefined;

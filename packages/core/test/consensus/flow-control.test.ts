@@ -119,6 +119,25 @@ describe('the in-flight window (thesis, section 10.2.1)', () => {
     expect(progress(cluster)).toMatchObject({ state: 'replicate', matchIndex: 2 });
   });
 
+  it('a restarted follower does not conclude from an unordered heartbeat that it has caught up', () => {
+    const cluster = streaming();
+    cluster.isolate('2');
+    cluster.propose('1');
+    cluster.settle();
+    cluster.crash('2');
+    cluster.restart('2');
+    cluster.heal();
+    cluster.pass(HEARTBEAT_MS);
+    cluster.timeout('1');
+    const [unordered, inOrder] = cluster.take('1', '2');
+    cluster.inject(unordered!);
+    expect(cluster.raft('2').hasCaughtUpWithLeader).toBe(false);
+    cluster.inject(inOrder!);
+    cluster.settle();
+    cluster.call('2', (raft) => raft.applied(2));
+    expect(cluster.raft('2').hasCaughtUpWithLeader).toBe(true);
+  });
+
   it('bytes in flight return to zero when the group is idle', () => {
     const cluster = streaming({ maxInflightBytes: 500, maxInflightMessages: 3 });
     for (let times = 0; times < 30; times++) cluster.propose('1', times);
