@@ -134,6 +134,41 @@ it.each(projects)('the code in the docs type-checks, and its option lists are co
   expect(stdout).toBe('');
 });
 
+it('the compiler explains a mistake in a version in one sentence', async () => {
+  const mistakes = {
+    'the state differs from that of previous: add migrate': 'initial: { n: 0, m: 0 }, commands: {}, queries: {}',
+    'the command add has other arguments than in previous: give it a new name':
+      'initial: { n: 0 }, commands: { add(state, by: number, max?: number) { return this.now; } }, queries: {}',
+    'the query n has other arguments than in previous: give it a new name':
+      'initial: { n: 0 }, commands: {}, queries: { n: (state, unit: string) => state.n }',
+  };
+  const lines = [
+    "import { defineObjects, defineStateMachine } from 'raft-for-typescript/core';",
+    'const previous = defineStateMachine({ initial: { n: 0 }, commands: { add: (state, by: number) => (state.n += by) }, queries: { n: (state) => state.n } });',
+    ...Object.values(mistakes).map((fields) => `defineStateMachine({ version: 1, previous, ${fields} });`),
+    'defineObjects({ version: 1, previous, initial: { n: 0 }, commands: {}, queries: {} });',
+    'defineStateMachine({ initial: {}, commands: { time() { return this.now; } }, queries: {} });',
+  ];
+  // This folder is skipped by the project of the guides, but resolves its imports in the same way.
+  await save('guides/node_modules/.mistakes/index.mts', lines.join('\n'));
+  await save(
+    'mistakes.json',
+    JSON.stringify({
+      compilerOptions: { ...compilerOptions, types: [], noEmit: true },
+      files: ['guides/node_modules/.mistakes/index.mts'],
+    }),
+  );
+  const compiler = join(root, 'node_modules/typescript/bin/tsc');
+  const tsc = execute(process.execPath, [compiler, '-p', join(folder, 'mistakes.json')]);
+  const { stdout } = await tsc.catch((error: { stdout: string }) => error);
+  expect([...stdout.matchAll(/error TS\d+: (.*)/g)].map(([, message]) => message)).toEqual([
+    ...[...Object.keys(mistakes), 'previous has a single state: add split'].map(
+      (text) => `Type '1' is not assignable to type '1 & Mistake<"${text}">'.`,
+    ),
+    "Property 'now' does not exist on type 'DefinitionWithoutVersion'.",
+  ]);
+});
+
 it('the runnable examples finish and print what their comments say', async ({ signal }) => {
   // Run them all in one process, because starting Node.js takes longer than most examples.
   const files = programs.map(

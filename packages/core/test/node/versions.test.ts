@@ -1,3 +1,5 @@
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { afterEach, describe, expect, test } from 'vitest';
 import { defineObjects, defineStateMachine } from '../../src/index.js';
 import { watch } from './support/outcome.js';
@@ -357,22 +359,26 @@ test('objects migrate on first use', async () => {
   expect(count).toBe(2001);
 });
 
+async function backUp(): Promise<() => AsyncIterable<Uint8Array>> {
+  const bytes = await t.run(buffer(t.node('1').backup()));
+  await t.cluster.end();
+  return () => Readable.from([bytes]);
+}
+
+test('a restore fails if the backup cannot be migrated', async () => {
+  t = await startTickets(v2);
+  await t.propose('1', 'sell', 'b', 'bad');
+  t = await startTickets(pickyV3, ['1'], { restoreFrom: await backUp() });
+  await t.clock.advance(10_000);
+  expect(t.errors().join()).toContain('restoring the backup failed: cannot migrate the object "b" to version 3');
+});
+
 test.each([v0, v1, v2, v3].map((release, version) => [version, release] as const))(
   'restores a backup of version %i with the latest release',
   async (version, release) => {
     t = await startTickets(release);
     await t.propose('1', 'sell', 'a', '1');
-    const chunks: Uint8Array[] = [];
-    await t.run(
-      (async () => {
-        for await (const chunk of t.node('1').backup()) chunks.push(chunk);
-      })(),
-    );
-    await t.cluster.end();
-    const restoreFrom = async function* () {
-      yield* chunks;
-    };
-    t = await startTickets(v3, undefined, { restoreFrom });
+    t = await startTickets(v3, undefined, { restoreFrom: await backUp() });
     await t.clock.advance(3000);
     await t.propose('2', 'sell', 'a', '2');
     expect(await t.readAll('sold', 'a')).toEqual(thrice([`1@${version}`, '2@3']));

@@ -1,3 +1,4 @@
+import { switchKindOf } from '../../consensus/extensions/version-switch.js';
 import type { Entry } from '../../types.js';
 import { commandOf } from '../sessions/entries.js';
 
@@ -10,7 +11,7 @@ export interface Pause {
 
 export function isHeld(pause: Pause, entry: Entry): boolean {
   const command = commandOf(entry);
-  return command !== undefined && pause.holds(command);
+  return command === undefined ? switchKindOf(entry) !== undefined : pause.holds(command);
 }
 
 export function endBeforeHeld(batch: readonly Entry[], pause: Pause | undefined): readonly Entry[] {

@@ -1,0 +1,133 @@
+import { text } from 'node:stream/consumers';
+import { deserialize, serialize } from 'node:v8';
+import { describe, expect, test } from 'vitest';
+import {
+  defineObjects,
+  defineStateMachine,
+  EntryType,
+  StorageError,
+  structuredCodec,
+  systemClock,
+} from '../../src/index.js';
+import type { StateMachine } from '../../src/index.js';
+import { traitsOf } from '../../src/internal.js';
+import { isHeld } from '../../src/node/commands/pause.js';
+
+const base = { initial: {}, commands: {}, queries: {} };
+const single = defineStateMachine(base);
+const objects = defineObjects(base);
+const v8Codec = () => ({ encode: serialize, decode: deserialize });
+const alarm = { at: () => 0, run() {} };
+
+test.each([
+  [{ previous: single }, 'previous requires a version'],
+  [{ alarm }, 'alarm requires a version'],
+  [{ version: 0 }, 'version'],
+  [{ version: '1' }, 'version'],
+  [{ version: 1, migrate: () => ({}) }, 'migrate requires previous'],
+  [{ version: 1, automatic: false }, 'automatic requires previous'],
+  [{ version: 1, previous: single, automatic: 0 }, 'automatic'],
+  [{ version: 1, previous: single() }, 'previous must be the result of defineStateMachine'],
+  [{ version: 1, previous: () => single() }, 'previous must be the result of defineStateMachine'],
+  [{ version: 1, previous: defineStateMachine({ ...base, version: 1 }) }, 'greater than 1'],
+  [
+    { version: 2, previous: defineStateMachine({ ...base, commandVersions: { latest: 2, of: () => 0 } }) },
+    'greater than 2',
+  ],
+  [{ version: 1, commandVersions: { latest: 1, of: () => 0 } }, 'cannot combine version with commandVersions'],
+  [{ version: 1, previous: objects }, 'cannot return from defineObjects'],
+  [{ version: 1, previous: single, split: () => [] }, 'split only moves'],
+  [{ version: 1, previous: single, migrate: async () => ({}) }, 'migrate is async'],
+  [{ version: 1, previous: single, migrate: {} }, 'migrate'],
+  [{ version: 1, alarm: { at: () => 0 } }, 'alarm.run'],
+  [{ version: 1, alarm: { ...alarm, async run() {} } }, 'alarm.run is async'],
+  [{ version: 1, commands: { $alarm() {} } }, 'reserved'],
+  [{ version: 1, previous: single, codec: v8Codec() }, 'cannot change the codec'],
+  [{ version: 1, previous: defineStateMachine({ ...base, codec: structuredCodec() }) }, 'cannot change the codec'],
+])('rejects the definition %o', (fields, message) => {
+  expect(() => defineStateMachine({ ...base, ...fields } as never)).toThrow(
+    expect.objectContaining({ code: 'RAFT_INVALID_ARGUMENT', message: expect.stringContaining(message) }),
+  );
+});
+
+test.each([{}, { migrate: () => ({}) }])('requires split after defineStateMachine (%o)', (fields) => {
+  expect(() => defineObjects({ ...base, version: 1, previous: single, ...fields } as never)).toThrow('use split');
+});
+
+test.each([
+  [undefined, structuredCodec()],
+  [v8Codec(), v8Codec()],
+])('accepts a codec that reads the same bytes', (before, codec) => {
+  const previous = defineStateMachine({ ...base, ...(before && { codec: before }) });
+  expect(defineStateMachine({ ...base, version: 1, previous, codec })().commandVersions?.latest).toBe(1);
+});
+
+async function* streamOf(content: string, error?: Error) {
+  for (const byte of Buffer.from(content)) yield Uint8Array.of(byte);
+  if (error) throw error;
+}
+
+const counter = defineStateMachine({ version: 2, initial: { n: 0 }, commands: {}, queries: { n: (state) => state.n } });
+const recorded = '\0["\\u0000versioned snapshot, format 1",2,1800000000000]\n{"n":7}';
+
+test('reads and writes versioned snapshot format 1', async () => {
+  const machine = counter();
+  await machine.restore(streamOf(recorded));
+  expect(machine.query(['n'])).toBe(7);
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of machine.snapshot()) chunks.push(chunk);
+  expect(Buffer.concat(chunks).toString()).toBe(recorded);
+});
+
+test.each([
+  [recorded.replace('format 1', 'format 2'), 'unknown versioned format'],
+  [recorded.replace(',2,', ',1,'), 'the snapshot has version 1 of the definition'],
+])('refuses a snapshot that it cannot read, but reports corruption first', async (content, message) => {
+  const long = content + ' '.repeat(200);
+  await expect(counter().restore(streamOf(long))).rejects.toThrow(message);
+  const corruption = new StorageError('RAFT_STORAGE_CORRUPT', 'corrupt');
+  await expect(counter().restore(streamOf(long, corruption))).rejects.toBe(corruption);
+});
+
+test('a definition without a version refuses a versioned snapshot', async () => {
+  await expect(single().restore(streamOf(recorded))).rejects.toThrow();
+  await expect(objects().restore(streamOf(recorded))).rejects.toThrow('cannot restore the snapshot');
+});
+
+describe('a snapshot that is in progress at a switch keeps the old state', () => {
+  const definition = {
+    initial: { items: [] as string[] },
+    commands: { add: (state: { items: string[] }, item: string) => state.items.push(item) },
+    queries: {},
+  };
+  const migrate = (old: { items: string[] }) => (old.items.push('migrated'), old);
+
+  test.each([
+    [
+      'defineStateMachine',
+      defineStateMachine({ ...definition, version: 1, previous: defineStateMachine(definition), migrate }),
+    ],
+    ['defineObjects', defineObjects({ ...definition, version: 1, previous: defineObjects(definition), migrate })],
+    [
+      'defineObjects without migrate',
+      defineObjects({ ...definition, version: 1, previous: defineObjects(definition) }),
+    ],
+  ])('%s', async (kind, create) => {
+    const machine = create() as unknown as StateMachine<unknown>;
+    const { hosts, pause, versions } = traitsOf(machine);
+    // Every reading of this clock ends a slice.
+    let now = 0;
+    hosts!.add({ clock: { ...systemClock(), now: () => (now += 10) }, maxBlockMs: 1, fieldsMissing() {}, paused() {} });
+    const add = (key: string) => machine.apply([{ index: 1, term: 1, command: ['add', key, key] }]);
+    const keys = ['a', 'b', 'c'].map((key) => key.repeat(40_000));
+    for (const key of keys) await add(key);
+    const before = await text(machine.snapshot());
+    const during = text(machine.snapshot());
+    const entry = { index: 2, term: 1, type: EntryType.configuration, data: Buffer.from('{"switch":"migrate"}') };
+    // The node waits instead of making the switch finish the encoding in one step.
+    if (kind === 'defineStateMachine') expect(isHeld(pause!()!, entry)).toBe(true);
+    versions!.switchTo(1, 'migrate');
+    for (const key of keys) await add(key);
+    expect((await during) === before).toBe(true);
+  });
+});
