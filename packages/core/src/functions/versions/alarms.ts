@@ -165,6 +165,8 @@ class LeaderAlarms {
     node.propose(this.#source.commandOf(alarm.key)).then(
       () => this.#finish(alarm, 'returned'),
       (error: unknown) => {
+        // A command that waited for a switch may not fit the new version, which has scheduled its own alarms.
+        if (this.#isStopped) return;
         const isOwnFault = error instanceof CommandRejectedError || error instanceof InvalidArgumentError;
         if (isOwnFault) this.#report(alarm.key, error);
         // The node already reports why it cannot commit.

@@ -71,7 +71,8 @@ export function createVersionedMachine(chain: Chain): object {
       checkCall(kind, name, args) {
         const { model } = names[kind][name]!;
         if (versionOf(model) < state.version) throw unavailable(kind, name);
-        model.checkArguments?.(name, args);
+        // Before a split, the alarm has no key, although the newest version needs one.
+        (name === ALARM ? state.model : model).checkArguments?.(name, args);
       },
       execute,
       query,
