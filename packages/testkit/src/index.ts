@@ -22,6 +22,10 @@ export type {
 export { stateMachineSuite } from './state-machine-suite/index.js';
 export type { StateMachineSuiteOptions } from './state-machine-suite/index.js';
 
+// Runs a definition on virtual time, with its migrations and alarms.
+export { testStateMachine } from './test-state-machine.js';
+export type { TestStateMachine, TestStateMachineOptions } from './test-state-machine.js';
+
 // Runs the simulator on many seeds in worker threads.
 export { simulateMany } from './simulator/batch/batch.js';
 export type { BatchOptions } from './simulator/batch/batch.js';

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { seededRandom, StorageError } from '@raft/core';
+import { CommandRejectedError, seededRandom, StorageError } from '@raft/core';
 import type { Applied, StateMachine } from '@raft/core';
+import { traitsOf } from '@raft/core/internal';
 import { overrideGlobals } from '../globals.js';
 import type { GlobalOverrides } from '../globals.js';
 
@@ -17,6 +18,7 @@ export interface Fixture {
   /** The commands as the caller passed them. */
   readonly commands: readonly unknown[];
   readonly queries: readonly unknown[];
+  readonly checkRejections: boolean | undefined;
 }
 
 export interface StateMachineCase {
@@ -177,7 +179,7 @@ export const cases: readonly StateMachineCase[] = [
     async run(fixture) {
       const soon = await runWithGlobals(clock(1), fixture);
       const late = await runWithGlobals(clock(yearsMs), fixture);
-      assert.deepEqual(late, soon, 'the results depend on the clock; pass the time in the command instead');
+      assert.deepEqual(late, soon, 'the results depend on the clock; pass the time in the command, or use this.now');
     },
   },
   {
@@ -201,6 +203,22 @@ export const cases: readonly StateMachineCase[] = [
       assert.deepEqual(alone, results, 'the results differ when commands are applied one at a time');
       assert.deepEqual(inThrees, results, 'the results differ when commands are applied in batches of three');
       assert.deepEqual(await runQueries(single, fixture), await runQueries(whole, fixture), 'the states differ');
+    },
+  },
+  {
+    name: 'with checkRejections, a command that throws leaves the state unchanged',
+    async run(fixture) {
+      const machine = fixture.create();
+      const { valueDigest, versions } = traitsOf(machine);
+      if (!(fixture.checkRejections ?? versions !== undefined)) return;
+      const stateOf = async (): Promise<unknown> => [await runQueries(machine, fixture), await valueDigest?.()];
+      for (const [position, entry] of fixture.entries.entries()) {
+        const before = await stateOf();
+        const [result] = await apply(machine, [entry]);
+        if (!(result instanceof CommandRejectedError)) continue;
+        const problem = `commands[${position}] changed the state and then threw "${result.message}"`;
+        assert.deepEqual(await stateOf(), before, `${problem}; nothing is rolled back, so validate before you mutate`);
+      }
     },
   },
   {

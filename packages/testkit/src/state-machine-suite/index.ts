@@ -1,4 +1,6 @@
+import { systemClock } from '@raft/core';
 import type { Applied, Codec, StateMachine } from '@raft/core';
+import { hostVersions, switchToLatest } from '../hosting.js';
 import type { Suite } from '../suite.js';
 import { cases } from './cases.js';
 import type { Fixture } from './cases.js';
@@ -12,6 +14,12 @@ export interface StateMachineSuiteOptions<Command, Result, Query, Answer> {
   readonly commands: readonly Command[];
   /** Queries whose results together cover the whole state. */
   readonly queries: readonly Query[];
+  /**
+   * Whether to fail if a command changes the state and then throws, since nothing is rolled back. Include commands that
+   * throw in `commands`.
+   * @defaultValue true for a definition with a `version`, and false otherwise
+   */
+  readonly checkRejections?: boolean | undefined;
 }
 
 /**
@@ -21,12 +29,13 @@ export interface StateMachineSuiteOptions<Command, Result, Query, Answer> {
 export function stateMachineSuite<Command, Result, Query, Answer>(
   options: StateMachineSuiteOptions<Command, Result, Query, Answer>,
 ): Suite {
-  const { name, create, commands, queries } = options;
+  const { name, create, commands, queries, checkRejections } = options;
   if (commands.length < 10)
     throw new RangeError(`the state machine suite needs at least 10 commands, got ${commands.length}`);
   if (queries.length === 0) throw new RangeError('the state machine suite needs at least one query');
   const fixture: Fixture = {
-    create,
+    create: () => withTime(create()),
+    checkRejections,
     get entries() {
       return commands.map((command, position): Applied<unknown> => ({
         index: 2 * position + 3,
@@ -41,6 +50,20 @@ export function stateMachineSuite<Command, Result, Query, Answer>(
     name: `${name}: state machine suite`,
     cases: cases.map(({ name: what, run }) => ({ name: what, timeoutMs: 20_000, run: () => run(fixture) })),
   };
+}
+
+/** Runs a definition at its latest `version`, if it has one. The time advances by a second per log index. */
+function withTime(machine: StateMachine<unknown>): StateMachine<unknown> {
+  const versions = hostVersions(machine, systemClock());
+  if (versions === undefined) return machine;
+  switchToLatest(versions);
+  const apply = machine.apply.bind(machine);
+  return Object.assign(machine, {
+    apply(entries: readonly Applied<unknown>[]) {
+      for (const { index } of entries) versions.time.record(index, Date.UTC(2030, 0) + 1000 * index);
+      return apply(entries);
+    },
+  });
 }
 
 /** Returns a copy of the command that has been encoded and decoded, as if it had been read from the log. */

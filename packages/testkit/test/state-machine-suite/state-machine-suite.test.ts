@@ -449,7 +449,8 @@ describe('the state machine suite', () => {
 
   it('has a faulty machine for every case', () => {
     const names = stateMachineSuite(options(correctMachine)).cases.map(({ name }) => name);
-    const others = [/^apply does not modify/];
+    // test-state-machine.test.ts has the definitions that fail `checkRejections`.
+    const others = [/^apply does not modify/, /^with checkRejections/];
     expect(
       names.filter((name) => ![...broken.map(([, caught]) => caught), ...others].some((caught) => caught.test(name))),
     ).toEqual([]);

@@ -1,0 +1,136 @@
+import { CommandRejectedError, InvalidArgumentError } from '@raft/core';
+import type { ArgumentsOf, Clock, FunctionResult, FunctionsStateMachine, StateMachine } from '@raft/core';
+import { checkInteger, checkType, realTime } from '@raft/core/internal';
+import { hostVersions, switchToLatest } from './hosting.js';
+import { EventQueue } from './simulator/shared/event-queue.js';
+
+/** A definition that runs on virtual time, without a cluster. Await each call before you make the next. */
+export interface TestStateMachine<Commands, Queries> {
+  /** What commands see as `this.now`. Only {@link advance} changes it. */
+  readonly now: number;
+  /** Like `node.propose`. */
+  propose<Name extends keyof Commands>(
+    command: readonly [Name, ...ArgumentsOf<Commands[Name]>],
+  ): Promise<FunctionResult<Commands, Name>>;
+  /** Like `node.read`. */
+  read<Name extends keyof Queries>(
+    query: readonly [Name, ...ArgumentsOf<Queries[Name]>],
+  ): Promise<FunctionResult<Queries, Name>>;
+  /** Lets time pass, and runs each alarm at its deadline. Rejects if an alarm throws, or has run five times without moving it. */
+  advance(ms: number): Promise<void>;
+  /**
+   * Starts a later version from a snapshot of this one, and migrates all data. Rejects if the migration fails. This object
+   * is unchanged, so continue with the result.
+   */
+  upgrade<NextCommands, NextQueries>(
+    next: () => FunctionsStateMachine<NextCommands, NextQueries>,
+  ): Promise<TestStateMachine<NextCommands, NextQueries>>;
+}
+
+export interface TestStateMachineOptions {
+  /** The time to start at, in milliseconds since 1970. Default: the start of the year 2030, in UTC. */
+  readonly now?: number | undefined;
+}
+
+/** Bounds an alarm that keeps setting a deadline that has already passed. */
+const MAX_ALARMS_WITHOUT_TIME = 10_000;
+
+/** Runs the result of `defineStateMachine` or `defineObjects` in a test. It has no real timers, so it needs no cleanup. */
+export function testStateMachine<Commands, Queries>(
+  definition: () => FunctionsStateMachine<Commands, Queries>,
+  { now = Date.UTC(2030, 0) }: TestStateMachineOptions = {},
+): TestStateMachine<Commands, Queries> {
+  const run = new Run(definition, checkInteger('now', now, 0));
+  run.start();
+  return run as never;
+}
+
+class Run {
+  readonly #machine: StateMachine<unknown>;
+  readonly #versions: ReturnType<typeof hostVersions>;
+  readonly #events = new EventQueue();
+  /** Without `wallNow`, alarms sleep until their deadline instead of watching for a jump of the clock. */
+  readonly #clock: Clock = {
+    now: () => this.#events.now,
+    setTimer: (at, task) => this.#events.at(at, task),
+    defer: (task) => realTime.setImmediate(task),
+  };
+  #index = 0;
+  #isUsed = false;
+
+  constructor(definition: () => unknown, now: number) {
+    checkType('definition', definition, 'function');
+    this.#events.now = now;
+    this.#machine = definition() as StateMachine<unknown>;
+    this.#versions = hostVersions(this.#machine, this.#clock);
+  }
+
+  get now(): number {
+    return Math.floor(this.#events.now);
+  }
+
+  start(): void {
+    if (this.#versions !== undefined) switchToLatest(this.#versions);
+  }
+
+  async propose(call: unknown): Promise<unknown> {
+    const { codec } = this.#machine;
+    const command = codec!.decode(codec!.encode(call));
+    const index = ++this.#index;
+    this.#isUsed = true;
+    this.#versions?.time.record(index, this.now);
+    const [result] = await this.#machine.apply([{ index, term: 1, command }]);
+    this.#versions?.time.endBatch(index);
+    if (result instanceof CommandRejectedError) throw result;
+    return result;
+  }
+
+  async read(query: unknown): Promise<unknown> {
+    return this.#machine.query(query);
+  }
+
+  async advance(ms: number): Promise<void> {
+    const end = this.now + checkInteger('ms', ms, 0);
+    const failures: Error[] = [];
+    /** How often each alarm has run at the current time. */
+    const runs = new Map<string, number>();
+    let alarms: Promise<unknown> = Promise.resolve();
+    const propose = (command: unknown): Promise<unknown> => {
+      const name = JSON.stringify(command);
+      runs.set(name, (runs.get(name) ?? 0) + 1);
+      if (runs.get(name)! > MAX_ALARMS_WITHOUT_TIME)
+        failures.push(new Error(`the alarm ${name} keeps setting a deadline that has already passed`));
+      const result = alarms.then(() => this.propose(command));
+      alarms = Promise.allSettled([result]);
+      return result;
+    };
+    const stop = this.#versions?.attach({
+      node: { id: 'test', status: () => ({ role: 'leader', lastIndex: this.#index }), on: () => () => {}, propose },
+      clock: this.#clock,
+      logger(level, message, fields) {
+        if (level === 'error') failures.push(new Error(message, { cause: fields?.['error'] }));
+      },
+    });
+    while (failures.length === 0 && this.#events.isDue(end)) {
+      const { now } = this;
+      this.#events.runNext();
+      if (this.now > now) runs.clear();
+      await alarms;
+    }
+    stop?.();
+    if (failures.length > 0) throw failures[0];
+    this.#events.now = end;
+  }
+
+  async upgrade(definition: () => unknown): Promise<Run> {
+    const next = new Run(definition, this.now);
+    const active = this.#versions?.active() ?? 0;
+    if (next.#versions === undefined || next.#versions.known.at(-1)! <= active)
+      throw new InvalidArgumentError(`cannot upgrade: the definition needs a version that is greater than ${active}`);
+    // As in a cluster, a definition without a version is migrated only if it has been used.
+    if (this.#isUsed || active > 0) await next.#machine.restore(this.#machine.snapshot());
+    await next.#versions.rehearse(() => false);
+    next.start();
+    return next;
+  }
+}
