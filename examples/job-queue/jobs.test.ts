@@ -1,30 +1,42 @@
-import { stateMachineSuite } from '@raft/testkit';
+import { stateMachineSuite, testStateMachine } from '@raft/testkit';
 import { testSuite } from '@raft/testkit/vitest';
 import { expect, test } from 'vitest';
 import { jobs } from './jobs.ts';
+import { jobs as v0 } from './jobs.v0.ts';
 
-test('reassigns a job after its timeout, and lets only the latest worker finish it', () => {
-  const machine = jobs();
-  const apply = (...command: Parameters<typeof machine.codec.encode>[0]) =>
-    machine.apply([{ index: 1, term: 1, command }]);
-  expect(apply('add', 'wash')).toEqual([1]);
-  expect(apply('take', 1000, 50)).toMatchObject([{ id: 1, task: 'wash', attempt: 1 }]);
-  expect(apply('take', 1049, 50)).toEqual([null]);
-  expect(apply('take', 1050, 50)).toMatchObject([{ id: 1, attempt: 2 }]);
-  expect(apply('finish', 1, 1)).toEqual([false]);
-  expect(apply('finish', 1, 2)).toEqual([true]);
-  expect(apply('take', 2000, 50)).toEqual([null]);
+test('keeps an assignment through the migration, and lets only the latest worker finish the job', async () => {
+  const old = testStateMachine(v0);
+  await old.propose(['add', 'wash']);
+  await old.propose(['take', old.now, 50]);
+  const queue = await old.upgrade(jobs);
+  await queue.advance(49);
+  expect(await queue.propose(['claim', 50])).toBeNull();
+  await queue.advance(1);
+  expect(await queue.propose(['claim', 50])).toMatchObject({ id: 1, task: 'wash', attempt: 2 });
+  expect(await queue.propose(['finish', 1, 1])).toBe(false);
+  expect(await queue.propose(['finish', 1, 2])).toBe(true);
+});
+
+test('gives up a job after three attempts', async () => {
+  const queue = testStateMachine(jobs);
+  await queue.propose(['add', 'wash']);
+  for (const attempt of [1, 2, 3]) {
+    expect(await queue.propose(['claim', 60_000])).toMatchObject({ attempt });
+    await queue.advance(60_000);
+  }
+  expect(await queue.read(['failed'])).toEqual(['wash']);
+  expect(await queue.read(['waiting'])).toBe(0);
 });
 
 testSuite(
   stateMachineSuite({
     name: 'the jobs',
     create: jobs,
-    commands: [0, 10, 20, 30, 40].flatMap((now) => [
-      ['add', `job of ${now}`] as const,
-      ['take', now, 15] as const,
-      ['finish', 1 + now / 20, 1] as const,
+    commands: [1, 2, 3, 4, 5].flatMap((id) => [
+      ['add', `job ${id}`] as const,
+      ['claim', 15] as const,
+      ['finish', id, 1 + (id % 2)] as const,
     ]),
-    queries: [['waiting'] as const],
+    queries: [['waiting'] as const, ['failed'] as const],
   }),
 );

@@ -16,6 +16,7 @@ interface State {
 
 const initial: State = { lastId: 0, jobs: [] };
 
+/** The first release. It is never edited, because it runs until every member has the next version. */
 export const jobs = defineStateMachine({
   initial,
   commands: {

@@ -11,16 +11,16 @@ const start = (id: string) => startNode({ id, bootstrap, transport, storage: mem
 const nodes = await Promise.all([start('1'), start('2'), start('3')]);
 const [node, other] = nodes;
 
-// Only `add` needs a session to be applied exactly once. A duplicate `take` times out, and `finish` is idempotent.
+// Only `add` needs a session to be applied exactly once. A duplicate `claim` times out, and `finish` is idempotent.
 const session = await node.openSession();
 for (const task of ['wash', 'rinse', 'dry']) await session.propose(['add', task]);
 await session.close();
 
-const lost = await other.propose(['take', Date.now(), 200]);
+const lost = await other.propose(['claim', 200]);
 console.log(`a worker takes "${lost?.task}" and dies`);
 
 while ((await node.read(['waiting'])) > 0) {
-  const job = await node.propose(['take', Date.now(), 200]);
+  const job = await node.propose(['claim', 200]);
   if (job !== null) {
     console.log(`another does "${job.task}", attempt ${job.attempt}`);
     await node.propose(['finish', job.id, job.attempt]);
