@@ -1,8 +1,9 @@
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { afterEach, describe, expect, test } from 'vitest';
-import { defineObjects, defineStateMachine } from '../../src/index.js';
+import { createNode, defineObjects, defineStateMachine } from '../../src/index.js';
 import { watch } from './support/outcome.js';
+import { tappedStorage } from './support/tapped-storage.js';
 import { startTickets, v0, v1, v1With, v2, v2With, v3, v3With } from './support/tickets.js';
 import type { Tickets } from './support/tickets.js';
 
@@ -204,6 +205,18 @@ describe('a release without previous', () => {
     expect(await t.readAll('sold', 'a')).toEqual(thrice(['1@0']));
   });
 
+  test('starts after a member has replayed the switch at its start, and stopped cleanly', async () => {
+    t = await startTickets(v0, undefined, noSnapshots);
+    await t.propose('1', 'sell', 'a', '1');
+    await t.deploy(v1);
+    // A later entry stores the commit index of the switch.
+    await t.run(t.node('1').registerSession());
+    await t.clock.advance(500);
+    await t.restart('2', v1, { snapshotThresholdEntries: undefined, snapshotThresholdBytes: undefined });
+    await t.restart('2', alone);
+    expect(await t.read('2', 'sold', 'a')).toEqual(['1@0']);
+  });
+
   test.each([
     ['the snapshot has', {}],
     ['the log has commands of', noSnapshots],
@@ -228,6 +241,37 @@ test.each([{}, noSnapshots])('refuses a version that commandVersions has already
   await expect(t.restart('2', v1)).rejects.toThrow('set version to more than 1');
   await t.deploy(v1With({ version: 2 }), ['2', '1', '3']);
   expect(await t.readAll('migrations')).toEqual(thrice(1));
+});
+
+test('members agree on the time if a leader has logged it before the first switch', async () => {
+  t = await startTickets(() => ({ ...v0(), commandVersions: { latest: 1, of: () => 0 } }));
+  const next = v1With({ version: 2, automatic: false });
+  await t.propose('1', 'sell', 'a', '1');
+  await t.deploy(next);
+  const leader = t.leader();
+  t.skews[leader] = 4000;
+  await t.propose(leader, 'sell', 'a', '2');
+  await t.clock.advance(100);
+  await t.restart(leader === '1' ? '2' : '1', next);
+  t.skews[leader] = 0;
+  await t.clock.advance(500);
+  expect(await t.propose(leader, 'now')).toBe(t.wallNow());
+  expect((await t.run(t.node(leader).check())).ok).toBe(true);
+});
+
+test('two groups cannot share an instance, because each has its own version and time', async () => {
+  const stateMachine = v1();
+  t = await startTickets(() => stateMachine, ['1']);
+  const { clock } = t;
+  const other = createNode({
+    id: '1',
+    groupId: 'other',
+    clock,
+    stateMachine,
+    storage: tappedStorage(),
+    transport: t.cluster.transport('1'),
+  });
+  await expect(t.run(other.start())).rejects.toThrow('is in use by another group');
 });
 
 describe('a faulty migration', () => {
@@ -277,11 +321,10 @@ describe('a faulty migration', () => {
     t = await startTickets(v2, undefined, options);
     await t.propose('1', 'sell', 'b', 'bad');
     await t.restart('3', pickyV3, { isWiped: true });
-    const read = watch(t.node('3').read(['sold', 'b']));
     await t.clock.advance(4000);
     expect(t.logged('node_failed')).toMatchObject([{ id: '3', message: expect.stringContaining('the object "b"') }]);
-    // With a snapshot, the member never looks ready.
-    if (options !== noSnapshots) expect(read.end).toBe('RAFT_NODE_STOPPED');
+    // With a snapshot, the member never looks as if it had caught up.
+    if (options !== noSnapshots) expect(t.node('3').status().appliedIndex).toBe(0);
   });
 
   test.each([
