@@ -77,6 +77,20 @@ describe('this.now', () => {
     expect(await t.readAll('all')).toEqual(thrice([first, first, last]));
   });
 
+  test('is in a snapshot even if no command has run at that time yet', async () => {
+    await start(stamps);
+    const [leader, follower] = [t.leader(), followers()[0]!];
+    const session = { id: await t.run(t.node(leader).registerSession()), sequence: 1, firstUnacknowledged: 1 };
+    const first = await t.run(t.node(leader).propose(['stamp'], { session }));
+    t.skews[leader] = 4000;
+    await t.run(t.node(leader).propose(['stamp'], { session }));
+    t.skews[leader] = 0;
+    await t.clock.advance(100);
+    await t.restart(follower, stamps);
+    const second = await t.propose(leader, 'stamp');
+    expect(await t.readAll('all')).toEqual(thrice([first, second]));
+  });
+
   test('costs one entry per millisecond with commands, and none before the switch', async () => {
     await start(v0);
     await t.deploy(v1, [t.leader()]);

@@ -255,7 +255,7 @@ test('members agree on the time if a leader has logged it before the first switc
   await t.restart(leader === '1' ? '2' : '1', next);
   t.skews[leader] = 0;
   await t.clock.advance(500);
-  expect(await t.propose(leader, 'now')).toBe(t.wallNow());
+  expect(await t.propose(leader, 'now')).toBe(Math.floor(t.wallNow()));
   expect((await t.run(t.node(leader).check())).ok).toBe(true);
 });
 
