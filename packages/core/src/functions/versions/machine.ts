@@ -4,6 +4,7 @@ import { offerTraits } from '../../node/machine/traits.js';
 import { KEEP_CODEC, versionedUse, wrapperError } from '../../node/machine/versions.js';
 import type { Versions } from '../../node/machine/versions.js';
 import { joined } from '../../node/snapshots/format/chunks.js';
+import { copyThrown } from '../../serializer/deep-copy.js';
 import type { LogIndex } from '../../types.js';
 import { keepCode } from '../../util/kept-code.js';
 import { realTime } from '../../util/real-time.js';
@@ -55,7 +56,9 @@ export function createVersionedMachine(chain: Chain): object {
     try {
       return state.store.query(name, args);
     } catch (error) {
-      throw state.version > 0 ? keepCode(error, error) : error;
+      if (state.version === 0) throw error;
+      // A frozen error cannot be marked.
+      throw keepCode(Object.isExtensible(error) ? error : copyThrown(error), error);
     }
   }
 
