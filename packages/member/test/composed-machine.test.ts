@@ -80,3 +80,13 @@ describe('a survivor that joins an empty cluster', () => {
     await expect(joinEmptyCluster(machine)).rejects.toThrow('cannot reset the stateMachine');
   });
 });
+
+it('stores the rejection of an unversioned definition without its code, as earlier releases do', async () => {
+  function add(): never {
+    throw Object.assign(new Error('no'), { code: 'SOLD_OUT' });
+  }
+  const machine = await start(defineStateMachine({ initial: {}, commands: { add }, queries: {} })());
+  const results = await machine.apply([{ index: 1, term: 1, command: new AppCall(['add']) }]);
+  const stored = results.map((result) => Buffer.from(machine.resultCodec.encode(result)).toString('latin1'));
+  expect(stored).toEqual(['\x00\x01\x0a\x1d\x0a\x15RAFT_COMMAND_REJECTED\x12\x02no\x28\x01']);
+});

@@ -33,6 +33,8 @@ export interface StatusReport {
   readonly lastCheck?: NodeStatus['lastCheck'];
   /** Why automatic checks skip this node, if they do. */
   readonly autoCheckError?: string | undefined;
+  /** The active version of the state machine, and what delays the next one. Absent unless its definition has a version. */
+  readonly stateMachineVersion?: NodeStatus['stateMachineVersion'];
   readonly diskFull: boolean;
   readonly healthy: boolean;
   /** Null before the first write. */
@@ -62,6 +64,7 @@ export function describe(status: NodeStatus, version: string): StatusReport {
     ...(status.autopilot && { autopilot: withoutMembers(status.autopilot) }),
     ...(status.lastCheck && { lastCheck: status.lastCheck }),
     ...(status.autoCheckError !== undefined && { autoCheckError: status.autoCheckError }),
+    ...(status.stateMachineVersion && { stateMachineVersion: status.stateMachineVersion }),
     diskFull,
     healthy,
     writeMs: status.writeMs ?? null,

@@ -52,6 +52,8 @@ export interface ServerStatus {
   readonly lastCheck?: NodeStatus['lastCheck'];
   /** Why automatic checks skip this node, if they do. */
   readonly autoCheckError?: string | undefined;
+  /** The active version of the state machine, and what delays the next one. Absent unless its definition has a version. */
+  readonly stateMachineVersion?: NodeStatus['stateMachineVersion'];
   /** The state of automatic membership. Absent unless the server was started with discovery. */
   readonly autopilot?: NodeStatus['autopilot'];
 }

@@ -56,6 +56,20 @@ it('reports why automatic checks skip a server', async () => {
   expect((await client.status('1')).autoCheckError).toBe('too large');
 });
 
+it("reports the version of a server's state machine only if it has one", async () => {
+  const { reach, nodes } = await startCluster(bank);
+  const client = closedAfterTest(connect({ ...reach, stateMachine: bank }));
+  expect(await client.status('1')).not.toHaveProperty('stateMachineVersion');
+  for (const stateMachineVersion of [
+    { active: 0, latest: 1, waitingFor: [], isHeld: false },
+    { active: 1, latest: 2, waitingFor: ['2', '3'], isHeld: true, error: 'cannot migrate' },
+  ]) {
+    const status = { ...nodes[0]!.status(), stateMachineVersion };
+    vi.spyOn(nodes[0]!, 'status').mockReturnValue(status);
+    expect((await client.status('1')).stateMachineVersion).toStrictEqual(stateMachineVersion);
+  }
+});
+
 async function clientWithCheck(check: NonNullable<ServedNode['check']>) {
   const { reach, nodes } = await startCluster(bank);
   for (const node of nodes) node.check = check;

@@ -4316,6 +4316,12 @@ export namespace kv {
             /** Error lacksCluster. */
             lacksCluster: boolean;
 
+            /** Error causeCodeString. */
+            causeCodeString?: (string|null);
+
+            /** Error causeCodeNumber. */
+            causeCodeNumber?: (number|null);
+
             /**
              * Encodes the specified Error message. Does not implicitly {@link kv.v1.Error.verify|verify} messages.
              * @param message Error message or plain object to encode
@@ -4369,6 +4375,12 @@ export namespace kv {
 
                 /** Error lacksCluster */
                 lacksCluster?: (boolean|null);
+
+                /** Error causeCodeString */
+                causeCodeString?: (string|null);
+
+                /** Error causeCodeNumber */
+                causeCodeNumber?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -8958,6 +8970,9 @@ export namespace kv {
             /** StatusResponse autoCheckError. */
             autoCheckError: string;
 
+            /** StatusResponse stateMachineVersion. */
+            stateMachineVersion?: (kv.v1.StateMachineVersion.$Properties|null);
+
             /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link kv.v1.StatusResponse.verify|verify} messages.
              * @param message StatusResponse message or plain object to encode
@@ -9066,12 +9081,96 @@ export namespace kv {
                 /** StatusResponse autoCheckError */
                 autoCheckError?: (string|null);
 
+                /** StatusResponse stateMachineVersion */
+                stateMachineVersion?: (kv.v1.StateMachineVersion.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StatusResponse. */
             type $Shape = kv.v1.StatusResponse.$Properties;
+        }
+
+        /**
+         * Properties of a StateMachineVersion.
+         * @deprecated Use kv.v1.StateMachineVersion.$Properties instead.
+         */
+        interface IStateMachineVersion extends kv.v1.StateMachineVersion.$Properties {
+        }
+
+        /** Represents a StateMachineVersion. */
+        class StateMachineVersion {
+
+            /**
+             * Constructs a new StateMachineVersion.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.StateMachineVersion.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StateMachineVersion active. */
+            active: number;
+
+            /** StateMachineVersion latest. */
+            latest: number;
+
+            /** StateMachineVersion waitingFor. */
+            waitingFor: string[];
+
+            /** StateMachineVersion isHeld. */
+            isHeld: boolean;
+
+            /** StateMachineVersion error. */
+            error?: (string|null);
+
+            /**
+             * Encodes the specified StateMachineVersion message. Does not implicitly {@link kv.v1.StateMachineVersion.verify|verify} messages.
+             * @param message StateMachineVersion message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.StateMachineVersion.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StateMachineVersion message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.StateMachineVersion & kv.v1.StateMachineVersion.$Shape} StateMachineVersion
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.StateMachineVersion & kv.v1.StateMachineVersion.$Shape;
+        }
+
+        namespace StateMachineVersion {
+
+            /** Properties of a StateMachineVersion. */
+            interface $Properties {
+
+                /** StateMachineVersion active */
+                active?: (number|null);
+
+                /** StateMachineVersion latest */
+                latest?: (number|null);
+
+                /** StateMachineVersion waitingFor */
+                waitingFor?: (string[]|null);
+
+                /** StateMachineVersion isHeld */
+                isHeld?: (boolean|null);
+
+                /** StateMachineVersion error */
+                error?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StateMachineVersion. */
+            type $Shape = kv.v1.StateMachineVersion.$Properties;
         }
 
         /**

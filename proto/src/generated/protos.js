@@ -5705,6 +5705,22 @@ export const kv = $root.kv = (() => {
             Error.prototype.outOfOrder = false;
             Error.prototype.awaitsMember = false;
             Error.prototype.lacksCluster = false;
+            Error.prototype.causeCodeString = null;
+            Error.prototype.causeCodeNumber = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Error.prototype, "_causeCodeString", {
+                get: $util.oneOfGetter($oneOfFields = ["causeCodeString"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Error.prototype, "_causeCodeNumber", {
+                get: $util.oneOfGetter($oneOfFields = ["causeCodeNumber"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             Error.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -5730,6 +5746,10 @@ export const kv = $root.kv = (() => {
                     writer.uint32(72).bool(message.awaitsMember);
                 if (message.lacksCluster != null && $hasOwn.call(message, "lacksCluster") && message.lacksCluster !== false)
                     writer.uint32(80).bool(message.lacksCluster);
+                if (message.causeCodeString != null && $hasOwn.call(message, "causeCodeString"))
+                    writer.uint32(90).string(message.causeCodeString);
+                if (message.causeCodeNumber != null && $hasOwn.call(message, "causeCodeNumber"))
+                    writer.uint32(97).double(message.causeCodeNumber);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -5845,6 +5865,20 @@ export const kv = $root.kv = (() => {
                                 message.lacksCluster = value;
                             else
                                 delete message.lacksCluster;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            message.causeCodeString = reader.stringVerify();
+                            message._causeCodeString = "causeCodeString";
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 1)
+                                break;
+                            message.causeCodeNumber = reader.double();
+                            message._causeCodeNumber = "causeCodeNumber";
                             continue;
                         }
                     }
@@ -11518,6 +11552,7 @@ export const kv = $root.kv = (() => {
             StatusResponse.prototype.hasApp = false;
             StatusResponse.prototype.lastCheck = null;
             StatusResponse.prototype.autoCheckError = "";
+            StatusResponse.prototype.stateMachineVersion = null;
 
             StatusResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -11582,6 +11617,8 @@ export const kv = $root.kv = (() => {
                     $root.kv.v1.LastCheck.encode(message.lastCheck, writer.uint32(218).fork(), _depth + 1).ldelim();
                 if (message.autoCheckError != null && $hasOwn.call(message, "autoCheckError") && message.autoCheckError !== "")
                     writer.uint32(226).string(message.autoCheckError);
+                if (message.stateMachineVersion != null && $hasOwn.call(message, "stateMachineVersion"))
+                    $root.kv.v1.StateMachineVersion.encode(message.stateMachineVersion, writer.uint32(234).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -11849,6 +11886,12 @@ export const kv = $root.kv = (() => {
                                 delete message.autoCheckError;
                             continue;
                         }
+                    case 29: {
+                            if (wireType !== 2)
+                                break;
+                            message.stateMachineVersion = $root.kv.v1.StateMachineVersion.decode(reader, reader.size(), $undefined, _depth + 1, message.stateMachineVersion);
+                            continue;
+                        }
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
@@ -11857,6 +11900,124 @@ export const kv = $root.kv = (() => {
             };
 
             return StatusResponse;
+        })();
+
+        v1.StateMachineVersion = (function() {
+
+            const StateMachineVersion = function (properties) {
+                this.waitingFor = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            StateMachineVersion.prototype.active = 0;
+            StateMachineVersion.prototype.latest = 0;
+            StateMachineVersion.prototype.waitingFor = $util.emptyArray;
+            StateMachineVersion.prototype.isHeld = false;
+            StateMachineVersion.prototype.error = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StateMachineVersion.prototype, "_error", {
+                get: $util.oneOfGetter($oneOfFields = ["error"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            StateMachineVersion.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                _depth = $checkDepth(_depth, $util);
+                if (message.active != null && $hasOwn.call(message, "active") && message.active !== 0)
+                    writer.uint32(8).uint32(message.active);
+                if (message.latest != null && $hasOwn.call(message, "latest") && message.latest !== 0)
+                    writer.uint32(16).uint32(message.latest);
+                if (message.waitingFor != null && message.waitingFor.length)
+                    for (let i = 0; i < message.waitingFor.length; ++i)
+                        writer.uint32(26).string(message.waitingFor[i]);
+                if (message.isHeld != null && $hasOwn.call(message, "isHeld") && message.isHeld !== false)
+                    writer.uint32(32).bool(message.isHeld);
+                if (message.error != null && $hasOwn.call(message, "error"))
+                    writer.uint32(42).string(message.error);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
+                return writer;
+            };
+
+            StateMachineVersion.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                _depth = $checkDepth(_depth, $Reader);
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = $endOfMessage(reader, length);
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.kv.v1.StateMachineVersion();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.active = value;
+                            else
+                                delete message.active;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.latest = value;
+                            else
+                                delete message.latest;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.waitingFor && message.waitingFor.length))
+                                message.waitingFor = [];
+                            message.waitingFor.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isHeld = value;
+                            else
+                                delete message.isHeld;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.error = reader.stringVerify();
+                            message._error = "error";
+                            continue;
+                        }
+                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
+                }
+                $leaveMessage(reader, length, end, _end);
+                return message;
+            };
+
+            return StateMachineVersion;
         })();
 
         v1.LastCheck = (function() {

@@ -40,7 +40,8 @@ export interface Client<Command, Result, Query, Answer> extends ClusterClient {
   /**
    * Replicates a command and resolves with its result. In addition to the errors of {@link ClusterClient}, it rejects
    * with `RAFT_COMMAND_REJECTED` if the state machine rejected the command, and with `RAFT_RESULT_FORGOTTEN` if the
-   * command was applied but its result is not available.
+   * command was applied but its result is not available. If the definition has a `version`, the `code` of an error that
+   * a command or query throws is available as `error.cause.code`.
    */
   propose(command: Command, options?: CallOptions): Promise<Result>;
   /**

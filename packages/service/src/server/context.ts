@@ -224,6 +224,7 @@ export class ServiceContext {
       autopilot: rest.autopilot,
       lastCheck: rest.lastCheck,
       autoCheckError: rest.autoCheckError,
+      stateMachineVersion: rest.stateMachineVersion,
       etcdUrl: this.#callOption('etcdUrl', () => this.options.etcdUrl?.()),
       sent: this.#callOption('sent', () => this.options.sent?.()) ?? instruments?.sent(),
     };

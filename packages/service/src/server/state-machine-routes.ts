@@ -1,4 +1,5 @@
 import { InvalidArgumentError, RaftError, type ReadLevel, type ReadOptions } from '@raft/core';
+import { keptCodeOf, withKeptCode } from '@raft/core/internal';
 import { decodeMessage, kvV1 } from '@raft/proto';
 import { readLevelFrom } from '../wire/read-level.js';
 import { encodeResponse, type ResponseBody } from '../wire/response.js';
@@ -56,7 +57,10 @@ export function readRoute(
 
 export function rethrowReadError(error: unknown): never {
   // The node's own errors are RaftErrors, so the query threw any other, and would do so on every other server.
-  throw error instanceof RaftError ? error : invalid('the query failed', error);
+  if (error instanceof RaftError) throw error;
+  const failure = invalid('the query failed', error);
+  const code = keptCodeOf(error);
+  throw code === undefined ? failure : withKeptCode(failure, code);
 }
 
 /**

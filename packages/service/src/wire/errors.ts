@@ -12,7 +12,7 @@ import {
   TransferError,
   UnknownOutcomeError,
 } from '@raft/core';
-import { OutOfOrderError } from '@raft/core/internal';
+import { keptCodeOf, OutOfOrderError, withKeptCode } from '@raft/core/internal';
 import type { kvV1 } from '@raft/proto';
 import { HistoryChangedError } from '../errors.js';
 
@@ -28,7 +28,17 @@ function mayBeDone(error: RaftError): boolean {
   return error.maybeDone && error.code !== 'RAFT_SESSION_EXPIRED';
 }
 
+/** These bytes are replicated in the session table, so an error without a kept code must not gain a field. */
 export function errorToProto(error: RaftError): kvV1.Error.$Properties {
+  const proto = ownFieldsOf(error);
+  const causeCode = keptCodeOf(error);
+  // A lone surrogate is not valid UTF-8, so the client could not decode the response.
+  if (typeof causeCode === 'string') proto.causeCodeString = causeCode.replace(/\p{Surrogate}/gu, '\ufffd');
+  else if (causeCode !== undefined) proto.causeCodeNumber = causeCode;
+  return proto;
+}
+
+function ownFieldsOf(error: RaftError): kvV1.Error.$Properties {
   const { code, message } = error;
   if (error instanceof HistoryChangedError) return { code, message, historyId: error.historyId };
   if (error instanceof OutOfOrderError) return { code, message, outOfOrder: true };
@@ -42,7 +52,9 @@ export function errorToProto(error: RaftError): kvV1.Error.$Properties {
 export function errorFrom(proto: kvV1.Error.$Properties): { error: RaftError; maybeDone: boolean } {
   const message = proto.message || 'the server sent no error message';
   const maybeDone = proto.maybeDone ?? false;
-  return { error: revive(proto, message, maybeDone), maybeDone };
+  const error = revive(proto, message, maybeDone);
+  const causeCode = proto.causeCodeString ?? proto.causeCodeNumber ?? undefined;
+  return { error: causeCode === undefined ? error : withKeptCode(error, causeCode), maybeDone };
 }
 
 function revive(proto: kvV1.Error.$Properties, message: string, maybeDone: boolean): RaftError {

@@ -1,4 +1,4 @@
-import type { AutopilotStatus, MemberStatus } from '@raft/core';
+import type { AutopilotStatus, MemberStatus, StateMachineVersion } from '@raft/core';
 import { kvV1 } from '@raft/proto';
 import type { ServerStatus } from '../status.js';
 import { membershipFrom, membershipToProto } from './membership.js';
@@ -21,7 +21,12 @@ export function statusToProto(status: ServerStatus): kvV1.StatusResponse.$Proper
     hasApp: status.hasApp === true ? true : null,
     lastCheck: status.lastCheck ? { ...status.lastCheck, differing: [...status.lastCheck.differing] } : null,
     autoCheckError: status.autoCheckError ?? null,
+    stateMachineVersion: status.stateMachineVersion ? versionToProto(status.stateMachineVersion) : null,
   };
+}
+
+function versionToProto(version: StateMachineVersion): kvV1.StateMachineVersion.$Properties {
+  return { ...version, waitingFor: [...version.waitingFor], error: version.error ?? null };
 }
 
 function autopilotToProto(status: AutopilotStatus): kvV1.AutopilotStatus.$Properties {
@@ -70,7 +75,14 @@ export function statusFrom(properties: kvV1.StatusResponse.$Properties): ServerS
     }),
     ...(status.autoCheckError === '' ? {} : { autoCheckError: status.autoCheckError }),
     ...(status.autopilot && { autopilot: autopilotFrom(new kvV1.AutopilotStatus(status.autopilot)) }),
+    ...(status.stateMachineVersion && {
+      stateMachineVersion: versionFrom(new kvV1.StateMachineVersion(status.stateMachineVersion)),
+    }),
   };
+}
+
+function versionFrom({ active, latest, waitingFor, isHeld, error }: kvV1.StateMachineVersion): StateMachineVersion {
+  return { active, latest, waitingFor, isHeld, ...(typeof error === 'string' && { error }) };
 }
 
 function peerFrom(peer: kvV1.PeerStatus): ServerStatus['peers'][number] {

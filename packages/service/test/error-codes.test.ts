@@ -1,0 +1,115 @@
+import { ChannelError, type Connector, defineStateMachine, type RaftError } from '@raft/core';
+import { kvV1 } from '@raft/proto';
+import { describe, expect, it } from 'vitest';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
+import { connect } from '../src/index.js';
+import { decodeBatchResponse, encodeBatch } from '../src/wire/batch.js';
+import { closedAfterTest, startCluster } from './support.js';
+
+skipStalls();
+
+function fail(_state: object, code: unknown): never {
+  throw Object.assign(new Error('sold out'), { code });
+}
+
+const unversioned = defineStateMachine({ initial: {}, commands: { fail }, queries: { fail } });
+const versioned = defineStateMachine({ version: 1, initial: {}, commands: { fail }, queries: { fail } });
+
+const errorOf = (call: Promise<unknown>): Promise<RaftError> =>
+  call.then(
+    () => expect.unreachable(),
+    (error: RaftError) => error,
+  );
+
+describe('the code of a thrown error', () => {
+  it('reaches the client of a versioned definition if it is a string or a number', async () => {
+    const { reach } = await startCluster(versioned, { bootstrap: { 1: '1' } });
+    const client = closedAfterTest(connect({ ...reach, stateMachine: versioned }));
+    for (const code of ['SOLD_OUT', '409', '', 409, 0, -1.5]) {
+      expect(await errorOf(client.propose(['fail', code]))).toMatchObject({
+        code: 'RAFT_COMMAND_REJECTED',
+        message: 'sold out',
+        cause: { code },
+      });
+      expect(await errorOf(client.read(['fail', code]))).toMatchObject({
+        code: 'RAFT_INVALID_ARGUMENT',
+        message: 'the query failed: sold out',
+        cause: { code },
+      });
+    }
+    for (const code of [null, true, { nested: 1 }]) {
+      expect(await errorOf(client.propose(['fail', code]))).not.toHaveProperty('cause.code');
+      expect(await errorOf(client.read(['fail', code]))).not.toHaveProperty('cause.code');
+    }
+  });
+
+  it('arrives with a replacement character instead of a lone surrogate', async () => {
+    const { reach } = await startCluster(versioned, { bootstrap: { 1: '1' } });
+    const client = closedAfterTest(connect({ ...reach, stateMachine: versioned }));
+    expect(await errorOf(client.propose(['fail', 'a\ud800']))).toMatchObject({ cause: { code: 'a\ufffd' } });
+  });
+
+  it('reaches the client if a query throws a frozen error', async () => {
+    const notFound = Object.assign(new Error('not found'), { code: 404 });
+    Object.freeze(notFound);
+    function find(): never {
+      throw notFound;
+    }
+    const stateMachine = defineStateMachine({ version: 1, initial: {}, commands: {}, queries: { find } });
+    const { reach } = await startCluster(stateMachine, { bootstrap: { 1: '1' } });
+    const client = closedAfterTest(connect({ ...reach, stateMachine }));
+    expect(await errorOf(client.read(['find']))).toMatchObject({ cause: { code: 404 } });
+  });
+
+  it('does not reach the client of an unversioned definition', async () => {
+    const { reach } = await startCluster(unversioned, { bootstrap: { 1: '1' } });
+    const client = closedAfterTest(connect({ ...reach, stateMachine: unversioned }));
+    expect(await errorOf(client.propose(['fail', 'SOLD_OUT']))).not.toHaveProperty('cause.code');
+    expect(await errorOf(client.read(['fail', 'SOLD_OUT']))).not.toHaveProperty('cause.code');
+  });
+
+  it('reaches a retry that gets its result from the session table of a snapshot', async () => {
+    const { reach, leader, restart } = await startCluster(versioned, { bootstrap: { 1: '1' } });
+    let attempts = 0;
+    const connector: Connector = {
+      connect(address) {
+        const channel = reach.connector.connect(address);
+        return {
+          get closed() {
+            return channel.closed;
+          },
+          close: () => channel.close(),
+          async request(payload) {
+            const response = await channel.request(payload);
+            if (kvV1.Response.decode(response).error?.code !== 'RAFT_COMMAND_REJECTED' || ++attempts > 1)
+              return response;
+            await restart('1', (await leader()).status().appliedIndex);
+            throw new ChannelError('RAFT_CHANNEL_LOST', 'the response was lost', 'maybe');
+          },
+        };
+      },
+    };
+    const client = closedAfterTest(connect({ ...reach, connector, stateMachine: versioned }));
+    expect(await errorOf(client.propose(['fail', 409]))).toMatchObject({ cause: { code: 409 } });
+    expect(attempts).toBe(2);
+  });
+
+  it('is in the response to each command of a batch that a follower forwards', async () => {
+    const { reach, nodes, leader } = await startCluster(versioned);
+    const { id } = await leader();
+    const follower = nodes.find((node) => node.id !== id)!;
+    await follower.barrier();
+    const { codec } = versioned();
+    const commands = ['SOLD_OUT', 409].map((code) =>
+      kvV1.Request.encode({ propose: { command: codec.encode(['fail', code]) } }).finish(),
+    );
+    const channel = reach.connector.connect(follower.id);
+    const response = await channel.request(encodeBatch({ timeoutMs: 60_000, forward: true }, commands));
+    channel.close();
+    const outcomes = decodeBatchResponse(response, 2) as Uint8Array[];
+    expect(outcomes.map((bytes) => kvV1.Response.decode(bytes).error)).toMatchObject([
+      { causeCodeString: 'SOLD_OUT', causeCodeNumber: null },
+      { causeCodeString: null, causeCodeNumber: 409 },
+    ]);
+  });
+});
