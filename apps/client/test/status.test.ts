@@ -1,7 +1,9 @@
 import { RaftError } from '@raft/core';
+import type { StateMachineVersion } from '@raft/core';
 import type { KvStatus } from '@raft/kv';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { fetchStatuses, statusJson, statusTable, explainNoLeader } from '../src/commands/status.js';
+import type { StatusResponse } from '../src/commands/status.js';
 
 const membership = { index: 1, voters: ['1'], learners: [], outgoing: [], addresses: {} };
 const status: KvStatus = {
@@ -131,4 +133,72 @@ test('shows the newest check that any server knows, and the servers that checks 
     expect.stringMatching(/1\.0\.0$/),
   ]);
   expect(statusJson(responses)).toMatchObject({ lastCheck: { index: 8, differing: ['2'] } });
+});
+
+describe('the version of the state machine', () => {
+  type Report = Partial<StateMachineVersion> | 'unversioned' | 'unreachable';
+  const three = { ...membership, voters: ['1', '2', '3'], addresses: { 1: 'a:1', 2: 'a:2', 3: 'a:3' } };
+
+  /** Node 1 leads. By default, a member runs version 1, supports version 2, and knows nothing of the others. */
+  function responsesOf(...reports: Report[]): StatusResponse[] {
+    return reports.map((report, at) => {
+      const id = String(at + 1);
+      if (report === 'unreachable') return { address: `a:${id}`, error: 'no response' };
+      const defaults = {
+        active: 1,
+        latest: 2,
+        waitingFor: three.voters.filter((other) => other !== id),
+        isHeld: false,
+      };
+      const stateMachineVersion = report === 'unversioned' ? undefined : { ...defaults, ...report };
+      const role = id === '1' ? 'leader' : 'follower';
+      return {
+        address: `a:${id}`,
+        status: { ...status, id, role, leaderId: '1', membership: three, stateMachineVersion },
+      };
+    });
+  }
+
+  const footerOf = (...reports: Report[]): string | undefined => statusTable(responsesOf(...reports)).split('\n\n')[1];
+  const switching = 'state machine: version 1 is active; the switch to version 2';
+
+  test('is omitted if no member has a versioned definition', () => {
+    expect(footerOf('unversioned', 'unversioned', 'unreachable')).toBeUndefined();
+  });
+
+  test('is the highest that any member has activated', () => {
+    expect(footerOf({}, { active: 2 }, 'unreachable')).toBe('state machine: version 2 is active');
+  });
+
+  test('names the members that delay a switch, even if the leader runs the old application', () => {
+    expect(footerOf('unversioned', { active: 0, latest: 1 }, { active: 0, latest: 1 })).toBe(
+      'state machine: version 0 is active; the switch to version 1 is waiting for node 1',
+    );
+    expect(footerOf({ latest: 1, waitingFor: [] }, {}, 'unreachable')).toBe(`${switching} is waiting for nodes 1, 3`);
+    expect(statusJson(responsesOf('unversioned', {}, {}))).toMatchObject({
+      stateMachineVersion: { active: 1, latest: 2, waitingFor: ['1'], isHeld: false },
+    });
+  });
+
+  test("uses the leader's report for an unreachable member", () => {
+    expect(footerOf({ waitingFor: ['3'] }, {}, 'unreachable')).toBe(`${switching} is waiting for node 3`);
+    expect(footerOf({ waitingFor: [] }, {}, 'unreachable')).toBe(`${switching} is in progress`);
+  });
+
+  test('is held only while every member with the new version holds it', () => {
+    const held = { isHeld: true };
+    expect(footerOf(held, held, held)).toBe(`${switching} is held by automatic: false`);
+    expect(footerOf(held, held, { latest: 1 })).toBe(
+      `${switching} is waiting for node 3 and is held by automatic: false`,
+    );
+    expect(footerOf(held, {}, held)).toBe(`${switching} is in progress`);
+  });
+
+  test('shows on one line why the rehearsal failed', () => {
+    expect(footerOf({ error: 'no\nseats' }, {}, {})).toMatch(/version 2 FAILED its rehearsal: no.+seats$/);
+  });
+
+  test('ignores a server that is not a member', () => {
+    expect(footerOf({ latest: 1 }, { latest: 1 }, { latest: 1 }, {})).toBe('state machine: version 1 is active');
+  });
 });

@@ -1,9 +1,11 @@
 import { RaftError } from '@raft/core';
+import type { StateMachineVersion } from '@raft/core';
 import { describeMembers } from '@raft/core/internal';
 import type { MemberReport } from '@raft/core/internal';
 import type { KvClient, KvStatus } from '@raft/kv';
 import { oneLine } from '@raft/cli/internal';
 import { table } from '../output/print.js';
+import { clusterVersion, describeVersion } from './state-machine-version.js';
 
 /** The status of one server, or the error of the request. */
 export type StatusResponse =
@@ -82,7 +84,9 @@ export function statusTable(responses: readonly StatusResponse[]): string {
     const alarm = differs ? [`STATE DIFFERS at index ${lastCheck.index}: see raft-client check`] : [];
     return [...alarm, ...remarksOn(response, member)].join('; ');
   });
-  return [first, ...rows.map((line, at) => `${line}  ${remarks[at]}`.trimEnd())].join('\n');
+  const version = versionOf(responses);
+  const footer = version === undefined ? [] : ['', describeVersion(version)];
+  return [first, ...rows.map((line, at) => `${line}  ${remarks[at]}`.trimEnd()), ...footer].join('\n');
 }
 
 function remarksOn(response: StatusResponse, member: MemberReport | undefined): string[] {
@@ -109,6 +113,11 @@ function lastCheckOf(responses: readonly StatusResponse[]): KvStatus['lastCheck'
   return statusesOf(responses)
     .flatMap(({ lastCheck }) => lastCheck ?? [])
     .toSorted((a, b) => b.index - a.index)[0];
+}
+
+function versionOf(responses: readonly StatusResponse[]): StateMachineVersion | undefined {
+  const memberIds = membersOf(responses).map(({ id }) => id);
+  return clusterVersion(memberIds, statusesOf(responses), leaderOf(responses));
 }
 
 /** Returns the leader with the highest term. */
@@ -147,5 +156,6 @@ export function statusJson(responses: readonly StatusResponse[]): unknown {
     }),
     members: membersOf(responses),
     lastCheck: lastCheckOf(responses),
+    stateMachineVersion: versionOf(responses),
   };
 }
