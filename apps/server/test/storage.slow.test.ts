@@ -111,6 +111,29 @@ describe('raft-server storage', () => {
     expect(lines).toHaveLength(records.length + 1);
   });
 
+  it.each([
+    ['simplefile', fileStorage],
+    ['level', levelStorage],
+  ])('dumps the time of a time entry (%s)', async (backend, make) => {
+    const directory = await stopped(`time-${backend}`, [], '1', make);
+    const storage = make({ directory });
+    await storage.open({ clusterId: 'c', nodeId: '1', groupId: 'default' });
+    const time = Buffer.alloc(8);
+    time.writeDoubleBE(Date.UTC(2027, 0, 2, 3, 4, 5, 6));
+    await storage.append({
+      entries: [
+        { index: 2, term: 1, type: EntryType.empty, data: time },
+        { index: 3, term: 1, type: EntryType.empty, data: new Uint8Array(0) },
+        { index: 4, term: 1, type: EntryType.command, data: time },
+      ],
+    });
+    await storage.close();
+    const { lines } = await tool('dump', '--data', directory, '--storage', backend);
+    expect(lines.filter((line) => line.includes('time '))).toEqual([
+      expect.stringMatching(/ entry +2 +1 +empty .*time 2027-01-02T03:04:05\.006Z$/),
+    ]);
+  });
+
   it('verify exits with 0 for an intact storage, and with 1 and the location for a corrupt one', async () => {
     const directory = await stopped('verify', [1, 1, 2, 2, 2]);
     const healthy = await tool('verify', '--data', directory);

@@ -1,4 +1,5 @@
 import type { StorageRecord } from '@raft/core';
+import { entryNote } from '@raft/storage-common/internal';
 import type { FileSystem } from '../disk/file-system.js';
 import { FileWindow } from '../disk/file-window.js';
 import { storageError, withContext } from '../errors.js';
@@ -121,7 +122,8 @@ function* entryRecords(place: Place, header: FrameHeader, frame: Buffer, start: 
     const size = ENTRY_HEADER_BYTES + (at + ENTRY_HEADER_BYTES <= frame.length ? dataBytesOf(frame, at) : frame.length);
     if (at + size > frame.length) throw new RangeError('an entry extends past the end of its record');
     const entry = { index: header.firstIndex + i, term: termOf(frame, at), type: typeOf(frame, at) };
-    yield { kind: 'entry', ...place, offset: place.offset + at, size, ...entry };
+    const note = entryNote({ ...entry, data: frame.subarray(at + ENTRY_HEADER_BYTES, at + size) });
+    yield { kind: 'entry', ...place, offset: place.offset + at, size, ...entry, ...(note !== undefined && { note }) };
     at += size;
   }
 }

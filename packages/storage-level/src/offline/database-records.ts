@@ -1,5 +1,6 @@
 import type { ClassicLevel } from 'classic-level';
 import type { GroupId, StorageRecord } from '@raft/core';
+import { entryNote } from '@raft/storage-common/internal';
 import { GroupKeys, Kind, ownerOf, rootKey, storeKey } from '../format/keys.js';
 import { databaseName } from '../format/layout.js';
 import { decodeChunk, decodeEntry, decodeRecord, saltOf } from '../format/records.js';
@@ -40,7 +41,9 @@ function describe(salt: number, key: Buffer, value: Buffer): Description[] {
   if (key[0] === Kind.entry) {
     const index = keys.indexOf(key);
     const entry = decodeEntry(salt, key, index, value)?.entry;
-    return [{ kind: 'entry', state: state(entry), index, term: entry?.term, type: entry?.type, note }];
+    const time = entry && entryNote(entry);
+    const fullNote = time === undefined ? note : `${note}, ${time}`;
+    return [{ kind: 'entry', state: state(entry), index, term: entry?.term, type: entry?.type, note: fullNote }];
   }
   const { snapshot, number } = keys.chunkOf(key);
   const chunk = `${note}, snapshot ${snapshot}, chunk ${number}`;
