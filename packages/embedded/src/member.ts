@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { CommandVersionError, StorageError, TransportError } from '@raft/core';
-import type { RaftNode, Storage } from '@raft/core';
+import type { RaftError, RaftNode, Storage } from '@raft/core';
 import { internalsOf, realTime } from '@raft/core/internal';
 import type { KvAnswer, KvQuery, KvResult } from '@raft/kv';
 import { totalMemoryBytes } from '@raft/kv/internal';
@@ -104,7 +104,12 @@ export async function startLocalMember(
     const { createInspector } = inspector ?? (await import('./inspector.js'));
     return (respond ??= createInspector(node))(request);
   };
-  return { ...member, localToken, inspect, stop: (how) => handover.finish(how).then(() => node.stop()) };
+  let failure: RaftError | undefined;
+  node.on('fatal', ({ error }) => (failure = error));
+  // An empty member finds a faulty migration only while it catches up, so `ready` is the call that must name the cause.
+  const ready: Member['ready'] = (limits) =>
+    member.ready(limits).catch((error: unknown) => Promise.reject(failure ?? error));
+  return { ...member, localToken, inspect, ready, stop: (how) => handover.finish(how).then(() => node.stop()) };
 }
 
 /** Without peers, `clusterId` applies only to a directory that was restored under that id. */
