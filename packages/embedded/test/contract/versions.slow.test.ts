@@ -1,0 +1,337 @@
+// These cases deploy new definitions, which no earlier release can run. They also need modes with discovery, TLS and
+// other forms of `stateMachine`, so they do not use the clusters of `modes.ts`.
+import { cpSync, lstatSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import type { Applied, RaftError, StateMachine } from '@raft/core';
+import { connectCluster, joinCluster } from '@raft/embedded';
+import type { JoinOptions, SharedCluster } from '@raft/embedded';
+import { monitor } from '@raft/monitor';
+import { connect } from '@raft/service';
+import type { Client } from '@raft/service';
+import { tcpConnector } from '@raft/transport-tcp';
+import { describe, expect, it, vi } from 'vitest';
+import { memoryRoot } from '../../../../tests/support/memory-directory.js';
+import { certify } from '../../../../tests/support/pki.js';
+import { freeBasePort } from '../../../../tests/support/ports.js';
+import { isLong } from '../../../../tests/support/tier.js';
+import { forever } from './support.js';
+import { definitions } from './versions-machines.mjs';
+
+type Release = keyof typeof definitions | 'store';
+type App = Pick<Client<unknown, unknown, unknown, unknown>, 'propose' | 'read' | 'subscribe'>;
+type Instance = SharedCluster & { readonly app: App; readonly fatal: RaftError[] };
+type Machine = Required<StateMachine<unknown, unknown, unknown, unknown>>;
+
+/** Forwards only what a wrapper must. */
+class Wrapper {
+  readonly #inner: Machine;
+
+  constructor(inner: Machine) {
+    this.#inner = inner;
+    const { codec, resultCodec, queryCodec, answerCodec } = inner;
+    Object.assign(this, { codec, resultCodec, queryCodec, answerCodec });
+  }
+
+  apply(entries: readonly Applied<unknown>[]) {
+    return this.#inner.apply(entries);
+  }
+  query(query: unknown) {
+    return this.#inner.query(query);
+  }
+  snapshot() {
+    return this.#inner.snapshot();
+  }
+  restore(chunks: AsyncIterable<Uint8Array>) {
+    return this.#inner.restore(chunks);
+  }
+}
+
+interface Mode {
+  readonly options?: Pick<JoinOptions, 'shared' | 'thread' | 'ephemeral' | 'tls'>;
+  readonly hasDiscovery?: boolean;
+  readonly isInMemory?: boolean;
+  readonly form?: 'instance' | 'wrapper';
+}
+
+const issuer = certify({ name: 'CA', isCa: true });
+const { cert, key } = certify({ name: 'node', issuer, names: ['IP:127.0.0.1'] });
+
+const allModes = {
+  plain: {},
+  thread: { options: { thread: true } },
+  shared: { options: { shared: true } },
+  'shared, thread': { options: { shared: true, thread: true } },
+  TLS: { options: { tls: { ca: issuer.cert, cert, key } } },
+  discover: { hasDiscovery: true },
+  'discover, in memory': { hasDiscovery: true, isInMemory: true, options: { ephemeral: true } },
+  'discover, scratch directory': { hasDiscovery: true, options: { ephemeral: true } },
+  instance: { form: 'instance' },
+  wrapper: { form: 'wrapper' },
+  'shared, instance': { form: 'instance', options: { shared: true } },
+  'shared, wrapper': { form: 'wrapper', options: { shared: true } },
+} satisfies Record<string, Mode>;
+
+/** Returns the first mode, and in the long tier all that `applies` accepts. */
+function modes(first: keyof typeof allModes, applies = (_mode: Mode): boolean => true): [string, Mode][] {
+  return Object.entries<Mode>(allModes).filter(([name, mode]) => name === first || (isLong && applies(mode)));
+}
+
+const patient = { timeoutMs: 60_000 };
+const token = 'a-client-token-for-tests';
+const bug = expect.stringContaining('the migration has a bug');
+
+function stateMachineOf(release: Release, { options, form }: Mode): JoinOptions['stateMachine'] {
+  if (release === 'store') return undefined;
+  if (options?.thread === true) return new URL(`versions-machines.mjs?${release}`, import.meta.url);
+  const create = definitions[release] as unknown as () => Machine;
+  if (form === undefined) return create;
+  return form === 'instance' ? create() : new Wrapper(create());
+}
+
+/** Prepares the addresses and directories of `size` members, and closes whatever was started on them. */
+async function prepare(mode: Mode, size: number) {
+  const root = mkdtempSync(join(memoryRoot(), 'raft-versions-'));
+  const port = await freeBasePort();
+  const addresses = Array.from({ length: size }, (_, at) => `127.0.0.1:${port + at}`);
+  const peers = Object.fromEntries(addresses.map((address, at) => [String(at), address]));
+  const started: SharedCluster[] = [];
+  const running: Instance[] = [];
+  const directoryOf = (at: number): string => join(root, String(at));
+
+  async function start(at: number, release: Release, options: JoinOptions = {}): Promise<Instance> {
+    const fatal: RaftError[] = [];
+    const cluster = await joinCluster({
+      ...(mode.hasDiscovery
+        ? { discover: addresses, listen: addresses[at], bootstrapExpect: size }
+        : { id: at, peers }),
+      directory: mode.isInMemory ? undefined : directoryOf(at),
+      clusterToken: 'a-cluster-token-for-tests',
+      clientTokens: { admin: token },
+      stateMachine: stateMachineOf(release, mode),
+      logger() {},
+      onFatal: (error) => void fatal.push(error),
+      ...mode.options,
+      ...options,
+    });
+    started.push(cluster);
+    return { ...(cluster as SharedCluster as Instance), fatal };
+  }
+
+  /** Replaces a member's process. With `shared`, the new worker starts first, as in a reload. */
+  async function deploy(at: number, release: Release): Promise<Instance> {
+    const old = running[at];
+    if (mode.options?.shared !== true) await old?.close();
+    const instance = (running[at] = await start(at, release));
+    await old?.close();
+    await instance.ready(patient);
+    return instance;
+  }
+
+  const tls = mode.options?.tls || undefined;
+  const remote = connect({
+    stateMachine: definitions.v2,
+    peers: addresses,
+    connector: tcpConnector({ clusterId: 'raft', ...(tls && { tls }) }),
+    token,
+    logger() {},
+    ...patient,
+  });
+  const access = { ...(mode.hasDiscovery ? { discover: addresses } : { peers }), token, tls, logger() {} };
+
+  return {
+    start,
+    deploy,
+    form: (release: Release) => Promise.all(addresses.map((_, at) => deploy(at, release))),
+    running,
+    remote,
+    access,
+    directoryOf,
+    statusOf: (at: number) => vi.waitFor(() => remote.status(addresses[at]!)),
+    async [Symbol.asyncDispose]() {
+      remote.close();
+      // The clients would wait for a quorum to close their sessions.
+      for (const { kv } of started) kv.close();
+      await Promise.all(started.map((cluster) => cluster.close()));
+      rmSync(root, { recursive: true, force: true });
+    },
+  };
+}
+
+/** Retries until no file has changed during the copy, because the member may be writing. */
+function copyWhileRunning(from: string, to: string): Promise<void> {
+  return vi.waitFor(() => {
+    rmSync(to, { recursive: true, force: true });
+    cpSync(from, to, { recursive: true, filter: (path) => !lstatSync(path).isSocket() });
+    for (const name of readdirSync(to, { recursive: true, encoding: 'utf8' })) {
+      if (!lstatSync(join(to, name)).isFile()) continue;
+      expect(readFileSync(join(to, name)).equals(readFileSync(join(from, name)))).toBe(true);
+    }
+  });
+}
+
+async function statusPageOf(cluster: SharedCluster): Promise<unknown> {
+  const server = createServer(monitor(cluster)).listen(0, '127.0.0.1');
+  try {
+    await once(server, 'listening');
+    const response = await fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}/status`);
+    return await response.json();
+  } finally {
+    server.close();
+  }
+}
+
+const untilCount = (app: App, count: number): Promise<void> =>
+  vi.waitFor(async () => expect(await app.read(['count', 'a'], patient)).toBe(count));
+
+async function expectCodes(app: App): Promise<void> {
+  await expect(app.propose(['fail', 'a', 'SOLD_OUT'], patient)).rejects.toMatchObject({
+    code: 'RAFT_COMMAND_REJECTED',
+    cause: { code: 'SOLD_OUT' },
+  });
+  await expect(app.read(['fail', 'a', 404], patient)).rejects.toMatchObject({
+    code: 'RAFT_INVALID_ARGUMENT',
+    cause: { code: 404 },
+  });
+}
+
+async function expectTime(app: App): Promise<void> {
+  const before = Date.now();
+  const now = await app.propose(['now', 'a'], patient);
+  expect(now).toBeGreaterThanOrEqual(before);
+  expect(now).toBeLessThanOrEqual(Date.now());
+}
+
+describe.concurrent('a versioned stateMachine', () => {
+  it.for(modes('plain'))('migrates and splits in rolling deploys, and then runs an alarm (%s)', async ([, mode]) => {
+    await using cluster = await prepare(mode, 3);
+    const { deploy, running, remote, statusOf } = cluster;
+    const [first] = await cluster.form('v0');
+    expect(await first!.app.propose(['add', 'a'], patient)).toBe(1);
+    await remote.propose(['add', 'b']);
+    const seen: number[] = [];
+    remote.subscribe(['count', 'a'], (count) => seen.push(count));
+    const untilSeen = (count: number) => vi.waitFor(() => expect(seen.at(-1)).toBe(count));
+
+    await deploy(0, 'v1');
+    const upgraded = await deploy(1, 'v1');
+    expect(await upgraded.app.propose(['add', 'a'], patient)).toBe(2);
+    await expect(upgraded.app.propose(['now', 'a'], patient)).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
+    const [{ id }, old] = [await statusOf(1), await statusOf(2)];
+    const waiting = { stateMachineVersion: { active: 0, latest: 1, waitingFor: expect.arrayContaining([old.id]) } };
+    await vi.waitFor(async () => {
+      expect(await statusOf(1)).toMatchObject(waiting);
+      expect(await upgraded.kv.status(id)).toMatchObject(waiting);
+      expect(await statusPageOf(upgraded)).toMatchObject(waiting);
+    });
+    expect(old).not.toHaveProperty('stateMachineVersion');
+
+    await deploy(2, 'v1');
+    await untilSeen(102);
+    await expectTime(running[0]!.app);
+
+    for (const at of [0, 1, 2]) await deploy(at, 'v2');
+    await untilSeen(1102);
+    await using connection = await connectCluster({ ...cluster.access, stateMachine: definitions.v2 });
+    for (const app of [...running.map((instance) => instance.app), remote as App, connection.app as App]) {
+      await expectTime(app);
+      await expectCodes(app);
+    }
+    expect((await statusOf(0)).stateMachineVersion).toEqual({ active: 2, latest: 2, waitingFor: [], isHeld: false });
+
+    const local: unknown[] = [];
+    running[0]!.app.subscribe(['count', 'a'], (count) => local.push(count));
+    await vi.waitFor(() => expect(local).toEqual([1102]));
+    const expiresAt = await remote.propose(['expire', 'a', 100]);
+    await untilSeen(0);
+    expect(Date.now()).toBeGreaterThanOrEqual(expiresAt);
+    await vi.waitFor(() => expect(local).toEqual([1102, 0]));
+    expect(await remote.read(['$keys'])).toEqual({ keys: ['b'] });
+    expect(await remote.read(['count', 'b'])).toBe(1101);
+    expect(await remote.check()).toMatchObject({ ok: true });
+    expect(running.flatMap(({ fatal }) => fatal)).toEqual([]);
+  });
+
+  it.for(modes('wrapper'))('can be added to a running key-value cluster (%s)', async ([, mode]) => {
+    await using cluster = await prepare(mode, 3);
+    const [first] = await cluster.form('store');
+    await first!.kv.set('key', 'kept', patient);
+    const { app, kv } = await cluster.deploy(0, 'v2');
+    await expect(app.propose(['add', 'a'], patient)).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
+    expect((await cluster.statusOf(0)).stateMachineVersion).toMatchObject({ active: 0, latest: 2 });
+    await cluster.deploy(1, 'v2');
+    await cluster.deploy(2, 'v2');
+    await vi.waitFor(async () => expect((await cluster.statusOf(0)).stateMachineVersion?.active).toBe(2));
+    expect(await app.propose(['add', 'a'], patient)).toBe(1);
+    await expectTime(app);
+    await app.propose(['expire', 'a', 0], patient);
+    await untilCount(app, 0);
+    expect(await kv.get('key')).toBeDefined();
+    expect(await cluster.remote.check()).toMatchObject({ ok: true });
+  });
+
+  const isShared = ({ options }: Mode): boolean => options?.shared === true;
+
+  it.for(modes('shared, instance', isShared))('passes to a worker with the next version (%s)', async ([, mode]) => {
+    await using cluster = await prepare(mode, 1);
+    const old = await cluster.deploy(0, 'v0');
+    await old.app.propose(['add', 'a'], patient);
+    const lock = await old.kv.lock('lock', { ttlMs: forever });
+
+    await expect(cluster.start(0, 'faulty')).rejects.toMatchObject({ code: 'RAFT_INVALID_ARGUMENT', message: bug });
+    expect(await old.app.propose(['add', 'a'], patient)).toBe(2);
+
+    const next = await cluster.start(0, 'v1');
+    expect(await next.app.propose(['add', 'a'], patient)).toBe(103);
+    expect(await old.app.propose(['add', 'a'], patient)).toBe(104);
+    const last = await cluster.start(0, 'v2');
+    expect(await last.app.propose(['add', 'a'], patient)).toBe(1105);
+    await expectCodes(next.app);
+    expect([lock.isHeld(), old.fatal, next.fatal]).toEqual([true, [], []]);
+  });
+
+  const hasData = ({ isInMemory }: Mode): boolean => isInMemory !== true;
+
+  it.for(modes('thread', hasData))('does not start if its migration is faulty (%s)', async ([, mode]) => {
+    await using cluster = await prepare(mode, 1);
+    const old = await cluster.deploy(0, 'v0');
+    await old.app.propose(['add', 'a'], patient);
+    await old.close();
+    await expect(cluster.start(0, 'faulty')).rejects.toMatchObject({ code: 'RAFT_INVALID_ARGUMENT', message: bug });
+    expect(await (await cluster.deploy(0, 'v0')).app.propose(['add', 'a'], patient)).toBe(2);
+  });
+
+  it.for(modes('discover, in memory'))('stops an empty member whose migration is faulty (%s)', async ([, mode]) => {
+    await using cluster = await prepare(mode, 3);
+    const [first, , last] = await cluster.form('v0');
+    await first!.app.propose(['add', 'a'], patient);
+    await last!.close({ leave: mode.hasDiscovery });
+    rmSync(cluster.directoryOf(2), { recursive: true, force: true });
+    const empty = await cluster.start(2, 'faulty');
+    // Behind a wrapper, the member catches up from the log instead of a snapshot, and rehearses only afterward.
+    if (mode.form !== 'wrapper') await expect(empty.ready(patient)).rejects.toMatchObject({ message: bug });
+    await vi.waitFor(() => expect(empty.fatal).toMatchObject([{ message: bug }]));
+    expect(await first!.app.propose(['add', 'a'], patient)).toBe(2);
+  });
+
+  it.for(modes('plain', hasData))('expires leases and TTLs after replaying them at startup (%s)', async ([, mode]) => {
+    await using cluster = await prepare(mode, 1);
+    const old = await cluster.deploy(0, 'v0');
+    await old.app.propose(['add', 'a'], patient);
+    await old.kv.lock('held', { ttlMs: forever });
+    await old.kv.lock('abandoned', { ttlMs: 2000 });
+    await old.kv.set('session', '', { ttlMs: 2000 });
+    // A copy of the running member has the locks, and lacks the snapshot of a clean stop.
+    const directory = `${cluster.directoryOf(0)}-crashed`;
+    await copyWhileRunning(cluster.directoryOf(0), directory);
+    await old.close();
+
+    const { app, kv } = await cluster.start(0, 'v1', { directory });
+    expect(await app.read(['count', 'a'], patient)).toBe(101);
+    await kv.lock('abandoned', patient);
+    await vi.waitFor(async () => expect(await kv.get('session')).toBeUndefined());
+    expect(await kv.tryWithLock('held', () => {})).toEqual({ acquired: false });
+  });
+});
