@@ -293,12 +293,14 @@ function comparable(text, specifier) {
 }
 
 /**
- * The compiler cannot relate two copies of the mapped types of `defineObjects` while they are generic.
+ * The compiler cannot relate two copies of the mapped and conditional types of a definition while they are generic.
  * @param {string} name
  */
 function instantiated(name) {
   const functions = '{ one(state: number[], text: string): boolean; two(state: number[]): number }';
-  return name === 'defineObjects' ? `${name}<number[], ${functions}, ${functions}>` : name;
+  return ['defineObjects', 'defineStateMachine'].includes(name)
+    ? `${name}<number[], ${functions}, ${functions}>`
+    : name;
 }
 
 /**

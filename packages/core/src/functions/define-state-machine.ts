@@ -22,7 +22,7 @@ export function defineStateMachine<
   Commands extends StateFunctions<State>,
   Queries extends StateFunctions<State>,
   Version extends number | undefined = undefined,
-  Previous extends (() => unknown) | undefined = undefined,
+  Previous = unknown,
   Fields extends DefinitionField = DefinitionField,
 >(
   definition: StateMachineDefinition<State, Commands, Queries> &

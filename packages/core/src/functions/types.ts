@@ -35,11 +35,10 @@ export interface FunctionsStateMachine<Commands, Queries> extends StateMachine<
 }
 
 /** Creates a state machine in its initial state. Pass it to `joinCluster` or `connect`, or to the next version as `previous`. */
-export interface StateMachineFactory<State, Commands, Queries> {
-  (): FunctionsStateMachine<Commands, Queries>;
+export type StateMachineFactory<State, Commands, Queries> = (() => FunctionsStateMachine<Commands, Queries>) & {
   /** Exists only at the type level, so that the compiler can check the next version's migration. */
   readonly state?: State;
-}
+};
 
 export interface StateMachineDefinition<State, Commands, Queries> {
   /**

@@ -17,7 +17,7 @@ const base = { initial: {}, commands: {}, queries: {} };
 const single = defineStateMachine(base);
 const objects = defineObjects(base);
 const v8Codec = () => ({ encode: serialize, decode: deserialize });
-const alarm = { at: () => 0, run() {} };
+const alarm = { at: (): number => 0, run() {} };
 
 test.each([
   [{ previous: single }, 'previous requires a version'],
@@ -39,7 +39,7 @@ test.each([
   [{ version: 1, previous: single, split: () => [] }, 'split only moves'],
   [{ version: 1, previous: single, migrate: async () => ({}) }, 'migrate is async'],
   [{ version: 1, previous: single, migrate: {} }, 'migrate'],
-  [{ version: 1, alarm: { at: () => 0 } }, 'alarm.run'],
+  [{ version: 1, alarm: { at: (): number => 0 } }, 'alarm.run'],
   [{ version: 1, alarm: { ...alarm, async run() {} } }, 'alarm.run is async'],
   [{ version: 1, commands: { $alarm() {} } }, 'reserved'],
   [{ version: 1, previous: single, codec: v8Codec() }, 'cannot change the codec'],

@@ -1,7 +1,6 @@
 import type { AppendEntries, MemberVersion, RequestVote, RequestVoteResponse } from '../../messages.js';
 import type { Configuration, NodeId } from '../../types.js';
 import { commonVersion, coveringVersion, supportsVersion, withAppVersionOf } from './version-pairs.js';
-import { holdsForSwitch } from './version-switch.js';
 import { membersOf } from '../configuration.js';
 import type { Progress } from '../progress.js';
 import type { Follower, Leader, RaftState } from '../state.js';
@@ -64,6 +63,16 @@ export function switchVersionOf(state: Leader): number | undefined {
   const version = attainableVersion(state);
   const isSame = withAppVersionOf(version, state.configuration.commandVersion ?? 0) === version;
   return isSame || !supportsVersion(version, versionedFrom) ? undefined : version;
+}
+
+/** Whether the leader holds back commands, so that its host can rehearse the migration on the final state. */
+export const holdsForSwitch = (state: Leader): boolean =>
+  !state.leader.isSwitchPostponed && switchVersionOf(state) !== undefined;
+
+/** Reads wait too, so that the first call to a new or restarted node does not see a version that is about to end. */
+export function holdsReads(state: Leader): boolean {
+  if (state.options.versionedFrom === undefined) return false;
+  return state.log.commitIndex < state.leader.switchIndex || holdsForSwitch(state) || isChoosingCommandVersion(state);
 }
 
 /** Returns the configuration with a higher command version, or the same object if it cannot rise without a switch. */

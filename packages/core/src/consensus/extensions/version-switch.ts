@@ -3,7 +3,7 @@ import type { Entry } from '../../types.js';
 import { encodeConfiguration, entryFieldsOf, withEntryFields } from '../configuration.js';
 import { appendEntry } from '../leader.js';
 import type { Leader } from '../state.js';
-import { isChoosingCommandVersion, switchVersionOf } from './command-version.js';
+import { switchVersionOf } from './command-version.js';
 import { isSettled } from './readmission.js';
 
 // A new version of a definition migrates the state, which may fail. So unlike other command versions, it is not enabled
@@ -17,15 +17,6 @@ import { isSettled } from './readmission.js';
  * not they still have the earlier versions. The leader decides, because a snapshot does not show if there was a command.
  */
 export type SwitchKind = 'initial' | 'migrate';
-
-export const holdsForSwitch = (state: Leader): boolean =>
-  !state.leader.isSwitchPostponed && switchVersionOf(state) !== undefined;
-
-/** Reads wait too, so that the first call to a new or restarted node does not see a version that is about to end. */
-export function holdsReads(state: Leader): boolean {
-  if (state.options.versionedFrom === undefined) return false;
-  return state.log.commitIndex < state.leader.switchIndex || holdsForSwitch(state) || isChoosingCommandVersion(state);
-}
 
 /** Returns false if no switch is due, or another configuration change has to finish first. */
 export function appendSwitch(state: Leader, kind: SwitchKind): boolean {

@@ -21,7 +21,7 @@ export function defineObjects<
   Commands extends StateFunctions<State>,
   Queries extends StateFunctions<State>,
   Version extends number | undefined = undefined,
-  Previous extends (() => unknown) | undefined = undefined,
+  Previous = unknown,
   Fields extends DefinitionField = DefinitionField,
 >(
   definition: ObjectsDefinition<State, Commands, Queries> &

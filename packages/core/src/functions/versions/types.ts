@@ -72,7 +72,7 @@ export type Versioned<State, Commands, Queries, Context, Version, Previous, Fiel
   // oxlint-disable-next-line typescript/no-generated-empty-object-type -- `ThisType` is an empty marker.
   readonly commands: ThisType<Version extends number ? Context : DefinitionWithoutVersion>;
 } & NoInfer<
-    [Previous] extends [undefined]
+    unknown extends Previous
       ? unknown
       : Rejecting<
           | MissingMigration<State, Context, NonNullable<Previous>, Fields>
@@ -96,13 +96,15 @@ type FunctionsOf<Previous> = Previous extends () => FunctionsStateMachine<infer 
   ? { commands: Commands; queries: Queries }
   : { commands: unknown; queries: unknown };
 
-type MissingMigration<State, Context, Previous, Fields> = [Fields & ('migrate' | 'split')] extends [never]
-  ? [Context, keyof FunctionsOf<Previous>['commands'] & '$delete'] extends [ObjectCommandContext, never]
-    ? 'previous has a single state: add split'
-    : [StateOf<Previous>] extends [State]
-      ? never
-      : 'the state differs from that of previous: add migrate'
-  : never;
+type MissingMigration<State, Context, Previous, Fields> = [Previous] extends [never]
+  ? never
+  : [Fields & ('migrate' | 'split')] extends [never]
+    ? [Context, keyof FunctionsOf<Previous>['commands'] & '$delete'] extends [ObjectCommandContext, never]
+      ? 'previous has a single state: add split'
+      : [StateOf<Previous>] extends [State]
+        ? never
+        : 'the state differs from that of previous: add migrate'
+    : never;
 
 /** Either version may run a call, so a function that keeps its name must keep its arguments. */
 type ChangedArguments<Kind extends string, Functions, Old> = string extends keyof Functions | keyof Old
