@@ -321,7 +321,9 @@ describe('a faulty migration', () => {
     t = await startTickets(v2, undefined, options);
     await t.propose('1', 'sell', 'b', 'bad');
     await t.restart('3', pickyV3, { isWiped: true });
+    const ready = watch(t.node('3').barrier());
     await t.clock.advance(4000);
+    expect(ready.end).toBe('RAFT_NODE_STOPPED');
     expect(t.logged('node_failed')).toMatchObject([{ id: '3', message: expect.stringContaining('the object "b"') }]);
     // With a snapshot, the member never looks as if it had caught up.
     if (options !== noSnapshots) expect(t.node('3').status().appliedIndex).toBe(0);

@@ -310,8 +310,7 @@ describe.concurrent('a versioned stateMachine', () => {
     await last!.close({ leave: mode.hasDiscovery });
     rmSync(cluster.directoryOf(2), { recursive: true, force: true });
     const empty = await cluster.start(2, 'faulty');
-    // Behind a wrapper, the member catches up from the log instead of a snapshot, and rehearses only afterward.
-    if (mode.form !== 'wrapper') await expect(empty.ready(patient)).rejects.toMatchObject({ message: bug });
+    await expect(empty.ready(patient)).rejects.toMatchObject({ message: bug });
     await vi.waitFor(() => expect(empty.fatal).toMatchObject([{ message: bug }]));
     expect(await first!.app.propose(['add', 'a'], patient)).toBe(2);
   });

@@ -459,10 +459,12 @@ export class Driver<Command, Result, Query, Answer> {
     this.steps.scheduleBy(this.#sessionExpiry.deadline(this.raft));
   }
 
-  /** Runs a query, first waiting for any snapshot restore in progress. */
+  /** Runs a query, first waiting for any snapshot restore in progress, or the rehearsal of a starting member. */
   query(query: Query): Answer | Promise<Answer> {
     const { machine } = this.#host;
     const { restoring } = this.snapshots.installer;
+    const starting = this.switcher?.starting;
+    if (starting !== undefined) return starting.then(() => this.query(query));
     return restoring === undefined ? machine.query(query) : restoring.then(() => machine.query(query));
   }
 

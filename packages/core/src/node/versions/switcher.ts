@@ -30,6 +30,8 @@ export interface SwitcherHost {
  * anything, because most members may run the new release by then. The leader only keeps the cluster on its version.
  */
 export class Switcher {
+  /** Set while a member that has just caught up rehearses. Reads wait for it, so that the member does not look ready. */
+  starting: Promise<void> | undefined;
   readonly #host: SwitcherHost;
   #isStarting = true;
   #isRehearsing = false;
@@ -55,16 +57,15 @@ export class Switcher {
     // A member with a version that this release skips has to be upgraded further.
     const isDue = versions.known.includes(versions.fromCommandVersion(raft.switchVersion ?? 0));
     if (!isDue) [this.#isPostponed, this.#passes, this.#failure] = [raft.switchVersion !== undefined, 0, undefined];
-    if (!this.#isRehearsing) {
-      if (isDue) this.#prepare(now);
-      else if (this.#hasJustCaughtUp) this.#rehearse((error) => this.#host.failed('its migration is faulty', error));
-    }
+    if (isDue && !this.#isRehearsing) this.#prepare(now);
+    this.#checkCaughtUp();
     raft.postponeSwitch(this.#isPostponed);
   }
 
   applied(): void {
     const { appliedIndex, options, raft, scheduleStep, versions } = this.#host;
-    if (this.#hasJustCaughtUp || (appliedIndex() >= raft.lastIndex && raft.switchVersion !== undefined)) scheduleStep();
+    if (appliedIndex() >= raft.lastIndex && raft.switchVersion !== undefined) scheduleStep();
+    this.#checkCaughtUp();
     const version = versions.active();
     if (version === this.#announced) return;
     this.#announced = version;
@@ -97,8 +98,11 @@ export class Switcher {
     };
   }
 
-  get #hasJustCaughtUp(): boolean {
-    return this.#isStarting && this.#host.raft.hasCaughtUpWithLeader;
+  #checkCaughtUp(): void {
+    const { failed, raft } = this.#host;
+    if (!this.#isStarting || !raft.hasCaughtUpWithLeader || raft.switchVersion !== undefined) return;
+    const rehearsal = this.#rehearse((error) => failed('its migration is faulty', error));
+    this.starting = rehearsal?.then(() => (this.starting = undefined));
   }
 
   #prepare(now: number): void {
@@ -106,19 +110,19 @@ export class Switcher {
     this.#isPostponed = true;
     if (now < (this.#failure?.retryAt ?? now)) return;
     if (versions.backlog() > MAX_HELD_OBJECTS && this.#passes++ < MAX_PASSES)
-      return this.#rehearse((error) => this.#retryLater(error));
+      return void this.#rehearse((error) => this.#retryLater(error));
     this.#isPostponed = false;
     if (appliedIndex() < raft.lastIndex) return;
-    if (versions.backlog() > 0) this.#rehearse((error) => this.#retryLater(error));
+    if (versions.backlog() > 0) void this.#rehearse((error) => this.#retryLater(error));
     else raft.appendSwitch(versions.isUsed() ? 'migrate' : 'initial', now);
   }
 
-  #rehearse(onFailure: (error: unknown) => void): void {
+  #rehearse(onFailure: (error: unknown) => void): Promise<void> | undefined {
     const { scheduleStep, versions } = this.#host;
     this.#isStarting = false;
-    if (versions.backlog() === 0) return;
+    if (versions.backlog() === 0) return undefined;
     this.#isRehearsing = true;
-    void versions
+    return versions
       .rehearse(() => this.#isStopped)
       .catch(onFailure)
       .then(() => {
