@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { defineObjects, defineStateMachine } from '../../src/index.js';
-import { startTickets } from './support/tickets.js';
+import { EPOCH, startTickets } from './support/tickets.js';
 import type { Tickets } from './support/tickets.js';
 
 let t: Tickets;
@@ -66,4 +66,24 @@ describe('the alarm of a single state', () => {
     expect(await t.read('1', 'ringsOf', 'bell')).toBe(1);
     expect(t.errors()).toEqual([]);
   });
+});
+
+test('the retry of an alarm does not wait for a clock that was an hour ahead', async () => {
+  let runs = 0;
+  const stuck = defineStateMachine({
+    version: 1,
+    initial: bell,
+    commands: { set: (state, at: number) => void (state.at = at) },
+    queries: {},
+    alarm: { at: (state) => state.at, run: () => void runs++ },
+  });
+  t = await startTickets(stuck, ['1']);
+  await t.clock.advance(3000);
+  t.skews['1'] = 3_600_000;
+  await t.propose('1', 'set', EPOCH);
+  await t.clock.advance(50);
+  expect(runs).toBe(1);
+  t.skews['1'] = 0;
+  await t.clock.advance(2000);
+  expect(runs).toBeGreaterThan(1);
 });

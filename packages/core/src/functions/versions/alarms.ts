@@ -76,6 +76,7 @@ class LeaderAlarms {
   readonly #changed = new Set<string>();
   #collectMs = MIN_COLLECT_MS;
   #inFlight = 0;
+  #lastWallNow = Number.NEGATIVE_INFINITY;
   #timer: Timer | undefined;
   #wakeAt = Number.POSITIVE_INFINITY;
   #isStopped = false;
@@ -122,13 +123,26 @@ class LeaderAlarms {
     this.#collectMs = Math.min(MAX_COLLECT_MS, Math.max(MIN_COLLECT_MS, REST_FACTOR * (refreshedAt - startedAt)));
     while (unseen.length > 0 && clock.now() <= refreshedAt + SLICE_MS) this.#update(unseen.pop()!);
     // The log has whole milliseconds.
-    const now = Math.floor(wallTimeOf(clock));
+    const now = Math.floor(this.#wallNow());
     while (this.#inFlight < MAX_IN_FLIGHT && (this.#heap.first?.dueAt ?? Infinity) <= now)
       this.#propose(this.#heap.first!);
     if (this.#changed.size > 0 || unseen.length > 0) return this.#wakeIn(0);
     if (this.#heap.first === undefined || this.#inFlight >= MAX_IN_FLIGHT) return;
     const delayMs = Math.ceil(this.#heap.first.dueAt - now);
     this.#wakeIn(clock.wallNow === undefined ? delayMs : Math.min(delayMs, POLL_MS));
+  }
+
+  /** A retry that was scheduled before the clock stepped back would wait for the size of that step, so it starts over. */
+  #wallNow(): number {
+    const now = wallTimeOf(this.#context.clock);
+    if (now < this.#lastWallNow) {
+      for (const alarm of this.#byKey.values()) {
+        if (alarm.position === undefined || alarm.dueAt === alarm.deadline) continue;
+        this.#heap.remove(alarm.position);
+        this.#schedule(alarm.key, alarm.deadline, alarm.deadline, 0);
+      }
+    }
+    return (this.#lastWallNow = now);
   }
 
   #update(key: string): void {
@@ -183,7 +197,9 @@ class LeaderAlarms {
     this.#wakeIn(0);
     const deadline = this.#deadlineOf(key);
     if (deadline !== alarm.deadline) return this.#schedule(key, deadline, deadline, 0);
-    const now = wallTimeOf(this.#context.clock);
+    const now = this.#wallNow();
+    // The clock has stepped back since the proposal, so the alarm is not stuck.
+    if (deadline > now) return this.#schedule(key, deadline, deadline, 0);
     if (outcome === 'unknown') return this.#schedule(key, deadline, now + POLL_MS, alarm.runs);
     const runs = alarm.runs + 1;
     if (outcome === 'returned' && runs === STUCK_RUNS)
