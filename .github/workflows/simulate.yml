@@ -22,6 +22,8 @@ jobs:
           - --level directory --seeds 1000
           - --level scratch --seeds 1000
           - --level memory --seeds 1000
+          - --level node-versions --seeds 1000 --demand-coverage
+          - --level membership-versions --seeds 500 --demand-coverage
     runs-on: ubuntu-latest
     timeout-minutes: 180
     steps:

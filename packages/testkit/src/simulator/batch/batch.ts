@@ -71,9 +71,7 @@ export function simulateMany(options: BatchOptions, print: (line: string) => voi
 export async function runBatch(options: Batch, print: (line: string) => void): Promise<number> {
   const { level = 'node', stateMachine, storage } = options;
   if (!Object.hasOwn(levels, level))
-    throw new RangeError(
-      `invalid level "${level}": must be node, core, membership, recovery, directory, scratch or memory`,
-    );
+    throw new RangeError(`invalid level "${level}": must be one of ${Object.keys(levels).join(', ')}`);
   if (level !== 'node' && (stateMachine ?? storage) !== undefined)
     throw new RangeError(`the stateMachine and storage options are not supported at the ${level} level`);
   checkInteger('from', options.from, 0, MAX_SEED);

@@ -8,13 +8,23 @@ import { Coverage, type MachineKind } from '../node/coverage.js';
 import { faultNames } from '../node/faults/faults.js';
 import type { SimulationOptions } from '../node/options.js';
 import { drawProfile } from '../node/profile.js';
-import { simulate } from '../node/simulation.js';
+import { simulate, simulateVersions } from '../node/simulation.js';
 import type { SituationCounter } from '../shared/coverage.js';
 import type { DrawProfile, RunResult } from '../shared/options.js';
+import { drawVersionsProfile, versionsCoverage } from '../versions/node.js';
 
 /** One run of a batch. */
 export interface Run extends SimulationOptions {
-  readonly level: 'node' | 'core' | 'membership' | 'recovery' | 'directory' | 'scratch' | 'memory';
+  readonly level:
+    | 'node'
+    | 'core'
+    | 'membership'
+    | 'recovery'
+    | 'directory'
+    | 'scratch'
+    | 'memory'
+    | 'node-versions'
+    | 'membership-versions';
 }
 
 interface Level {
@@ -37,6 +47,8 @@ export const levels: Readonly<Record<Run['level'], Level>> = {
   directory: deployment({ storage: 'directory' }),
   scratch: deployment({ storage: 'scratch' }),
   memory: deployment({ storage: 'memory' }),
+  'node-versions': { simulate: simulateVersions, drawProfile: drawVersionsProfile, coverage: versionsCoverage },
+  'membership-versions': deployment({ app: 'versioned' }),
 };
 
 export const execute = async (run: Run): Promise<RunResult> => levels[run.level].simulate(run);

@@ -1,12 +1,26 @@
 import type { Codec, LogIndex, StateMachine } from '@raft/core';
 import { withTraits } from '@raft/core/internal';
-import type { Client } from '@raft/service';
+import type { StateMachineClientOptions } from '@raft/service';
+import type { Release } from '../versions/reminders.js';
 
-export interface KeyList extends StateMachine<string, LogIndex, undefined, string[]> {
+interface KeyList extends StateMachine<string, LogIndex, undefined, string[]> {
   query(): string[];
 }
 
-export type AppClient = Client<string, LogIndex, undefined, string[]>;
+/** The application's own state machine in one instance. */
+export interface HostedApp {
+  readonly machine: StateMachine<unknown>;
+  readonly release?: Release;
+  /** The keys that it has applied. */
+  keys(): string[];
+}
+
+export interface AppClient extends AsyncDisposable {
+  propose(key: string): Promise<LogIndex>;
+  read(query: undefined, limits: { timeoutMs: number }): Promise<string[]>;
+}
+
+export type AppConnectOptions = Omit<StateMachineClientOptions<KeyList>, 'stateMachine'>;
 
 /** An application's asynchronous state machine. A command appends a key to a list, and returns its log index. */
 export function appMachine(canSnapshot: () => boolean = () => true): KeyList {

@@ -4,6 +4,7 @@ import { startCron } from '@raft/kv/internal';
 import { connect } from '@raft/service';
 import type { Process } from '../shared/process.js';
 import type { Rng } from '../shared/rng.js';
+import type { VersionedApp } from '../versions/deployment.js';
 import { type AppClient, appMachine } from './app-machine.js';
 import type { Jobs } from './checks/jobs.js';
 import { Progress } from './checks/progress.js';
@@ -16,6 +17,7 @@ export interface ClientScene extends Scene {
   readonly allClients: Client[];
   readonly jobs: Jobs;
   readonly network: Network;
+  readonly versions: VersionedApp | undefined;
   createProcess(): Process;
 }
 
@@ -58,7 +60,9 @@ export class Client {
       logger,
     };
     this.kv = new KvClient({ ...options, owner: this.name });
-    this.app = scene.profile.app === 'none' ? undefined : connect({ ...options, stateMachine: appMachine() });
+    if (scene.profile.app !== 'none')
+      this.app =
+        scene.versions?.connect(options, home?.app.release) ?? connect({ ...options, stateMachine: appMachine() });
     this.kv.whileLeader('shared', (context) => this.#hold(context), { ttlMs: scene.profile.ttlMs });
     if (scene.profile.family === 'outages') this.#startTimedCron();
     else this.#startCron('shared', 10_000, (time) => scene.jobs.started(`the cron run for ${time}`, this));

@@ -9,7 +9,7 @@ import { SimulatedStorage } from '../node/cluster/storage.js';
 import { nameCommands } from '../shared/named-commands.js';
 import type { Process } from '../shared/process.js';
 import type { Rng } from '../shared/rng.js';
-import { appMachine, type KeyList } from './app-machine.js';
+import { appMachine, type HostedApp } from './app-machine.js';
 import type { Clusters } from './checks/clusters.js';
 import { Client, type ClientScene } from './client.js';
 import type { Discovery } from './platform/discovery.js';
@@ -46,7 +46,7 @@ export class Instance {
   /** The names of the events that it has logged. */
   readonly events: Set<unknown> = new Set();
   /** The application's own state machine. It stays empty if the profile has none. */
-  readonly app: KeyList = appMachine(() => this.#scene.canSnapshot);
+  readonly app: HostedApp;
   id: NodeId;
   state: 'starting' | 'ready' | 'stopping' | 'down' = 'starting';
   /** Whether it was asked to give up its membership. */
@@ -73,7 +73,7 @@ export class Instance {
     this.options = options;
     this.process = scene.createProcess();
     this.#scene = scene;
-    if (scene.profile.hasNamedCommands) nameCommands(this.app);
+    this.app = scene.versions?.createApp() ?? this.#plainApp();
     this.#member = startMember(this.#memberOptions(rng));
     this.#run(rng.fork()).catch((error: unknown) => this.state === 'starting' && scene.violated(error));
   }
@@ -119,6 +119,12 @@ export class Instance {
     if (this.state === 'starting') this.state = 'ready';
   }
 
+  #plainApp(): HostedApp {
+    const machine = appMachine(() => this.#scene.canSnapshot);
+    if (this.#scene.profile.hasNamedCommands) nameCommands(machine);
+    return { machine, keys: () => machine.query() };
+  }
+
   #memberOptions({ random }: Rng): MemberOptions {
     const scene = this.#scene;
     const { app, storage: kind, timing } = scene.profile;
@@ -143,7 +149,7 @@ export class Instance {
       serviceOptions: () => ({}),
       extend: (store) => {
         this.store = store;
-        return app === 'none' ? { stateMachine: store, serve: kvService } : hostApp(store, this.app);
+        return app === 'none' ? { stateMachine: store, serve: kvService } : hostApp(store, this.app.machine);
       },
       beforeStart: async ({ node }) => this.#observe(node),
       names: {

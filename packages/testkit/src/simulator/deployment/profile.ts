@@ -1,6 +1,11 @@
 import type { PlannedFault } from '../shared/fault-schedule.js';
 import type { Range } from '../shared/rng.js';
 
+/** The wall clock at the start of a run, in milliseconds since 1970. */
+export const EPOCH_MS = 1.8e12;
+/** The largest error of an instance's wall clock. */
+export const MAX_SKEW_MS = 100;
+
 /** The parameters of one run. */
 export interface DeploymentProfile {
   readonly family: 'incidents' | 'scripts' | 'outages' | 'scratch';
@@ -12,8 +17,8 @@ export interface DeploymentProfile {
   /** Whether instances advertise host names, although discovery returns IP addresses. */
   readonly advertisesNames: boolean;
   readonly storage: 'memory' | 'scratch' | 'directory';
-  /** The application's own state machine. */
-  readonly app: 'none' | 'plain' | 'unsnapshottable';
+  /** The application's own state machine. `versioned` is never drawn, and adds deploys of its releases to the run. */
+  readonly app: 'none' | 'plain' | 'unsnapshottable' | 'versioned';
   /** Whether that state machine goes through `nameCommands`. */
   readonly hasNamedCommands: boolean;
   readonly instances: number;

@@ -2,7 +2,7 @@ import type { LogIndex, NodeId, NodeStatus } from '@raft/core';
 import type { KvStateMachine } from '@raft/kv';
 import type { NodeDisk } from '../node/cluster/disk.js';
 import type { EventQueue } from '../shared/event-queue.js';
-import type { KeyList } from './app-machine.js';
+import type { HostedApp } from './app-machine.js';
 import type { Bounds } from './checks/bounds.js';
 import type { Host, Listener } from './platform/network.js';
 import type { DeploymentProfile } from './profile.js';
@@ -17,7 +17,7 @@ export interface Replica extends Host {
   readonly knowsLeaderSince: number;
   readonly status: NodeStatus | undefined;
   readonly store: KvStateMachine | undefined;
-  readonly app: KeyList;
+  readonly app: HostedApp;
   readonly transport: Listener | undefined;
 }
 

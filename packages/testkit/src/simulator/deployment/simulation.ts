@@ -13,13 +13,15 @@ import { discoveryFaults } from './platform/discovery.js';
 import { drawDeployment, families } from './draw.js';
 import type { Choices } from './draw.js';
 import { openings } from './scenarios/openings.js';
+import { beginDeploy, deploySituations, finishDeploys } from './scenarios/versions.js';
 import { World } from './world.js';
 import type { Scenario } from './world.js';
 
 /** A run that takes longer than this in virtual time is waiting for something that never happens. */
 const MAX_RUN_MS = 2_400_000;
 
-export function deploymentCoverage({ family, storage }: Choices): SituationCounter {
+export function deploymentCoverage({ app, family, storage }: Choices): SituationCounter {
+  if (app === 'versioned') return new SituationCounter(deploySituations, []);
   const drawn = [
     openings,
     families.incidents,
@@ -115,6 +117,7 @@ async function play(world: World, rng: Rng, { onlyFaults }: RunOptions): Promise
   if (isOutage) new Client(undefined, rng.fork(), world).call();
   for (const [number, { name, atMs, seed }] of profile.faults.entries()) {
     if (onlyFaults?.includes(number) === false) continue;
+    const endDeploy = world.versions && (await beginDeploy(world, new Rng(seed).fork(), name, recover));
     await world.sleep(atMs);
     world.note(`** fault ${number}: ${name}`);
     world.count(name);
@@ -124,7 +127,9 @@ async function play(world: World, rng: Rng, { onlyFaults }: RunOptions): Promise
     world.isInFault = false;
     world.note(`** end of fault ${number}: ${name}`);
     await (isOutage ? world.demandProgress() : recover(world));
+    await endDeploy?.();
   }
+  if (world.versions !== undefined) await finishDeploys(world, rng.fork(), recover);
   // Without this, the longer bounds of locks and cron might not expire after the last fault.
   await world.demandProgress(1000 + 3 * bounds.callMs);
   await checkSteadyState(world);

@@ -6,6 +6,7 @@ import type { Rng } from '../shared/rng.js';
 import { digest } from '../shared/trace.js';
 import type { Trace } from '../shared/trace.js';
 import { must, Violation } from '../shared/violation.js';
+import { VersionedApp } from '../versions/deployment.js';
 import { boundsOf } from './checks/bounds.js';
 import type { Bounds } from './checks/bounds.js';
 import { Clusters } from './checks/clusters.js';
@@ -17,13 +18,12 @@ import { Instance } from './instance.js';
 import type { InstanceOptions } from './instance.js';
 import { Discovery } from './platform/discovery.js';
 import { Network } from './platform/network.js';
+import { EPOCH_MS, MAX_SKEW_MS } from './profile.js';
 import type { DeploymentProfile } from './profile.js';
 
 export type Scenario = (world: World, rng: Rng) => Promise<void>;
 
 const POLL_MS = 100;
-/** The wall clock at the start of a run, in milliseconds since 1970. */
-const EPOCH_MS = 1.8e12;
 const diskProfile = { syncMs: { min: 0.1, max: 4 }, readMs: { min: 0.1, max: 1 } };
 
 /** One deployment on its platform, with the operations that scenarios consist of. */
@@ -43,6 +43,7 @@ export class World {
   readonly network: Network;
   readonly discovery: Discovery;
   readonly trace: Trace;
+  readonly versions: VersionedApp | undefined;
   violation: Error | undefined;
   /** Whether the application's state machine can take snapshots. */
   canSnapshot = true;
@@ -68,6 +69,7 @@ export class World {
     this.#rng = rng;
     this.network = new Network(this.agenda, rng.fork(), profile.roundTripMs);
     this.discovery = new Discovery(this, rng.fork());
+    this.versions = profile.app === 'versioned' ? new VersionedApp(this, rng.fork()) : undefined;
   }
 
   get running(): Instance[] {
@@ -122,6 +124,8 @@ export class World {
       (!this.isPlanned || isAboutEarlierCrash || isAboutSettings) && event !== 'autopilot_failed' && !isHasty;
     this.check(level === 'info' || isExpected, () => `${instance.id} logged: ${message}`);
     this.check(event !== 'replicas_differ', () => `${instance.id} reports a difference: ${message}`);
+    this.check(event !== 'migration_failed' && event !== 'alarm_failed', () => `${instance.id} logged: ${message}`);
+    if (event === 'version_switched' && this.isInFault) this.count('switchesAppliedInFaults');
     if (event === 'cluster_healed') this.count('healingsLogged');
     if (event === 'formation_abandoned') this.count('formationsAbandoned');
     if (event === 'cluster_forming') this.data.recordCopies(instance);
@@ -132,7 +136,7 @@ export class World {
 
   createProcess(): Process {
     const process = new Process(this.agenda, this.#rng.fork(), { clockRate: 1, turnDelayMs: { min: 0, max: 0.3 } });
-    const skewMs = this.#rng.between(-100, 100);
+    const skewMs = this.#rng.between(-MAX_SKEW_MS, MAX_SKEW_MS);
     process.wallNow = () => EPOCH_MS + this.clockOffsetMs + skewMs + this.agenda.now;
     return process;
   }

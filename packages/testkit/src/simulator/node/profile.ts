@@ -70,9 +70,10 @@ export interface Profile {
 }
 
 /** Draws the parameters of a simulation. Without `nodes`, it has from 1 to 9 initial voters. */
-export function drawProfile(rng: Rng, nodes: number | undefined): Profile {
+export function drawProfile(rng: Rng, nodes: number | undefined, stormScale = 1): Profile {
   const count = nodes ?? rng.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 5, 6, 7, 8, 9]);
-  const timing = drawTiming(rng);
+  const drawn = drawTiming(rng);
+  const timing = { ...drawn, stormMs: drawn.stormMs * stormScale };
   const { heartbeatIntervalMs, electionTimeoutMs, shortestTimeoutMs, stormMs } = timing;
   const features = drawFeatures(rng);
   const clockDrift = rng.pick([0, 0.01, 0.1]);

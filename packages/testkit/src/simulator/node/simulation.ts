@@ -28,11 +28,13 @@ import { Network } from './cluster/network.js';
 import { Mirror } from './cluster/mirror.js';
 import { OwnApplication } from './clients/own-machine.js';
 import { checkOptions } from '../shared/options.js';
+import type { RunOptions } from '../shared/options.js';
 import type { SimulationOptions, SimulationResult } from './options.js';
 import { drawProfile } from './profile.js';
 import type { Profile } from './profile.js';
 import { ForeignNodes } from './cluster/foreign-node.js';
 import { digest, Trace } from '../shared/trace.js';
+import { drawVersionsProfile, Versions } from '../versions/node.js';
 import { Views } from './views.js';
 import { Traffic } from './checks/traffic.js';
 import { messageOf, must, Violation } from '../shared/violation.js';
@@ -44,6 +46,13 @@ import { messageOf, must, Violation } from '../shared/violation.js';
 export async function simulate(options: SimulationOptions): Promise<SimulationResult> {
   checkOptions(options, drawProfile);
   return new Simulation(options).run();
+}
+
+/** Like {@link simulate}, but an operator deploys the releases of a definition with versions and alarms. */
+export async function simulateVersions({ seed, nodes, log, onlyFaults }: RunOptions): Promise<SimulationResult> {
+  const options = { seed, nodes, log, onlyFaults };
+  checkOptions(options, drawVersionsProfile);
+  return new Simulation(options, { isVersioned: true }).run();
 }
 
 /** Event-loop iterations allowed for pending promises to settle before virtual time advances. */
@@ -58,6 +67,7 @@ class Simulation implements World, NodeScene, LoadScene {
   readonly agenda: EventQueue = new EventQueue();
   readonly coverage: Coverage = new Coverage(faultNames);
   readonly coordination: Coordination | undefined;
+  readonly versions: Versions | undefined;
   readonly trace: Trace;
   readonly profile: Profile;
   readonly invariants: Invariants;
@@ -93,14 +103,17 @@ class Simulation implements World, NodeScene, LoadScene {
     this.coverage.struck(name, this.profile.features),
   );
 
-  constructor(options: SimulationOptions) {
+  constructor(options: SimulationOptions, { isVersioned = false } = {}) {
     this.#options = options;
     this.checkpoints = options.checkpoints ?? false;
     this.stateOnDisk = this.checkpoints || (options.stateOnDisk ?? false);
     this.trace = new Trace({ log: options.log ?? false });
     const rng = new Rng(options.seed);
-    this.application = options.stateMachine === undefined ? kvApplication() : new OwnApplication(options.stateMachine);
-    const profile = drawProfile(rng, options.nodes);
+    const profile = (isVersioned ? drawVersionsProfile : drawProfile)(rng, options.nodes);
+    this.versions = isVersioned ? new Versions(this, profile, rng.fork()) : undefined;
+    this.application =
+      this.versions?.application ??
+      (options.stateMachine === undefined ? kvApplication() : new OwnApplication(options.stateMachine));
     const sessions = profile.features.sessions && this.application.keepsResults;
     const coordination = profile.features.coordination && options.stateMachine === undefined;
     // The snapshots of a user's state machine may be unequal for equal states.
@@ -147,7 +160,7 @@ class Simulation implements World, NodeScene, LoadScene {
       seed: this.#options.seed,
       hash: this.trace.hash,
       failure,
-      counts: this.coverage.counts,
+      counts: { ...this.coverage.counts, ...this.versions?.counts },
       strikes: this.coverage.strikes,
       virtualMs: this.agenda.now,
       steps: this.agenda.steps,
@@ -167,6 +180,7 @@ class Simulation implements World, NodeScene, LoadScene {
       ),
     ];
     if (this.profile.plantsDifferences) this.#track(this.differences.run(() => !this.#isFaultPhase));
+    if (this.versions !== undefined) this.#track(this.versions.run(() => !this.#isFaultPhase));
     for (const caller of callers) this.#track(caller.run(() => !this.#isFaultPhase));
     if (this.coordination !== undefined)
       this.#track(this.coordination.run(this.#rng.fork(), () => !this.#isFaultPhase));
@@ -174,7 +188,12 @@ class Simulation implements World, NodeScene, LoadScene {
     await this.#runUntil(this.profile.stormMs);
     this.#endFaults();
     const { counts } = this.coverage;
-    if (await this.#convergeUnlessQuorumIsLost()) await this.#checkRecovery();
+    let hasConverged = await this.#convergeUnlessQuorumIsLost();
+    if (hasConverged && this.versions !== undefined) {
+      this.versions.finishDeploy();
+      hasConverged = await this.#convergeUnlessQuorumIsLost();
+    }
+    if (hasConverged) await this.#checkRecovery();
     else await this.#checkWithoutQuorum();
     if (this.#backup) await this.#complete(this.#backup.restore(), 'the restored cluster does not start serving');
     await turn();
@@ -205,6 +224,7 @@ class Simulation implements World, NodeScene, LoadScene {
     await this.#awaitCalls();
     await this.coordination?.finish((time) => this.#runUntil(time));
     if (this.profile.plantsDifferences) await this.#complete(this.differences.finish(), 'the last repair does not end');
+    if (this.versions !== undefined) await this.#complete(this.versions.finish(), 'the alarms do not end');
     await this.#serve();
     await this.#awaitLeaderJob();
     const difference = await this.#awaitAgreement();
@@ -348,6 +368,7 @@ class Simulation implements World, NodeScene, LoadScene {
       appliedIndex,
     );
     this.invariants.stepped(member.id, status);
+    this.versions?.stepped(status);
     this.differences.stepped(status, this.#faults.isActive);
     if (role === 'leader' && membership.outgoing.length > 0 && membership.index !== this.#lastJoint) {
       this.#lastJoint = membership.index;

@@ -1,4 +1,5 @@
 import { encodeConfiguration } from '@raft/core';
+import { decodeConfiguration } from '@raft/core/consensus';
 import type { LogIndex, Message, NodeId, NodeStatus, SnapshotMeta, Term } from '@raft/core';
 import type { Content } from './content.js';
 import { isSame } from './ledger.js';
@@ -76,11 +77,14 @@ export function checkSnapshot(
   const there = ledger.configurationAt(index);
   must(
     configurationIndex === (there?.index ?? 0) &&
-      (there === undefined || isSame(encodeConfiguration(configuration), there.data)),
+      (there === undefined || isSame(encodeConfiguration(configuration), withoutEntryFields(there.data))),
     () =>
       `${id} has snapshot ${index} with the configuration from index ${configurationIndex}, not ${there?.index ?? 0}`,
   );
 }
+
+/** The entry that switches a definition's version has a field that is not part of the configuration. */
+const withoutEntryFields = (data: Uint8Array): Uint8Array => encodeConfiguration(decodeConfiguration(data));
 
 function checkTerm(id: NodeId, message: Message, durableTerm: Term): void {
   // A pre-vote is requested and granted for a term that has not begun.

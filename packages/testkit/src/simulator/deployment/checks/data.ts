@@ -66,7 +66,7 @@ async function agreedKeys(apps: readonly AppClient[]): Promise<string[]> {
 }
 
 function isStored({ app, store }: Replica, key: string): boolean {
-  if (key.startsWith('app/')) return app.query().includes(key);
+  if (key.startsWith('app/')) return app.keys().includes(key);
   const result = store?.query({ type: 'get', key: Buffer.from(key) });
   return result?.type === 'get' && result.found !== undefined;
 }

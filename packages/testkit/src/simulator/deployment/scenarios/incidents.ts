@@ -1,7 +1,7 @@
 import type { Rng } from '../../shared/rng.js';
 import type { Instance } from '../instance.js';
 import type { Scenario, World } from '../world.js';
-import { blockingVoters, except, restrict } from './groups.js';
+import { blockingVoters, except, isSeed, restrict } from './groups.js';
 
 // What happens to any deployment, whatever its platform and size. The checks work out what may be lost.
 
@@ -10,9 +10,6 @@ function someInstances(world: World, rng: Rng): Instance[] {
   const random = rng.shuffled(running).slice(0, rng.whole(1, running.length));
   return rng.pick([random, voters, [leader!], blockingVoters(world, rng), blockingVoters(world, rng)]);
 }
-
-/** A seed keeps its address. It stays listed forever, and a silent address blocks formation and healing. */
-const isSeed = ({ discovery }: World, { address }: Instance): boolean => discovery.seeds?.includes(address) === true;
 
 /** Ephemeral instances that a list of seeds omits look dead as soon as they are unreachable, and cannot know that. */
 const areUnlisted = (world: World, instances: readonly Instance[]): boolean =>

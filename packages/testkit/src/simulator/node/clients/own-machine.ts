@@ -62,6 +62,15 @@ export class OwnApplication implements Application {
     return ++this.#tags;
   }
 
+  /** Returns what a client proposes for one of the commands. */
+  withTag(tag: number, command: unknown): Uint8Array {
+    return tagged(tag, encodeFor(this.own.create(), command));
+  }
+
+  protected tagOf(command: Uint8Array): number {
+    return tagOf(command);
+  }
+
   describe(value: unknown): string {
     return describe(value);
   }
@@ -71,10 +80,10 @@ export class OwnApplication implements Application {
   }
 
   async check({ placed }: LoadScene, applied: readonly AppliedCommand[]): Promise<void> {
-    const byTag = new Map(applied.map((one) => [tagOf(one.command), one]));
+    const byTag = new Map(applied.map((one) => [this.tagOf(one.command), one]));
     const problems = checkExactlyOnce(
       this.submitted.map(({ tag, end }) => ({ name: `command ${tag}`, end: end === 'unknown' ? 'maybe' : end })),
-      applied.flatMap(({ command }) => (tagOf(command) === MACHINE_TAG ? [] : `command ${tagOf(command)}`)),
+      applied.flatMap(({ command }) => (this.tagOf(command) === MACHINE_TAG ? [] : `command ${this.tagOf(command)}`)),
     );
     must(problems.length === 0, () => `not exactly once: ${problems.join('; ')}`);
     for (const { tag, received, operation } of this.submitted) {
@@ -137,9 +146,9 @@ class OwnMachineClient extends SimulatedClient {
     const { own, submitted } = this.#application;
     const position = this.rng.whole(0, own.commands.length - 1);
     const tag = this.#application.nextTag();
-    const bytes = encodeFor(own.create(), own.commands[position]);
+    const command = this.#application.withTag(tag, own.commands[position]);
     const call = this.scene.tick();
-    const outcome = await this.propose(member, tagged(tag, bytes));
+    const outcome = await this.propose(member, command);
     const now = this.scene.tick();
     const operation: PlacedOperation = {
       client,

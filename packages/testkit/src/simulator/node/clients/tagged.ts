@@ -94,7 +94,7 @@ export class TaggedMachine implements Machine {
   }
 }
 
-function placedCodec(inner: Codec<unknown>): Codec<unknown> {
+export function placedCodec(inner: Codec<unknown>): Codec<unknown> {
   return {
     encode(value) {
       const { index, result } = value as PlacedResult;

@@ -35,6 +35,21 @@ interface CoordinationChecks {
   readonly timeline: { clockJumped(ms: number): void };
 }
 
+/** A state machine with bytes as commands, and the way to give a node a wrapper of it. */
+export interface Deployed {
+  readonly machine: Machine;
+  forNode(wrapped: Machine): Machine;
+}
+
+/** The events that a member reports in a run with a versioned definition. */
+interface VersionChecks {
+  /** Returns the release that a new process runs. `id` is undefined for a node outside the cluster. */
+  deploy(id: NodeId | undefined, process: Process): Deployed;
+  logged(id: NodeId, event: unknown, message: string): void;
+  /** Whether the node was right to exit, because its release is too old. */
+  isRefusal(id: NodeId, error: unknown): boolean;
+}
+
 /** The simulation as a member sees it. */
 export interface World {
   readonly application: { createMachine(now?: () => number): Machine };
@@ -53,6 +68,7 @@ export interface World {
   readonly network: Network;
   readonly profile: Profile;
   readonly trace: Trace;
+  readonly versions: VersionChecks | undefined;
   addressesOf(ids: readonly NodeId[]): Record<NodeId, Address>;
   /** Whether the member leads a quiescent group: it sends no heartbeats because there is nothing to do. */
   leadsQuiescentGroup(member: NodeMember): boolean;
@@ -159,7 +175,8 @@ export class NodeMember implements NodeVictim {
     this.#mayFail = false;
     this.#mustRestart = false;
     const process = this.#process;
-    const machine = this.#world.application.createMachine(() => process.wallTime());
+    const deployed = this.#world.versions?.deploy(this.id, process);
+    const machine = deployed?.machine ?? this.#world.application.createMachine(() => process.wallTime());
     this.#world.differences.attach(this.id, machine, process);
     this.stateDisk?.restart(this.disk.storeId);
     if (this.#world.checkpoints && kind !== 'first') this.#maybeLoseState();
@@ -188,7 +205,7 @@ export class NodeMember implements NodeVictim {
       id: this.id,
       storage: new SimulatedStorage(this.disk, process, agenda, this.#watchStorage()),
       transport,
-      stateMachine,
+      stateMachine: deployed?.forNode(stateMachine) ?? stateMachine,
       autoCheck: profile.autoCheck,
       ...(bootstrap === undefined ? {} : { bootstrap }),
       ...options,
@@ -197,6 +214,7 @@ export class NodeMember implements NodeVictim {
       random: this.#rng.fork().random,
       logger: (level, message, fields) => {
         this.#note(() => `${level}: ${message}`);
+        this.#world.versions?.logged(this.id, fields?.['event'], message);
         if (fields?.['event'] === 'state_lost' && this.stateDisk?.isLost !== true)
           this.#world.violated(new Violation(`the checkpoint of ${this.id} is ahead of its intact state: ${message}`));
       },
@@ -242,11 +260,11 @@ export class NodeMember implements NodeVictim {
     return this.#membership !== undefined && membersOf(this.#membership).has(id);
   }
 
-  /** Handles an unrequested process exit, which is only allowed after a disk error. */
+  /** Handles an unrequested process exit, which is only allowed after a disk error or a refused rollback. */
   #exitedUnexpectedly(process: Process, why: unknown): void {
     if (process !== this.#process || this.#state !== 'up') return;
     this.#note(() => 'exits');
-    if (!this.#mayFail) {
+    if (this.#world.versions?.isRefusal(this.id, why) !== true && !this.#mayFail) {
       const message = `${this.id} shut down without a disk failure: ${messageOf(why)}`;
       this.#world.violated(new Violation(message, { cause: why }));
     }

@@ -31,14 +31,16 @@ export function uncheckedNode(
   const { agenda, application, network, profile } = world;
   const process = new Process(agenda, rng.fork(), { clockRate: 1, turnDelayMs: profile.turnDelayMs });
   const transport = network.transport(id, address, process);
-  const created = application.createMachine();
+  const deployed = world.versions?.deploy(undefined, process);
+  const created = deployed?.machine ?? application.createMachine();
   stateDisk?.restart(disk.storeId);
   const machine = stateDisk?.attach(created, () => {}, process) ?? created;
+  const watched = watcher === undefined ? machine : watchMachine(machine, watcher);
   const node = createNode<Uint8Array, unknown, unknown, unknown>({
     id,
     storage: new SimulatedStorage(disk, process, agenda),
     transport,
-    stateMachine: watcher === undefined ? machine : watchMachine(machine, watcher),
+    stateMachine: deployed?.forNode(watched) ?? watched,
     autoCheck: false,
     ...profile.node,
     clock: process,

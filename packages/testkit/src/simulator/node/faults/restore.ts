@@ -78,7 +78,9 @@ export class Backup {
     interrupted.kill();
     const { node, machine, started, kill } = this.#start(disk, state);
     await started;
-    await this.#checkState(machine);
+    const version = node.status().stateMachineVersion?.latest;
+    while (node.status().stateMachineVersion?.active !== version) await this.#scene.sleep(profile.disk.syncMs.max);
+    await this.#checkState(machine, version);
     const options = { timeoutMs: 100 * profile.node.electionTimeoutMs.max };
     // Until its own entries are committed, a leader with a small `maxUncommittedBytes` rejects calls as overloaded.
     const isReady = ({ role, commitIndex, lastIndex } = node.status()): boolean =>
@@ -145,7 +147,7 @@ export class Backup {
   }
 
   /** Checks that the state reflects the backup's whole log, if the lost cluster is known to have committed it all. */
-  async #checkState(machine: Machine): Promise<void> {
+  async #checkState(machine: Machine, version: number | undefined): Promise<void> {
     const { application, invariants, members } = this.#scene;
     const { lastIndex, hardState } = this.#content;
     const term = this.#content.termAt(lastIndex);
@@ -155,6 +157,8 @@ export class Backup {
         ({ disk, status }) => (status?.appliedIndex ?? 0) >= lastIndex && disk.durable.termAt(lastIndex) === term,
       );
     if (!isCommitted) return;
+    // A versioned definition may or may not migrate a state to which no command has been applied.
+    if (version !== undefined && invariants.commands.every(({ index }) => index > lastIndex)) return;
     const reference = application.createMachine();
     const [recoveredIndex, later] = [this.#recoveredIndex, [...this.#later.values()]];
     const found = await application.contents(machine);
@@ -162,6 +166,7 @@ export class Backup {
       reference,
       invariants.commands.filter(({ index }) => index <= lastIndex),
     );
+    if (version !== undefined) reference.upgraded?.(version);
     if (recoveredIndex !== undefined) reference.recovered?.(recoveredIndex);
     if (later.length > 0) await reference.apply(later);
     const expected = await application.contents(reference);

@@ -1,0 +1,300 @@
+import { CommandVersionError } from '@raft/core';
+import type { NodeId, NodeStatus } from '@raft/core';
+import { decodeConfiguration } from '@raft/core/consensus';
+import { simulatedChecks, timeOf } from '@raft/core/internal';
+import { participants } from '../node/checks/agreement.js';
+import type { AppliedCommand } from '../node/checks/invariants.js';
+import type { LoadScene } from '../node/clients/caller.js';
+import { replay } from '../node/cluster/machine.js';
+import { createHash } from '../node/cluster/marked-store.js';
+import type { Deployed, World } from '../node/cluster/member.js';
+import { drawProfile } from '../node/profile.js';
+import type { Profile } from '../node/profile.js';
+import { SituationCounter } from '../shared/coverage.js';
+import { membersOf } from '../shared/ledger.js';
+import type { Process } from '../shared/process.js';
+import type { Rng } from '../shared/rng.js';
+import { must, Violation } from '../shared/violation.js';
+import { RemindersApplication, tagOf, withBytes } from './application.js';
+import { MAX_STEP_BACK_MS, Model, parse, serialize, versionOf } from './model.js';
+import { Operator } from './operator.js';
+import { createRelease, KEYS, NEWEST, SINCE } from './reminders.js';
+import type { Box, Command, Release, Reminder } from './reminders.js';
+import { WallClocks } from './wall-clocks.js';
+
+const MAX_LINES = 6;
+/** How long a healthy cluster may take for its next overdue alarm. The leader looks at its wall clock every second. */
+const ALARM_MS = 3000;
+
+const situations = [
+  'switchesInFaultPhase',
+  'switchesTo1',
+  'switchesTo2',
+  'switchesTo3',
+  'versionsSkipped',
+  'switchesHeld',
+  'rollbacks',
+  'rollbacksRefused',
+  'alarmsFired',
+  'alarmsWithoutEffect',
+  'wallClockSteps',
+  'stepsBackIgnored',
+  'stepsBackFollowed',
+  'clockSkewsLogged',
+] as const;
+
+export const versionsCoverage = (): SituationCounter =>
+  new SituationCounter(
+    [
+      ...situations,
+      'writesAcknowledged',
+      'leaderChanges',
+      'startsFromSnapshot',
+      'autoChecks',
+      'backupsRestored',
+      'convergences',
+    ],
+    ['snapshotsInstalled', 'crashes', 'disksWiped'],
+  );
+
+/**
+ * A switch needs every member, which the usual faults rarely allow. So the fault phase is three times as long, and the
+ * faults come in bursts at their usual rate, with equally long breaks.
+ */
+export function drawVersionsProfile(rng: Rng, nodes: number | undefined): Profile {
+  const profile = drawProfile(rng, nodes, 3);
+  const burstMs = 8 * profile.node.electionTimeoutMs.max;
+  const faults = profile.faults.filter(({ atMs }) => atMs % (2 * burstMs) < burstMs);
+  const features = { ...profile.features, coordination: false };
+  return { ...profile, faults, features, plantsDifferences: false, hasNamedCommands: false };
+}
+
+type Scene = LoadScene & Omit<World, 'versions'>;
+
+/** Runs the releases of `reminders.ts` in the node simulator, and checks their switches, times and alarms. */
+export class Versions {
+  readonly application: RemindersApplication;
+  readonly counts: Record<string, number> = {};
+  readonly #scene: Scene;
+  readonly #rng: Rng;
+  readonly #operator: Operator;
+  readonly #clocks: WallClocks;
+  /** The `this.now` at which each reminder first fired on any member. */
+  readonly #fired = new Map<string, number>();
+  /** The highest version that a release without the hold, or a command with a new name, has asked for. */
+  #wanted = 0;
+  /** The highest version that each member has ever run. */
+  readonly #highest = new Map<NodeId, number>();
+  /** The committed switches. */
+  readonly #switches = [{ index: 0, term: 0, version: 0 }];
+  #seenConfigurations = 0;
+  #isOver = (): boolean => false;
+
+  constructor(scene: Scene, profile: Profile, rng: Rng) {
+    this.#scene = scene;
+    this.#rng = rng;
+    this.#operator = new Operator(scene, rng.fork(), () => this.#version);
+    this.#clocks = new WallClocks(scene.agenda, profile.ids, rng.fork());
+    this.application = new RemindersApplication({
+      createModel: () => new Model(scene.invariants.ledger, { maxLines: MAX_LINES }),
+      drawCommand: (tag) => this.#drawCommand(tag),
+      check: (applied) => this.#checkLog(applied),
+    });
+  }
+
+  get #version(): number {
+    return this.#switches.at(-1)!.version;
+  }
+
+  deploy(id: NodeId | undefined, process: Process): Deployed {
+    if (id === undefined) return withBytes(createRelease({ version: NEWEST, isHeld: false }, { maxLines: MAX_LINES }));
+    const before: Release | undefined = this.#operator.releaseOf(id);
+    const release = this.#operator.start(id);
+    if (release.version < (before?.version ?? 0) && release.version >= this.#version) this.#count('rollbacks');
+    this.#wanted = Math.max(this.#wanted, release.version - Number(release.isHeld));
+    this.#highest.set(id, Math.max(this.#highest.get(id) ?? 0, release.version));
+    this.#clocks.attach(id, process);
+    simulatedChecks.set(process, { timeScale: this.#scene.profile.checkTimeScale, createHash });
+    const onAlarm = (reminder: Reminder, now: number): void => this.#alarmRan(id, reminder, now);
+    return withBytes(createRelease(release, { maxLines: MAX_LINES, onAlarm }));
+  }
+
+  async run(isOver: () => boolean): Promise<void> {
+    this.#isOver = isOver;
+    await Promise.all([this.#operator.run(isOver), this.#stepClocks()]);
+  }
+
+  logged(id: NodeId, event: unknown, message: string): void {
+    if (event === 'clock_skew') this.#count('clockSkewsLogged');
+    if (event === 'migration_failed' || event === 'alarm_failed')
+      this.#scene.violated(new Violation(`${id} logged: ${message}`));
+  }
+
+  /** The operator then returns the member to the cluster's version. */
+  isRefusal(id: NodeId, error: unknown): boolean {
+    const logs = this.#scene.members.flatMap(({ disk }) => [disk.written, ...disk.lost.values()]);
+    const version = Math.max(this.#version, ...logs.map((log) => log.configuration().commandVersion ?? 0));
+    const isAboutVersion = [error, (error as Error).cause].some((one) => one instanceof CommandVersionError);
+    if (!isAboutVersion || this.#operator.releaseOf(id).version >= version) return false;
+    this.#count('rollbacksRefused');
+    this.#operator.install(id, { version, isHeld: true });
+    return true;
+  }
+
+  /** Every member must be at the version that the committed log has at its applied index. */
+  stepped({ id, role, appliedIndex, stateMachineVersion }: NodeStatus): void {
+    this.#recordSwitches();
+    const { version } = this.#switches.findLast(({ index }) => index <= appliedIndex)!;
+    const active = stateMachineVersion?.active ?? 0;
+    // A member is ahead of its applied index while it installs a snapshot, or applies a batch.
+    const isAhead = active > version && active <= this.#version;
+    must(active === version || isAhead, () => `${id} runs version ${active} at index ${appliedIndex}, not ${version}`);
+    if (role === 'leader' && stateMachineVersion?.isHeld === true && stateMachineVersion.waitingFor.length === 0)
+      this.counts['switchesHeld'] = 1;
+  }
+
+  finishDeploy(): void {
+    this.#operator.finish();
+  }
+
+  /** Without faults, the cluster must reach the newest version, and fire every alarm. */
+  async finish(): Promise<void> {
+    const scene = this.#scene;
+    const timeoutMs = 40 * scene.profile.node.electionTimeoutMs.max;
+    const isSwitched = (status = scene.leader?.status): boolean =>
+      status !== undefined &&
+      participants(scene.members, status).every((one) => one.status?.stateMachineVersion?.active === NEWEST);
+    await this.#until(`the cluster does not switch to version ${NEWEST}`, timeoutMs, isSwitched);
+    const clocks = (): number[] => scene.members.map(({ id }) => this.#clocks.now(id));
+    await this.#awaitAlarms(Math.min(...clocks()));
+    const last = Math.max(0, ...this.#deadlines());
+    this.#clocks.advanceTo(last);
+    await this.#awaitAlarms(last);
+  }
+
+  async #awaitAlarms(time: number): Promise<void> {
+    const timeoutMs = ALARM_MS + 10 * this.#scene.profile.node.electionTimeoutMs.max;
+    const overdue = (): number => this.#deadlines().filter((at) => at <= time).length;
+    for (let count; (count = overdue()) > 0;)
+      await this.#until(`${count} overdue alarms do not fire`, timeoutMs, () => overdue() < count);
+  }
+
+  /** The deadlines of the member that has applied the most. */
+  #deadlines(): number[] {
+    const applied = this.#scene.members.map(({ status }) => status?.appliedIndex ?? 0);
+    const { machine } = this.#scene.members[applied.indexOf(Math.max(...applied))]!;
+    return KEYS.flatMap((key) => (machine.query(['show', key]) as Box).reminders.map(({ at }) => at));
+  }
+
+  async #until(failure: string, timeoutMs: number, condition: () => boolean): Promise<void> {
+    const scene = this.#scene;
+    for (
+      const deadline = scene.now + timeoutMs;
+      !condition();
+      await scene.sleep(scene.profile.node.heartbeatIntervalMs)
+    )
+      must(scene.now < deadline, () => failure);
+  }
+
+  #drawCommand(tag: number): Command {
+    const rng = this.#rng;
+    const drawn = rng.pick(['add', 'add', 'remind', 'remind', 'remind', 'remind', 'postpone', 'cancel'] as const);
+    const name = SINCE[drawn] <= Math.max(this.#operator.launched, this.#version) ? drawn : 'add';
+    this.#wanted = Math.max(this.#wanted, SINCE[name]);
+    const maxDelayMs = name === 'remind' && rng.chance(0.05) ? 20_000 : this.#scene.profile.node.electionTimeoutMs.max;
+    return [name, rng.pick(KEYS), String(tag), Math.floor(rng.between(0, maxDelayMs)), rng.chance(0.5)];
+  }
+
+  async #stepClocks(): Promise<void> {
+    const scene = this.#scene;
+    const { faults, features, node } = scene.profile;
+    // Leases and bounded staleness rely on the wall clock to reveal that the machine was suspended.
+    const mayStepBack = !(features.lease || features.levels) || faults.every(({ name }) => name !== 'suspend');
+    for (;;) {
+      await scene.sleep(this.#rng.between(0, 6 * node.electionTimeoutMs.max));
+      if (this.#isOver()) return;
+      const { id } = (this.#rng.chance(0.6) ? scene.leader : undefined) ?? this.#rng.pick(scene.members);
+      const ms = this.#clocks.step(id, mayStepBack);
+      scene.note(() => `** the wall clock of ${id} steps by ${ms.toFixed(1)} ms`);
+      if (ms !== 0) this.#count('wallClockSteps');
+    }
+  }
+
+  #alarmRan(member: NodeId, { id, at }: Reminder, now: number): void {
+    const first = this.#fired.get(id) ?? now;
+    this.#fired.set(id, first);
+    if (now < at) this.#scene.violated(new Violation(`${member} fires reminder ${id} at ${now}, before ${at}`));
+    if (now !== first)
+      this.#scene.violated(new Violation(`reminder ${id} fires at ${first}, and at ${now} on ${member}`));
+  }
+
+  #recordSwitches(): void {
+    const { configurations } = this.#scene.invariants.ledger;
+    for (const entry of configurations.slice(this.#seenConfigurations)) {
+      const [before, version] = [this.#version, versionOf(entry)];
+      if (version === before) continue;
+      const where = `the cluster switches from version ${before} to ${version} at ${entry.index}`;
+      this.#scene.note(() => `** ${where}`);
+      must(version > before && version <= this.#wanted, () => `${where}, although no release or command asked for it`);
+      for (const id of membersOf(decodeConfiguration(entry.data)))
+        must(this.#highest.get(id)! >= version, () => `${where}, although ${id} has never run that version`);
+      this.#switches.push({ index: entry.index, term: entry.term, version });
+      this.#count(`switchesTo${version}`);
+      if (version > before + 1) this.#count('versionsSkipped');
+      if (!this.#isOver()) this.#count('switchesInFaultPhase');
+    }
+    this.#seenConfigurations = configurations.length;
+  }
+
+  /** Checks the times and the alarms. Returns the commands with a `$switch` for each switch. */
+  async #checkLog(applied: readonly AppliedCommand[]): Promise<AppliedCommand[]> {
+    this.#checkTimes(applied);
+    const expected = new Map<string, number>();
+    let firedBefore = 0;
+    const onAlarm = ({ id }: Reminder, now: number): void => void expected.set(id, now);
+    const model = new Model(this.#scene.invariants.ledger, { maxLines: MAX_LINES, onAlarm });
+    await replay(model, applied, async ({ command }) => {
+      if (parse(command)[0] === '$alarm')
+        this.#count(expected.size > firedBefore ? 'alarmsFired' : 'alarmsWithoutEffect');
+      firedBefore = expected.size;
+    });
+    for (const id of new Set([...expected.keys(), ...this.#fired.keys()])) {
+      const [found, due] = [this.#fired.get(id), expected.get(id)];
+      must(found === due, () => `reminder ${id} fired at ${found}, but the log fires it at ${due}`);
+    }
+    const command = serialize(['$switch']);
+    const switches = this.#switches
+      .slice(1)
+      .map(({ index, term, version }) => ({ index, term, command, commandVersion: version, result: { index } }));
+    // An alarm that the leader proposed just before the split has no key, so the objects reject it.
+    const isStale = (one: AppliedCommand): boolean => one.commandVersion > 1 && parse(one.command)[1] === undefined;
+    const commands = applied.map((one) => (isStale(one) ? { ...one, result: { index: one.index } } : one));
+    return [...commands, ...switches].toSorted((a, b) => a.index - b.index);
+  }
+
+  /** The last time entry before a command must be what its leader read after the call began and before the append. */
+  #checkTimes(applied: readonly AppliedCommand[]): void {
+    const { invariants, members } = this.#scene;
+    const calls = new Map(this.application.submitted.map(({ tag, operation }) => [tag, operation.call / 1e6 - 0.01]));
+    let [passed, logged, now] = [0, 0, 0];
+    for (const { index, term, command, commandVersion } of applied) {
+      while (passed < index) {
+        const time = timeOf(invariants.ledger.committed(++passed)!.entry);
+        if (time === undefined) continue;
+        logged = time;
+        if (time < now) this.#count(time < now - MAX_STEP_BACK_MS ? 'stepsBackFollowed' : 'stepsBackIgnored');
+        if (time > now || time < now - MAX_STEP_BACK_MS) now = time;
+      }
+      const leader = members.find(({ id }) => invariants.ledger.isLeader(term, id))!;
+      const [from, to] = [calls.get(tagOf(command)) ?? 0, invariants.appendTimes.of({ index, term })!];
+      must(
+        commandVersion === 0 ? logged === 0 : this.#clocks.hasRead(leader.id, logged, from, to),
+        () => `the command at ${index} has the time ${logged}, which was not the clock of ${leader.id} at its append`,
+      );
+    }
+  }
+
+  #count(name: (typeof situations)[number] | `switchesTo${number}`): void {
+    this.counts[name] = (this.counts[name] ?? 0) + 1;
+  }
+}
