@@ -313,6 +313,11 @@ export class Raft extends RaftStatus {
     this.state.mayBeHealed = true;
   }
 
+  /** Keeps the command version until these nodes are members, or at most until `until`, so that it excludes none of them. */
+  expectMembers(ids: readonly NodeId[], until: number): void {
+    this.state.expectedMembers = { ids, until };
+  }
+
   /** Steps down, and does not campaign until this is called without a reason. The node still votes and follows. */
   forbidLeading(reason: string | undefined, now: number): void {
     const state = this.#at(now);

@@ -110,6 +110,8 @@ export class RaftState {
   mayContinueAlone = false;
   /** See `Raft.expectHealing`. */
   mayBeHealed = false;
+  /** See `Raft.expectMembers`. */
+  expectedMembers: { readonly ids: readonly NodeId[]; readonly until: number } = { ids: [], until: 0 };
   /** See `Raft.forbidLeading`. */
   mayLead = true;
 

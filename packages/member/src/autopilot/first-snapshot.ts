@@ -50,7 +50,12 @@ export class FirstSnapshot {
     // Only a healed cluster has a single voter. Several voters would store different times.
     const recovery = { hasPredecessor: predecessor !== '', ...(formation.heals && { stoppedForMs }) };
     this.#pending = async () => {
-      await this.#context.control.found(index, configuration, recovery);
+      const { clock, control, timing } = this.#context;
+      // The other founders join as learners. Until then, the voters must not switch to a version that one of them lacks.
+      const ids = founders.map(({ id }) => id);
+      control.expectMembers(ids, Number.POSITIVE_INFINITY);
+      await control.found(index, configuration, recovery);
+      control.expectMembers(ids, clock.now() + timing.alarmMs);
       this.#pending = undefined;
     };
     this.retry();

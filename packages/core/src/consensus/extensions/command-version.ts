@@ -46,12 +46,16 @@ const automaticVersion = ({ options }: RaftState): number => options.automaticVe
 export const initialCommandVersion = (state: RaftState): number =>
   commonVersion(commonCommandVersion(state), automaticVersion(state));
 
+function expectsMembers({ configuration, expectedMembers: { ids, until }, now }: RaftState): boolean {
+  return now < until && ids.some((id) => !membersOf(configuration).has(id));
+}
+
 /** The version that the cluster can rise to now, or the one that it uses. */
 function attainableVersion(state: Leader): number {
   const inUse = state.configuration.commandVersion ?? 0;
   // This runs on every leader flush, so the common case returns without looking at the members.
   const wanted = coveringVersion(automaticVersion(state), state.leader.wantedVersion);
-  if (supportsVersion(inUse, wanted)) return inUse;
+  if (supportsVersion(inUse, wanted) || expectsMembers(state)) return inUse;
   const version = commonVersion(commonCommandVersion(state), coveringVersion(inUse, wanted));
   return supportsVersion(version, inUse) ? version : inUse;
 }

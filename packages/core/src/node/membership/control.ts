@@ -172,6 +172,11 @@ export class MembershipControl {
     this.#host.raft.expectHealing();
   }
 
+  /** See `Raft.expectMembers`. */
+  expectMembers(ids: readonly NodeId[], until: number): void {
+    this.#host.raft.expectMembers(ids, until);
+  }
+
   /** See `Raft.forbidLeading`. */
   forbidLeading(reason: string | undefined): void {
     const { raft, steps } = this.#host;
