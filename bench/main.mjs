@@ -35,6 +35,7 @@ const benchmarks = {
   memory: 'peak memory and event-loop pauses with many keys, large values and churn',
   'large-state': 'pauses of a large defineStateMachine during a snapshot, a backup, a check and a join',
   objects: 'snapshots of 100 MB in defineObjects, with viewers and steady writes',
+  versions: 'write throughput with versions and alarms, a migration of 100,000 objects, and their alarms',
   micro: 'the Raft core, the message codec and the log encoder in isolation',
   storage: 'append rate and recovery time of a storage backend',
   sqlite: 'compaction, a backup, a new member and a restore with a large SQLite database',

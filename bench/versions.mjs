@@ -1,0 +1,316 @@
+import { mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { formatSpread, pairedRatios, rotated } from './harness/compare.mjs';
+import { count, counts, positive, someOf } from './harness/flags.mjs';
+import { freeAddresses, kill, startWorker, waitFor } from './harness/processes.mjs';
+import { failuresOf, median, sum } from './harness/report.mjs';
+import { warmUp, warmUpFlags } from './harness/warm-up.mjs';
+
+/** @import { Commands, MachineName } from './workers/versions-member.mjs' */
+/** @typedef {import('./harness/flags.mjs').Values<typeof flags>} Values */
+/** @typedef {Awaited<ReturnType<typeof startMember>>} Member */
+/** @typedef {{ tables: import('./harness/report.mjs').Row[][], failures: string[] }} Outcome */
+
+const minRatio = 0.9;
+const hourMs = 3_600_000;
+/** An election can follow a block, so a measurement continues for this long. */
+const settleMs = 2000;
+
+export const description = `Measures versions, time and alarms, with three processes, file storage and default timeouts.
+
+  throughput  writes on the leader: a versioned definition in which every write moves an alarm, a plain one, and a
+              control that runs the plain one again. The ratio is the median of the paired rounds.
+  deploy      a rolling deploy under steady writes, from plain objects (migrate) and from one state (split). A leader
+              transfers leadership before it stops, which does not count as an election. A start lasts until the
+              member has caught up, and is compared with a restart of the old release.
+  alarms      an idle cluster with a pending alarm per object, next to one with plain objects, both without automatic
+              checks. Then all alarms are due in the same millisecond, under steady writes.
+
+Fails if a throughput ratio is below ${minRatio}, there is an election, a write fails, pending alarms append an entry, or an
+alarm does not run exactly once.`;
+
+export const flags = {
+  scenarios: someOf(['throughput', 'deploy', 'alarms'], 'the scenarios to run'),
+  callers: counts([256, 1], 'concurrent callers for throughput'),
+  rounds: count(6, 'paired rounds for throughput'),
+  seconds: positive(1, 'the duration of each throughput measurement'),
+  objects: count(100_000, 'the number of objects for deploy and alarms'),
+  rate: count(300, 'steady writes per second in total'),
+  'idle-seconds': positive(5, 'how long the idle clusters are measured'),
+  ...warmUpFlags,
+};
+
+/** @type {Record<string, (values: Values, directory: string) => Promise<Outcome>>} */
+const scenarios = { throughput, deploy, alarms };
+
+/**
+ * @param {Values} values
+ * @param {string} directory
+ */
+export async function run(values, directory) {
+  const outcomes = [];
+  for (const name of values.scenarios) outcomes.push(await scenarios[name](values, directory));
+  const tables = outcomes.flatMap((outcome) => outcome.tables);
+  return { results: tables.flat(), tables, failures: outcomes.flatMap((outcome) => outcome.failures) };
+}
+
+/** @param {{ machine: MachineName }} options */
+async function startMember(options) {
+  /** @type {import('../scripts/child.mjs').Child<Commands>} */
+  const worker = await startWorker('versions-member', options);
+  return { ...worker, options };
+}
+
+/**
+ * @param {{ machine: MachineName, objects?: number, autoCheck?: boolean }} options
+ * @param {string} parent
+ */
+async function startCluster(options, parent) {
+  const bootstrap = Object.fromEntries((await freeAddresses(3)).map((address, at) => [at + 1, address]));
+  const all = Object.keys(bootstrap).map((id) => ({
+    ...options,
+    id,
+    bootstrap,
+    directory: mkdtempSync(join(parent, 'node-')),
+  }));
+  return Promise.all(all.map(startMember));
+}
+
+/** @param {Member[]} members */
+const stopCluster = (members) => kill(members.map(({ child }) => child));
+
+/** @param {Member[]} members */
+const statusesOf = (members) => Promise.all(members.map(({ call }) => call('status')));
+
+/** @param {Member[]} members */
+const termOf = async (members) => Math.max(...(await statusesOf(members)).map(({ term }) => term));
+
+/** @param {Member[]} members */
+const leaderOf = (members) =>
+  waitFor('a leader', async () => members[(await statusesOf(members)).findIndex(({ role }) => role === 'leader')]);
+
+/** @param {Awaited<ReturnType<Commands['measure']>>[]} samples */
+const worstOf = (samples) => ({
+  blockMs: Math.max(...samples.map(({ blockMs }) => blockMs)),
+  waitMs: Math.max(...samples.map(({ waitMs }) => waitMs)),
+  failed: sum(samples.map(({ failed }) => failed)),
+});
+
+/**
+ * Covers the time since the previous call.
+ * @param {Member[]} members
+ */
+const measure = async (members) => worstOf(await Promise.all(members.map(({ call }) => call('measure'))));
+
+/** @type {(values: Values, directory: string) => Promise<Outcome>} */
+async function throughput(values, directory) {
+  const rows = [
+    ...(await compareThroughput('defineStateMachine', ['plain state', 'versioned state'], values, directory)),
+    ...(await compareThroughput('defineObjects', ['plain objects', 'versioned objects'], values, directory)),
+  ];
+  const failures = rows
+    .filter(({ ratio }) => ratio < minRatio)
+    .map(({ definition, callers }) => `${definition}, --callers ${callers}: the ratio is below ${minRatio}`);
+  return { tables: [rows], failures };
+}
+
+/**
+ * @param {string} definition
+ * @param {MachineName[]} machines The plain one, then the versioned one.
+ * @param {Values} values
+ * @param {string} directory
+ */
+async function compareThroughput(definition, machines, values, directory) {
+  const clusters = [];
+  for (const machine of [...machines, machines[0]]) {
+    const members = await startCluster({ machine }, directory);
+    const leader = await leaderOf(members);
+    await warmUp(values, (load) => leader.call('load', load));
+    clusters.push(members);
+  }
+  const rows = [];
+  for (const callers of values.callers) {
+    /** @type {number[][]} */
+    const samples = clusters.map(() => []);
+    const load = { callers, calls: 0, seconds: values.seconds, warmUp: values.seconds / 10 };
+    for (let round = 0; round < values.rounds; round++) {
+      for (const [at, members] of rotated([...clusters.entries()], round))
+        samples[at].push((await (await leaderOf(members)).call('load', load)).perSecond);
+    }
+    const [plain, versioned, control] = samples;
+    rows.push({
+      definition,
+      callers,
+      'plain, writes/s': median(plain),
+      'versioned, writes/s': median(versioned),
+      ratio: median(pairedRatios(versioned, plain)),
+      'ratio of the control': median(pairedRatios(control, plain)),
+      'spread of the control': formatSpread(plain, control),
+    });
+  }
+  await stopCluster(clusters.flat());
+  return rows;
+}
+
+/** @type {(values: Values, directory: string) => Promise<Outcome>} */
+async function deploy(values, directory) {
+  const migrate = await rollOut('plain objects', 'migrated objects', values, directory);
+  const split = await rollOut('all accounts', 'split accounts', values, directory);
+  const figures = /** @type {(keyof typeof migrate)[]} */ (Object.keys(migrate));
+  return {
+    tables: [figures.map((figure) => ({ 'rolling deploy': figure, migrate: migrate[figure], split: split[figure] }))],
+    failures: failuresOf({
+      'there was an election during a deploy': migrate.elections + split.elections > 0,
+      'a write failed during a deploy': migrate['failed writes'] + split['failed writes'] > 0,
+    }),
+  };
+}
+
+/**
+ * @param {MachineName} old
+ * @param {MachineName} next
+ * @param {Values} values
+ * @param {string} directory
+ */
+async function rollOut(old, next, { objects, rate }, directory) {
+  const members = await startCluster({ machine: old, objects }, directory);
+  await members[0].call('fill', Date.now() + hourMs);
+  const load = { rate: rate / members.length };
+  await Promise.all(members.map(({ call }) => call('startWriting', load)));
+  let expectedTerm = await termOf(members);
+  /** @type {ReturnType<typeof worstOf>[]} */
+  const beforeSwitch = [];
+
+  /** @type {(at: number, machine: MachineName) => Promise<number>} Returns the start time in seconds. */
+  async function replace(at, machine) {
+    const { call, child, options } = members[at];
+    await call('stopWriting');
+    if ((await call('status')).role === 'leader') {
+      await call('transferLeadership');
+      expectedTerm++;
+    }
+    beforeSwitch.push(await measure(members));
+    await call('stop');
+    await kill([child]);
+    members[at] = await startMember({ ...options, machine });
+    await members[at].call('startWriting', load);
+    return (await members[at].call('status')).startMs / 1000;
+  }
+
+  const restarts = [];
+  for (const at of members.keys()) restarts.push(await replace(at, old));
+  const oldRelease = worstOf([...beforeSwitch.splice(0), await measure(members)]);
+  const starts = [];
+  for (const at of members.keys()) starts.push(await replace(at, next));
+  await waitFor('the switch', async () => (await statusesOf(members)).every(({ version }) => version === 1));
+  await sleep(settleMs);
+  const atSwitch = await measure(members);
+  // This snapshot migrates the objects that no command has used yet.
+  for (const { call } of members) await call('snapshot');
+  await sleep(settleMs);
+  const atSnapshot = await measure(members);
+  const elections = (await termOf(members)) - expectedTerm;
+  await stopCluster(members);
+
+  return {
+    elections,
+    'failed writes': worstOf([oldRelease, ...beforeSwitch, atSwitch, atSnapshot]).failed,
+    'start of the old release, s': median(restarts),
+    'start of the new release, s': median(starts),
+    'ratio of the starts': median(pairedRatios(starts, restarts)),
+    'longest block while the old release restarts, ms': oldRelease.blockMs,
+    'longest block before the switch, ms': worstOf(beforeSwitch).blockMs,
+    'longest block at the switch, ms': atSwitch.blockMs,
+    'longest block in the next snapshot, ms': atSnapshot.blockMs,
+    'longest write while the old release restarts, ms': oldRelease.waitMs,
+    'longest write at the switch, ms': atSwitch.waitMs,
+  };
+}
+
+/** @type {(values: Values, directory: string) => Promise<Outcome>} */
+async function alarms(values, directory) {
+  const plain = await startFilled('plain objects', values, directory);
+  const versioned = await startFilled('versioned objects', values, directory);
+  await sleep(settleMs);
+  const [without, pending] = await Promise.all(
+    [plain, versioned].map(({ members }) => measureIdle(members, values['idle-seconds'])),
+  );
+  await stopCluster(plain.members);
+  const idle = [
+    { 'idle cluster': 'entries appended', plain: without.entries, 'pending alarms': pending.entries },
+    {
+      'idle cluster': 'CPU time of all members, ms/s',
+      plain: without.cpuMsPerSecond,
+      'pending alarms': pending.cpuMsPerSecond,
+      ratio: pending.cpuMsPerSecond / without.cpuMsPerSecond,
+    },
+  ];
+
+  const { members, fillMs } = versioned;
+  const dueAt = Date.now() + 2 * fillMs + settleMs;
+  await members[0].call('fill', dueAt);
+  // The writes have their own object, because they would move an alarm.
+  await Promise.all(
+    members.map(({ call }) => call('startWriting', { rate: values.rate / members.length, key: 'other' })),
+  );
+  const isLate = Date.now() > dueAt;
+  const term = await termOf(members);
+  await sleep(Math.max(0, dueAt - Date.now()));
+  await waitFor('the alarms', async () =>
+    (await statusesOf(members)).every((one) => one.alarms.runs >= values.objects),
+  );
+  await sleep(settleMs);
+  const { blockMs, waitMs, failed } = await measure(members);
+  const ran = (await statusesOf(members)).map((status) => status.alarms);
+  const seconds = (Math.max(...ran.map(({ lastRunAt }) => lastRunAt)) - dueAt) / 1000;
+  const due = {
+    'alarms due together': values.objects,
+    'all run, s': seconds,
+    'alarms/s': values.objects / seconds,
+    'longest block, ms': blockMs,
+    'longest write, ms': waitMs,
+    elections: (await termOf(members)) - term,
+  };
+  await stopCluster(members);
+
+  return {
+    tables: [idle, [due]],
+    failures: failuresOf({
+      'pending alarms appended an entry': pending.entries > 0,
+      'the deadline passed before all alarms were set': isLate,
+      'an alarm did not run exactly once': ran.some(({ runs }) => runs !== values.objects),
+      'there was an election while the alarms ran': due.elections > 0,
+      'a write failed while the alarms ran': failed > 0,
+    }),
+  };
+}
+
+/**
+ * @param {MachineName} machine
+ * @param {Values} values
+ * @param {string} directory
+ */
+async function startFilled(machine, { objects }, directory) {
+  const members = await startCluster({ machine, objects, autoCheck: false }, directory);
+  const startedAt = Date.now();
+  await members[0].call('fill', startedAt + hourMs);
+  const fillMs = Date.now() - startedAt;
+  // Otherwise, an automatic snapshot could fall into the idle time.
+  for (const { call } of members) await call('snapshot');
+  return { members, fillMs };
+}
+
+/**
+ * @param {Member[]} members
+ * @param {number} seconds
+ */
+async function measureIdle(members, seconds) {
+  const before = await statusesOf(members);
+  await sleep(1000 * seconds);
+  const after = await statusesOf(members);
+  return {
+    entries: Math.max(...after.map(({ lastIndex }, at) => lastIndex - before[at].lastIndex)),
+    cpuMsPerSecond: sum(after.map(({ cpuMs }, at) => cpuMs - before[at].cpuMs)) / seconds,
+  };
+}
