@@ -393,6 +393,30 @@ function pickyObject(old: { sold: string[] }) {
   return { seats: rejectBad(old.sold) };
 }
 
+test.each([
+  [0, 'during@1'],
+  [300, 'during@0'],
+])('a command waits for the last rehearsal only if that is short (%i ms)', async (durationMs, sold) => {
+  let onMigrate: (() => void) | undefined;
+  function migrate(old: object) {
+    t.clock.stall(durationMs);
+    onMigrate?.();
+    onMigrate = undefined;
+    return { ...old, migrations: 1 };
+  }
+  t = await startTickets(v0, undefined, { electionTimeoutMs: { min: 2000, max: 4000 } });
+  await t.clock.advance(5000);
+  await t.propose('1', 'sell', 'a', '1');
+  for (const id of ['1', '2', '3']) await t.restart(id, v1With({ automatic: false, migrate }));
+  await t.clock.advance(10_000);
+  await t.propose('1', 'sell', 'a', '2');
+  const session = await t.run(t.node(t.leader()).openSession());
+  onMigrate = () => void session.propose(['sell', 'b', 'during']);
+  await t.propose(t.leader(), 'now');
+  await t.clock.advance(1000);
+  expect(await t.readAll('sold', 'b')).toEqual(thrice([sold]));
+});
+
 test('objects migrate on first use', async () => {
   let count = 0;
   t = await startTickets(v2, ['1']);

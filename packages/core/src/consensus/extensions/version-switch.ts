@@ -8,7 +8,8 @@ import { isSettled } from './readmission.js';
 
 // A new version of a definition migrates the state, which may fail. So unlike other command versions, it is not enabled
 // as soon as all members support it. The leader first holds back commands, while its host applies the log and tries the
-// migration on exactly the state that all members will migrate. The host then calls `appendSwitch`, or postpones it.
+// migration on exactly the state that all members will migrate. The host then calls `appendSwitch`, or postpones the
+// switch, which lets commands continue.
 //
 // "Switch entries, format 1": a configuration entry with the additional field `switch`.
 

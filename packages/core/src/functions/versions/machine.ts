@@ -97,7 +97,7 @@ export function createVersionedMachine(chain: Chain): object {
     fromCommandVersion: (version) => version,
     active: () => state.version,
     isUsed: () => state.isUsed,
-    backlog: () => state.backlog,
+    backlogMs: () => state.backlogMs,
     rehearse: (isCanceled) => state.rehearse(isCanceled),
     switchTo: (version, kind) => state.switchTo(version, kind),
     attach: (context) =>

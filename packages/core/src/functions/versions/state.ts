@@ -13,6 +13,7 @@ import type { Header } from './snapshot.js';
 
 /** Beyond this many changed objects, the next rehearsal covers all of them. */
 const MAX_TRACKED_KEYS = 100_000;
+const MIN_MS_PER_KEY = 0.01;
 
 /** The state of a definition with a `version`: which model is active, its store, and the time. */
 export class VersionedState {
@@ -27,6 +28,8 @@ export class VersionedState {
   readonly #chain: Chain;
   /** The keys that have changed since they were rehearsed, or undefined for all keys. */
   #unrehearsed: Set<string> | undefined = new Set();
+  /** The pace of the last rehearsal. */
+  #msPerKey = Number.POSITIVE_INFINITY;
 
   constructor(chain: Chain) {
     this.#chain = chain;
@@ -38,8 +41,9 @@ export class VersionedState {
     return versionOf(this.model) === 0 ? undefined : { version: this.version, time: this.time.now };
   }
 
-  get backlog(): number {
-    return this.#isLatest || !this.isUsed ? 0 : (this.#unrehearsed?.size ?? Number.POSITIVE_INFINITY);
+  get backlogMs(): number {
+    const keys = this.#isLatest || !this.isUsed ? 0 : (this.#unrehearsed?.size ?? Number.POSITIVE_INFINITY);
+    return keys && keys * this.#msPerKey;
   }
 
   get #isLatest(): boolean {
@@ -95,11 +99,12 @@ export class VersionedState {
 
   /** See `Versions.rehearse`. */
   async rehearse(isCanceled: () => boolean): Promise<void> {
-    if (this.backlog === 0) return;
+    if (this.backlogMs === 0) return;
     const { store } = this;
     const chain = this.#chain.slice(this.#chain.indexOf(this.model));
-    const keys = this.#unrehearsed ?? store.items().map(({ key }) => key);
-    const pace = pacer(this.hosts.first?.clock);
+    const keys = [...(this.#unrehearsed ?? store.items().map(({ key }) => key))];
+    const clock = this.hosts.first?.clock;
+    const [pace, startedAt] = [pacer(clock), clock?.now() ?? 0];
     this.#unrehearsed = new Set();
     try {
       for (const key of keys) {
@@ -112,6 +117,7 @@ export class VersionedState {
           if (isCanceled() || store !== this.store) return;
         }
       }
+      if (keys.length > 0) this.#msPerKey = Math.max(MIN_MS_PER_KEY, ((clock?.now() ?? 0) - startedAt) / keys.length);
     } catch (error) {
       if (store !== this.store) return;
       this.#unrehearsed = undefined;

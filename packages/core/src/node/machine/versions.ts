@@ -22,8 +22,8 @@ export interface Versions {
   active(): number;
   /** False only if it is certain that no command has been applied. */
   isUsed(): boolean;
-  /** How many objects the next rehearsal has to migrate. Infinity means the whole state, whatever its size. */
-  backlog(): number;
+  /** How long it would take to rehearse what has changed since the last rehearsal: 0 if nothing, and Infinity if unknown. */
+  backlogMs(): number;
   /**
    * Tries the migrations to the latest version on copies, while commands continue. Rejects with
    * {@link InvalidArgumentError} if one fails.

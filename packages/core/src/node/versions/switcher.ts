@@ -7,10 +7,8 @@ import { latestOf } from '../machine/versions.js';
 import type { Versions } from '../machine/versions.js';
 import type { ResolvedOptions } from '../options/resolve-options.js';
 
-/** Commands wait for the rehearsal of this many objects, which takes tens of milliseconds. */
-const MAX_HELD_OBJECTS = 1000;
-/** How often to rehearse a larger backlog without holding commands. Each pass leaves what was written meanwhile. */
-const MAX_PASSES = 3;
+/** Calls wait for a rehearsal only if it is expected to end within this time. */
+const MAX_WAIT_MS = 250;
 const MIN_RETRY_MS = 1000;
 const MAX_RETRY_MS = 30_000;
 
@@ -37,7 +35,8 @@ export class Switcher {
   #isRehearsing = false;
   #isPostponed = false;
   #isStopped = false;
-  #passes = 0;
+  /** The backlog at the start of the last rehearsal that calls did not wait for. */
+  #lastBacklogMs: number | undefined;
   #failure: { readonly message: string; readonly delayMs: number; readonly retryAt: number } | undefined;
   #announced: number;
 
@@ -56,8 +55,10 @@ export class Switcher {
     const { raft, versions } = this.#host;
     // A member with a version that this release skips has to be upgraded further.
     const isDue = versions.known.includes(versions.fromCommandVersion(raft.switchVersion ?? 0));
-    if (!isDue) [this.#isPostponed, this.#passes, this.#failure] = [raft.switchVersion !== undefined, 0, undefined];
-    if (isDue && !this.#isRehearsing) this.#prepare(now);
+    if (!isDue) {
+      this.#isPostponed = raft.switchVersion !== undefined;
+      this.#lastBacklogMs = this.#failure = undefined;
+    } else if (!this.#isRehearsing) this.#prepare(now);
     this.#checkCaughtUp();
     raft.postponeSwitch(this.#isPostponed);
   }
@@ -99,8 +100,11 @@ export class Switcher {
   }
 
   #checkCaughtUp(): void {
-    const { failed, raft } = this.#host;
+    const { failed, raft, versions } = this.#host;
     if (!this.#isStarting || !raft.hasCaughtUpWithLeader || raft.switchVersion !== undefined) return;
+    this.#isStarting = false;
+    // If the duration is known, this member has already rehearsed most of the state.
+    if (versions.backlogMs() > MAX_WAIT_MS && Number.isFinite(versions.backlogMs())) return;
     const rehearsal = this.#rehearse((error) => failed('its migration is faulty', error));
     this.starting = rehearsal?.then(() => (this.starting = undefined));
   }
@@ -109,22 +113,29 @@ export class Switcher {
     const { appliedIndex, raft, versions } = this.#host;
     this.#isPostponed = true;
     if (now < (this.#failure?.retryAt ?? now)) return;
-    if (versions.backlog() > MAX_HELD_OBJECTS && this.#passes++ < MAX_PASSES)
-      return void this.#rehearse((error) => this.#retryLater(error));
-    this.#isPostponed = false;
-    if (appliedIndex() < raft.lastIndex) return;
-    if (versions.backlog() > 0) void this.#rehearse((error) => this.#retryLater(error));
-    else raft.appendSwitch(versions.isUsed() ? 'migrate' : 'initial', now);
+    const backlogMs = versions.backlogMs();
+    // The first call after the restart of a single node must see the new version.
+    const mayWait = backlogMs <= MAX_WAIT_MS || raft.progress.size === 0;
+    if (mayWait) {
+      this.#isPostponed = false;
+      if (appliedIndex() < raft.lastIndex) return;
+    }
+    // Without the wait, a pass leaves what was written meanwhile. Once passes stop gaining, the switch takes that risk.
+    const isGaining = this.#lastBacklogMs === undefined || backlogMs < this.#lastBacklogMs / 2;
+    if (backlogMs === 0 || !(mayWait || isGaining))
+      return void raft.appendSwitch(versions.isUsed() ? 'migrate' : 'initial', now);
+    if (!mayWait) this.#lastBacklogMs = backlogMs;
+    void this.#rehearse((error) => this.#retryLater(error));
   }
 
   #rehearse(onFailure: (error: unknown) => void): Promise<void> | undefined {
     const { scheduleStep, versions } = this.#host;
     this.#isStarting = false;
-    if (versions.backlog() === 0) return undefined;
+    if (versions.backlogMs() === 0) return undefined;
     this.#isRehearsing = true;
     return versions
       .rehearse(() => this.#isStopped)
-      .catch(onFailure)
+      .then(() => (this.#failure = undefined), onFailure)
       .then(() => {
         this.#isRehearsing = false;
         scheduleStep();
@@ -143,6 +154,6 @@ export class Switcher {
     }
     const delayMs = Math.min(MAX_RETRY_MS, Math.max(MIN_RETRY_MS, 2 * (this.#failure?.delayMs ?? 0)));
     this.#failure = { message, delayMs, retryAt: options.clock.now() + delayMs };
-    this.#passes = 0;
+    this.#lastBacklogMs = undefined;
   }
 }
