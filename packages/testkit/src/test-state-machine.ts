@@ -16,7 +16,7 @@ export interface TestStateMachine<Commands, Queries> {
   read<Name extends keyof Queries>(
     query: readonly [Name, ...ArgumentsOf<Queries[Name]>],
   ): Promise<FunctionResult<Queries, Name>>;
-  /** Lets time pass, and runs each alarm at its deadline. Rejects if an alarm throws, or has run five times without moving it. */
+  /** Lets time pass, and runs each alarm at its deadline. Rejects where a leader would log `alarm_failed`. */
   advance(ms: number): Promise<void>;
   /**
    * Starts a later version from a snapshot of this one, and migrates all data. Rejects if the migration fails. This object
@@ -31,9 +31,6 @@ export interface TestStateMachineOptions {
   /** The time to start at, in milliseconds since 1970. Default: the start of the year 2030, in UTC. */
   readonly now?: number | undefined;
 }
-
-/** Bounds an alarm that keeps setting a deadline that has already passed. */
-const MAX_ALARMS_WITHOUT_TIME = 10_000;
 
 /** Runs the result of `defineStateMachine` or `defineObjects` in a test. It has no real timers, so it needs no cleanup. */
 export function testStateMachine<Commands, Queries>(
@@ -92,14 +89,8 @@ class Run {
   async advance(ms: number): Promise<void> {
     const end = this.now + checkInteger('ms', ms, 0);
     const failures: Error[] = [];
-    /** How often each alarm has run at the current time. */
-    const runs = new Map<string, number>();
     let alarms: Promise<unknown> = Promise.resolve();
     const propose = (command: unknown): Promise<unknown> => {
-      const name = JSON.stringify(command);
-      runs.set(name, (runs.get(name) ?? 0) + 1);
-      if (runs.get(name)! > MAX_ALARMS_WITHOUT_TIME)
-        failures.push(new Error(`the alarm ${name} keeps setting a deadline that has already passed`));
       const result = alarms.then(() => this.propose(command));
       alarms = Promise.allSettled([result]);
       return result;
@@ -112,9 +103,7 @@ class Run {
       },
     });
     while (failures.length === 0 && this.#events.isDue(end)) {
-      const { now } = this;
       this.#events.runNext();
-      if (this.now > now) runs.clear();
       await alarms;
     }
     stop?.();

@@ -76,7 +76,7 @@ test('runs each alarm exactly at its deadline, also with fake timers', async ({ 
 test.each([
   ['throws', () => JSON.parse('') as void, 'the alarm of "ada" failed: Unexpected end'],
   ['does not move its deadline', () => {}, 'its deadline has not moved after 5 runs'],
-  ['moves its deadline back', (user: { until: number }) => void user.until--, 'a deadline that has already passed'],
+  ['moves its deadline back', (user: { until: number }) => void user.until--, 'still in the past after 1000 runs'],
 ])('rejects if an alarm %s', async (_, run, message) => {
   const app = testStateMachine(v1With({ alarm: { at: (user: { until: number }) => user.until, run } }));
   await app.propose(['remind', 'ada', 1]);

@@ -63,7 +63,10 @@ export function validateProposal(state: RaftState, bytes: number): ProposalRejec
   if (state.transfer !== undefined && state.jobs !== 'running') return 'transferring';
   // Every release treats this reason as a request to keep the command and propose it again shortly.
   if (isChoosingCommandVersion(state) || holdsForSwitch(state)) return 'transferring';
-  const fits =
-    state.leader.uncommittedBytes === 0 || state.leader.uncommittedBytes + bytes <= state.options.maxUncommittedBytes;
+  const { timeIndex, uncommittedBytes } = state.leader;
+  // A command of any size fits if nothing is uncommitted, apart from its own time entry.
+  const isFirst =
+    uncommittedBytes === 0 || (timeIndex === state.log.lastIndex && timeIndex === state.log.commitIndex + 1);
+  const fits = isFirst || uncommittedBytes + bytes <= state.options.maxUncommittedBytes;
   return fits ? undefined : 'overloaded';
 }

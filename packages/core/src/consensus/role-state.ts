@@ -67,8 +67,9 @@ export interface LeaderState {
   switchIndex: LogIndex;
 
   // `extensions/log-time.ts`
-  /** The latest time entry of this term. */
+  /** The time and the index of the latest time entry of this term. */
   loggedTime: number | undefined;
+  timeIndex: LogIndex;
 
   // `extensions/command-names.ts`
   /** Reports that the configuration may not have yet. */
@@ -108,6 +109,7 @@ export function newLeaderState(emptyEntryIndex: LogIndex, now: number): LeaderSt
     isSwitchPostponed: false,
     switchIndex: 0,
     loggedTime: undefined,
+    timeIndex: 0,
     reportedNames: new Map(),
     priorityCheckAt: now,
   };

@@ -4,14 +4,14 @@ import { offerTraits } from '../node/machine/traits.js';
 import { dispatchCalls } from './calls.js';
 import { definitionTraits } from './definition.js';
 import type { Model } from './model.js';
-import { chainOf, withChain } from './versions/chain.js';
+import { chainOf, versionOf, withChain } from './versions/chain.js';
 import { createVersionedMachine } from './versions/machine.js';
 
 /** Returns what `defineStateMachine` and `defineObjects` return. Throws if the model's version fields are invalid. */
 export function factoryOf(createModel: () => Model): () => object {
   const model = createModel();
   const chain = chainOf(model);
-  const isVersioned = model.definition.version !== undefined;
+  const isVersioned = versionOf(model) > 0;
   return withChain(() => (isVersioned ? createVersionedMachine(chain) : createMachine(createModel())), chain);
 }
 

@@ -447,7 +447,7 @@ export interface StateMachineVersion {
   readonly waitingFor: readonly NodeId[];
   /** Whether this node holds the switch, as with `automatic: false`. */
   readonly isHeld: boolean;
-  /** On the leader: why the migration failed when the switch was due. The leader keeps trying. */
+  /** On the leader: why a member's rehearsal failed when the switch was due. The leader keeps trying. */
   readonly error?: string | undefined;
 }
 

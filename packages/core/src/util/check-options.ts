@@ -84,8 +84,12 @@ export function warnOfMisspeltOptions<Options extends object>(
     const message = `ignoring unknown option ${typed}; did you mean ${meant}?`;
     if (typeof given.logger === 'function')
       guardLogger(given.logger)('warn', message, { event: 'unknown_option', name: typed });
-    else (globalThis as unknown as { console: { warn(message: string): void } }).console.warn(message);
+    else printWarning(message);
   }
+}
+
+export function printWarning(message: string): void {
+  (globalThis as unknown as { console: { warn(message: string): void } }).console.warn(message);
 }
 
 /** Limits the warnings, in case an application passes objects with arbitrary keys. */

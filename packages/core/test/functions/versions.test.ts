@@ -1,6 +1,6 @@
 import { text } from 'node:stream/consumers';
 import { deserialize, serialize } from 'node:v8';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import {
   defineObjects,
   defineStateMachine,
@@ -17,6 +17,10 @@ const base = { initial: {}, commands: {}, queries: {} };
 const single = defineStateMachine(base);
 const objects = defineObjects(base);
 const v8Codec = () => ({ encode: serialize, decode: deserialize });
+const jsonCodec = {
+  encode: (value: unknown) => Buffer.from(JSON.stringify(value)),
+  decode: (bytes: Uint8Array) => JSON.parse(Buffer.from(bytes).toString()),
+};
 const alarm = { at: (): number => 0, run() {} };
 
 test.each([
@@ -44,6 +48,11 @@ test.each([
   [{ version: 1, commands: { $alarm() {} } }, 'reserved'],
   [{ version: 1, previous: single, codec: v8Codec() }, 'cannot change the codec'],
   [{ version: 1, previous: defineStateMachine({ ...base, codec: structuredCodec() }) }, 'cannot change the codec'],
+  [{ version: 1, previous: single, codec: jsonCodec }, 'cannot change the codec'],
+  [
+    { version: 1, previous: defineStateMachine({ ...base, codec: jsonCodec }), codec: v8Codec() },
+    'cannot change the codec',
+  ],
 ])('rejects the definition %o', (fields, message) => {
   expect(() => defineStateMachine({ ...base, ...fields } as never)).toThrow(
     expect.objectContaining({ code: 'RAFT_INVALID_ARGUMENT', message: expect.stringContaining(message) }),
@@ -60,6 +69,15 @@ test.each([
 ])('accepts a codec that reads the same bytes', (before, codec) => {
   const previous = defineStateMachine({ ...base, ...(before && { codec: before }) });
   expect(defineStateMachine({ ...base, version: 1, previous, codec })().commandVersions?.latest).toBe(1);
+});
+
+test.each([
+  ['1.2.0', 1],
+  [null, 0],
+])("ignores an application's own field version: %s", (version, warnings) => {
+  using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  expect(defineStateMachine({ ...base, version } as never)().commandVersions).toBeUndefined();
+  expect(warn).toHaveBeenCalledTimes(warnings);
 });
 
 async function* streamOf(content: string, error?: Error) {

@@ -108,6 +108,15 @@ describe('this.now', () => {
     expect(await cost()).toBe(11);
   });
 
+  test('does not keep out a command that exceeds maxUncommittedBytes', async () => {
+    await start(v1, { maxUncommittedBytes: 1024 });
+    for (const id of ['1', '2', '3']) {
+      await t.clock.advance(10);
+      await t.propose(id, 'sell', 'a', 'x'.repeat(2000));
+    }
+    expect(await t.read('1', 'sold', 'a')).toHaveLength(3);
+  });
+
   test('is undefined in the definition without a version, even as previous', async () => {
     const old = defineStateMachine({
       initial: {},
@@ -276,6 +285,18 @@ describe('an alarm', () => {
     const delays = [...times].slice(1).map((time, position) => Math.round((time - [...times][position]!) / 100));
     expect(delays).toEqual([1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 600, 600]);
     expect(t.logged('alarm_failed')[0]).toMatchObject({ level: 'error', message: expect.stringContaining(message) });
+  });
+
+  test('whose deadline stays in the past is reported, and slowed down', async () => {
+    const alarm = {
+      at: (show: { sold: string[] }) => show.sold.length,
+      run: (show: { sold: string[] }) => show.sold.push(''),
+    };
+    t = await startTickets(v2With({ alarm }), ['1']);
+    await t.propose('1', 'sell', 'a', '1');
+    await t.clock.advance(1050);
+    expect(t.logged('alarm_failed')).toMatchObject([{ message: expect.stringContaining('still in the past') }]);
+    expect(await t.read('1', 'sold', 'a')).toHaveLength(1011);
   });
 
   test.each([

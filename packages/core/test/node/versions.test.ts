@@ -100,6 +100,30 @@ describe('a rolling deploy', () => {
     expect(await t.readAll('sold', 'a')).toEqual(thrice(['1@0', '2@0', '3@1']));
   });
 
+  test('waits for a member that has stopped, so that it can still be rolled back', async () => {
+    t = await startTickets(v0);
+    await t.propose('1', 'sell', 'a', '1');
+    await t.deploy(v1With({ automatic: false }));
+    const stopped = ['1', '2', '3'].find((id) => id !== t.leader())!;
+    await t.run(t.node(stopped).stop());
+    await expect(t.propose(t.leader(), 'now')).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
+    await t.clock.advance(10_000);
+    expect(statusOf(t.leader())?.error).toContain(`node ${stopped} has not responded`);
+    await t.deploy(v0, [stopped]);
+    expect(await t.readAll('sold', 'a')).toEqual(thrice(['1@0']));
+    expect(t.errors()).toEqual([]);
+  });
+
+  test('turns the automatic check on if only previous has a digest', async () => {
+    const previous = defineStateMachine({ initial: {}, commands: {}, queries: {}, digest: () => '' });
+    let fee = 0;
+    const commands = { charge: (state: { migrations: number }) => (state.migrations = fee++) };
+    t = await startTickets(v1With({ previous, commands }));
+    await t.propose('1', 'charge');
+    await t.clock.advance(30_000);
+    expect(t.logged('replicas_differ')).not.toEqual([]);
+  });
+
   test('can skip releases', async () => {
     t = await startTickets(v0);
     await t.propose('1', 'sell', 'a', '1');
@@ -199,8 +223,10 @@ describe('a release without previous', () => {
   test('starts after a clean stop that follows the switch', async () => {
     t = await startTickets(v0);
     await t.propose('1', 'sell', 'a', '1');
+    await t.propose('1', 'reset', 'b');
     await t.deploy(v1);
     await t.deploy(alone);
+    expect(t.logged('command_missing')).toEqual([]);
     await t.restart('3', alone, { isWiped: true });
     expect(await t.readAll('sold', 'a')).toEqual(thrice(['1@0']));
   });
@@ -338,7 +364,14 @@ describe('a faulty migration', () => {
     await t.deploy(held);
     const [leader, before] = [t.leader(), t.versions()[0]!];
     await t.propose('1', 'sell', 'b', 'bad');
-    await expect(t.propose('1', ...(added as unknown as [string]))).rejects.toMatchObject({ maybeDone: false });
+    for (const id of ['1', '2', '3']) {
+      const call = added as unknown as [string];
+      await expect(t.propose(id, ...call)).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
+      // From now on, a new command does not even delay the commands behind it.
+      const [rejected, now] = [watch(t.node(id).propose(call)), t.clock.now()];
+      await t.propose(id, 'sell', 'a', '2');
+      expect([rejected.end, t.clock.now() - now < 100]).toEqual(['RAFT_COMMAND_VERSION', true]);
+    }
     await t.clock.advance(20_000);
     const cause = expect.stringContaining('unexpected seat');
     expect(t.logged('migration_failed')).toMatchObject([{ id: leader, message: cause }]);
@@ -347,6 +380,41 @@ describe('a faulty migration', () => {
     await t.clock.advance(30_000);
     expect(t.versions()).toEqual(thrice(before + 1));
     expect(statusOf(leader)?.error).toBeUndefined();
+  });
+
+  test('on a follower keeps the old version, although the leader has the fix', async () => {
+    t = await startTickets(v2);
+    await t.propose('1', 'sell', 'a', '1');
+    await t.deploy(heldV3, ['1', '2']);
+    await t.propose('1', 'sell', 'b', 'bad');
+    await t.restart('3', v3With({ automatic: false, commands: { sell() {}, added() {} } }), { priority: 2 });
+    await t.clock.until(() => t.leader() === '3', 'node 3 leads', 30_000);
+    await expect(t.propose('3', 'added', 'a')).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
+    expect(statusOf('3')).toMatchObject({
+      active: 2,
+      error: expect.stringMatching(/^on node [12]: .*unexpected seat/),
+    });
+    await t.deploy(v3, ['1', '2']);
+    await t.clock.advance(30_000);
+    expect(await t.readAll('sold', 'b')).toEqual(thrice(['bad@2']));
+    expect(t.versions()).toEqual(thrice(3));
+  });
+
+  test('does not keep a member that holds the switch from restarting', async () => {
+    t = await startTickets(v2);
+    await t.deploy(heldV3);
+    await t.propose('1', 'sell', 'b', 'bad');
+    await t.deploy(heldV3);
+    await t.restart('3', heldV3, { isWiped: true });
+    expect(await t.readAll('sold', 'b')).toEqual(thrice(['bad@2']));
+    expect(new Set(t.logged('migration_failed').map(({ id }) => id)).size).toBe(3);
+  });
+
+  test.each([() => Date.now(), Math.random])('is found if it is not deterministic: %s', async (stamp) => {
+    t = await startTickets(v2, ['1']);
+    await t.propose('1', 'sell', 'a', '1');
+    const stamped = v3With({ migrate: () => ({ seats: [stamp()] }) });
+    await expect(t.restart('1', stamped)).rejects.toThrow('two runs gave different results');
   });
 
   test('is caught for a command that is in flight when the switch becomes due', async () => {
@@ -397,23 +465,22 @@ test.each([
   [0, 'during@1'],
   [300, 'during@0'],
 ])('a command waits for the last rehearsal only if that is short (%i ms)', async (durationMs, sold) => {
-  let onMigrate: (() => void) | undefined;
-  function migrate(old: object) {
+  const onMigrate: (() => void)[] = [];
+  function migrate(id: string, old: object) {
     t.clock.stall(durationMs);
-    onMigrate?.();
-    onMigrate = undefined;
+    if (id === t.leader()) onMigrate.pop()?.();
     return { ...old, migrations: 1 };
   }
   t = await startTickets(v0, undefined, { electionTimeoutMs: { min: 2000, max: 4000 } });
   await t.clock.advance(5000);
   await t.propose('1', 'sell', 'a', '1');
-  for (const id of ['1', '2', '3']) await t.restart(id, v1With({ automatic: false, migrate }));
+  for (const id of ['1', '2', '3']) await t.restart(id, v1With({ automatic: false, migrate: migrate.bind(null, id) }));
   await t.clock.advance(10_000);
   await t.propose('1', 'sell', 'a', '2');
   const session = await t.run(t.node(t.leader()).openSession());
-  onMigrate = () => void session.propose(['sell', 'b', 'during']);
-  await t.propose(t.leader(), 'now');
-  await t.clock.advance(1000);
+  onMigrate.push(() => void session.propose(['sell', 'b', 'during']));
+  void watch(t.node(t.leader()).propose(['now']));
+  await t.clock.advance(3000);
   expect(await t.readAll('sold', 'b')).toEqual(thrice([sold]));
 });
 
@@ -422,10 +489,11 @@ test('objects migrate on first use', async () => {
   t = await startTickets(v2, ['1']);
   await t.run(t.node('1').proposeMany(Array.from({ length: 2000 }, (_, key) => ['sell', `${key}`, '1'])));
   await t.restart('1', v3With({ migrate: (old: { sold: string[] }) => (count++, { seats: old.sold }) }));
-  expect(count).toBe(2000);
+  expect(count).toBeGreaterThanOrEqual(2000);
+  count = 0;
   await t.propose('1', 'sell', '7', '2');
   expect(await t.read('1', 'sold', '7')).toEqual(['1@2', '2@3']);
-  expect(count).toBe(2001);
+  expect(count).toBe(1);
 });
 
 async function backUp(): Promise<() => AsyncIterable<Uint8Array>> {

@@ -23,7 +23,7 @@ export function appendTime(state: RaftState): void {
   if (validateProposal(state, 0) !== undefined) return;
   const data = new Uint8Array(TIME_BYTES);
   new DataView(data.buffer).setFloat64(0, time);
-  appendEntry(state, EntryType.empty, data);
+  state.leader.timeIndex = appendEntry(state, EntryType.empty, data);
   state.leader.loggedTime = time;
 }
 

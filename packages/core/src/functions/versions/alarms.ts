@@ -19,6 +19,8 @@ const MAX_RETRY_MS = 60_000;
 const POLL_MS = 1000;
 /** A deadline that has not moved after this many runs is reported. */
 const STUCK_RUNS = 5;
+/** A deadline that moves, but is still in the past after this many runs in a row, is reported and slowed down. */
+const RUNAWAY_RUNS = 1000;
 
 export interface AlarmSource {
   isEnabled(): boolean;
@@ -35,6 +37,8 @@ interface Alarm {
   dueAt: number;
   /** How often the command has been applied without moving the deadline. */
   runs: number;
+  /** How often in a row it has moved the deadline to a time that had already passed. */
+  readonly overdueRuns: number;
   /** The position in the heap, or undefined while the command is in flight. */
   position: number | undefined;
 }
@@ -155,9 +159,9 @@ class LeaderAlarms {
     this.#schedule(key, deadline, deadline, 0);
   }
 
-  #schedule(key: string, deadline: number, dueAt: number, runs: number): void {
+  #schedule(key: string, deadline: number, dueAt: number, runs: number, overdueRuns = 0): void {
     if (deadline === Infinity) return void this.#byKey.delete(key);
-    const alarm: Alarm = { key, deadline, dueAt, runs, position: undefined };
+    const alarm: Alarm = { key, deadline, dueAt, runs, overdueRuns, position: undefined };
     this.#byKey.set(key, alarm);
     this.#heap.add(alarm);
   }
@@ -196,18 +200,34 @@ class LeaderAlarms {
     this.#inFlight--;
     this.#wakeIn(0);
     const deadline = this.#deadlineOf(key);
-    if (deadline !== alarm.deadline) return this.#schedule(key, deadline, deadline, 0);
     const now = this.#wallNow();
-    // The clock has stepped back since the proposal, so the alarm is not stuck.
+    // This also covers a clock that has stepped back since the proposal.
     if (deadline > now) return this.#schedule(key, deadline, deadline, 0);
-    if (outcome === 'unknown') return this.#schedule(key, deadline, now + POLL_MS, alarm.runs);
+    if (deadline !== alarm.deadline) {
+      const overdueRuns = alarm.overdueRuns + 1;
+      if (overdueRuns === RUNAWAY_RUNS)
+        this.#report(
+          key,
+          new Error(
+            `its deadline is still in the past after ${overdueRuns} runs; set it from this.now, in milliseconds`,
+          ),
+        );
+      return this.#schedule(key, deadline, overdueRuns < RUNAWAY_RUNS ? deadline : now + MIN_RETRY_MS, 0, overdueRuns);
+    }
+    if (outcome === 'unknown') return this.#schedule(key, deadline, now + POLL_MS, alarm.runs, alarm.overdueRuns);
     const runs = alarm.runs + 1;
     if (outcome === 'returned' && runs === STUCK_RUNS)
       this.#report(
         key,
         new Error(`its deadline has not moved after ${runs} runs; alarm.run must handle everything that is due`),
       );
-    this.#schedule(key, deadline, now + Math.min(MAX_RETRY_MS, MIN_RETRY_MS * 2 ** alarm.runs), runs);
+    this.#schedule(
+      key,
+      deadline,
+      now + Math.min(MAX_RETRY_MS, MIN_RETRY_MS * 2 ** alarm.runs),
+      runs,
+      alarm.overdueRuns,
+    );
   }
 
   /** Logs at most once per second, because one bug can affect every object. */

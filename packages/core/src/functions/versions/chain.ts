@@ -3,6 +3,7 @@ import { InvalidArgumentError } from '../../errors.js';
 import type { CommandVersions } from '../../node/commands/command-versions.js';
 import { deepEqual } from '../../serializer/deep-equal.js';
 import { checkInteger, checkObject, checkOptional, checkType } from '../../util/check-arguments.js';
+import { printWarning } from '../../util/check-options.js';
 import type { CallKind } from '../calls.js';
 import { checkReservedNames, checkSync } from '../definition.js';
 import type { Model } from '../model.js';
@@ -13,7 +14,8 @@ export type Chain = readonly Model[];
 /** `previous` may come from another copy of this package. */
 const CHAIN = Symbol.for('raft.definitionChain');
 
-export const versionOf = ({ definition }: Model): number => definition.version ?? 0;
+export const versionOf = ({ definition }: Model): number =>
+  typeof definition.version === 'number' ? definition.version : 0;
 
 export function withChain<Factory extends object>(factory: Factory, chain: Chain): Factory {
   return Object.defineProperty(factory, CHAIN, { value: chain });
@@ -23,7 +25,10 @@ export function withChain<Factory extends object>(factory: Factory, chain: Chain
 export function chainOf(model: Model): Chain {
   const { definition } = model;
   const { alarm, automatic, migrate, previous, split, version } = definition;
-  if (version === undefined) {
+  // A definition may be an object with further fields, such as the application's own `version: '1.2.0'`.
+  const isLabel = typeof version === 'string' && !/^\d+$/.test(version);
+  if (isLabel) printWarning(`ignoring version ${JSON.stringify(version)} of a definition: it is not an integer`);
+  if (isLabel || (version ?? undefined) === undefined) {
     rejectAny({ previous, migrate, split, automatic, alarm }, 'a version, such as version: 1');
     return [model];
   }
@@ -81,6 +86,8 @@ function checkSuccession(before: Model, model: Model): void {
 /** Two custom codecs cannot be compared, and each definition may have its own literal. So this tries a sample. */
 function sharesEncoding(before: Model, model: Model): boolean {
   if (before.definition.codec !== undefined && model.definition.codec === undefined) return false;
+  // Only a custom codec has `canonical`.
+  if ((before.format.canonical === undefined) !== (model.format.canonical === undefined)) return false;
   const call = ['name', 'key', { count: 1 }];
   const reads = (reader: Model, writer: Model): boolean =>
     deepEqual(reader.format.decode(writer.format.encode(call, 'call')), writer.format.copy(call, 'call'));

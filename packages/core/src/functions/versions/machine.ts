@@ -11,6 +11,7 @@ import { realTime } from '../../util/real-time.js';
 import { dispatchCalls } from '../calls.js';
 import type { CallKind } from '../calls.js';
 import { definitionTraits } from '../definition.js';
+import type { Model } from '../model.js';
 import { ALARM, deadlineOf } from './alarm-command.js';
 import { attachAlarms } from './alarms.js';
 import { commandVersionsOfChain, namesOf, versionOf } from './chain.js';
@@ -64,9 +65,6 @@ export function createVersionedMachine(chain: Chain): object {
 
   const header = (): VersionedState['header'] => state.header;
   const snapshot = (): AsyncIterable<Uint8Array> => withHeader(header, () => state.store.snapshot());
-  const hasDigest = chain.some(
-    ({ definition, format }) => definition.digest !== undefined || format.canonical !== undefined,
-  );
   const machine = {
     ...dispatchCalls(latest.format, {
       ...names,
@@ -86,7 +84,7 @@ export function createVersionedMachine(chain: Chain): object {
     },
     restore: (chunks: AsyncIterable<Uint8Array>) => state.restore(chunks),
     // The digest of a version must not depend on which other versions a member has.
-    ...(hasDigest && { digest: () => state.store.digest?.() ?? bytesOf(snapshot()) }),
+    ...(chain.some(hasDigest) && { digest: () => state.store.digest?.() ?? bytesOf(snapshot()) }),
   };
   const versions: Versions = {
     known: chain.map(versionOf).filter((version) => version > 0),
@@ -113,9 +111,12 @@ export function createVersionedMachine(chain: Chain): object {
   };
   offerTraits(machine, {
     ...definitionTraits(latest.definition, names.commands),
-    limitedDigest: hasDigest
+    limitedDigest: hasDigest(latest)
       ? undefined
-      : (limit) => ({ snapshot: () => withHeader(header, () => state.store.limitedSnapshot(limit)) }),
+      : (limit) => ({
+          snapshot: () => withHeader(header, () => state.store.limitedSnapshot(limit)),
+          ...(state.store.digest && { digest: state.store.digest }),
+        }),
     valueDigest: async (limit) => state.store.valueDigest?.(limit),
     hosts,
     pause: () => state.store.pause(),
@@ -134,6 +135,9 @@ export function createVersionedMachine(chain: Chain): object {
 function scopeOf({ model }: VersionedState, query: unknown): Scope | undefined {
   return model.scopeOf?.(query);
 }
+
+const hasDigest = ({ definition, format }: Model): boolean =>
+  definition.digest !== undefined || format.canonical !== undefined;
 
 function recordInstance(): void {
   versionedUse.hasInstance = versionedUse.hasNewInstance = true;

@@ -1,5 +1,7 @@
 import { InvalidArgumentError } from '../../errors.js';
+import { deepEqual } from '../../serializer/deep-equal.js';
 import { isObject } from '../../serializer/objects.js';
+import { finish } from '../../serializer/slices.js';
 import type { Slices } from '../../serializer/slices.js';
 import { requireSync } from '../../util/callbacks.js';
 import { describeThrown } from '../../util/thrown.js';
@@ -8,6 +10,7 @@ import type { Item, Migration, Model, Store } from '../model.js';
 import { versionOf } from './chain.js';
 import type { Chain } from './chain.js';
 
+const MAX_SPINS = 100_000;
 const AFTER_SWITCH =
   '; nothing is lost: deploy a release whose migration also accepts this data, and gives the same results as before for all other data';
 
@@ -20,12 +23,12 @@ export function migrate(before: Model, from: Store, model: Model, to: Store): vo
 }
 
 /**
- * Does the work of all migrations in the chain, and discards the results. It changes no object, but may change the state of
+ * Does the work of all migrations in the chain, and adds the results to `results`. It changes no object, but may change the state of
  * `defineStateMachine`, so pass a copy of that.
  */
-export function* rehearse([before, ...later]: Chain, item: Item): Slices<void> {
+export function* rehearse([before, ...later]: Chain, item: Item, results?: Item[]): Slices<void> {
   const model = later[0];
-  if (model === undefined) return;
+  if (model === undefined) return void results?.push(item);
   const migration = migrationOf(before!, model, '');
   for (const { key, state } of model.isKeyed && !before!.isKeyed ? split(model, item.state, '') : [item]) {
     let migrated: unknown;
@@ -35,9 +38,27 @@ export function* rehearse([before, ...later]: Chain, item: Item): Slices<void> {
     } catch (error) {
       throw migration.failure(error, key);
     }
-    yield* rehearse(later, { key, state: migrated });
+    yield* rehearse(later, { key, state: migrated }, results);
     yield;
   }
+}
+
+/** Migrates the item twice, in different milliseconds, which reveals `Date.now()`, random values and counters. */
+export function checkDeterminism(chain: Chain, { key, state }: Item): void {
+  const run = (): Item[] => {
+    const results: Item[] = [];
+    finish(rehearse(chain, { key, state: copyState(chain[0]!.format, state) }, results));
+    return results;
+  };
+  const first = run();
+  // The limit is for a clock that a test has stopped.
+  for (let spins = 0, time = Date.now(); Date.now() === time && spins < MAX_SPINS;) spins++;
+  if (deepEqual(first, run())) return;
+  const what = chain[0]!.isKeyed ? `the object ${JSON.stringify(key)}` : 'the state';
+  const cause = new Error(
+    'two runs gave different results; a migration must not use the clock, random values or outside variables',
+  );
+  throw migrationError(chain.at(-1)!, what, cause, '');
 }
 
 function migrationOf(before: Model, model: Model, advice: string): Migration {

@@ -7,13 +7,15 @@ import type { Model, Store } from '../model.js';
 import { pacer } from '../pacer.js';
 import { versionOf } from './chain.js';
 import type { Chain } from './chain.js';
-import { migrate, rehearse } from './migration.js';
+import { checkDeterminism, migrate, rehearse } from './migration.js';
 import { drain, readHeader } from './snapshot.js';
 import type { Header } from './snapshot.js';
 
 /** Beyond this many changed objects, the next rehearsal covers all of them. */
 const MAX_TRACKED_KEYS = 100_000;
 const MIN_MS_PER_KEY = 0.01;
+/** The check for determinism blocks the event loop for about twice as long as one object takes. */
+const MAX_SAMPLE_MS = 50;
 
 /** The state of a definition with a `version`: which model is active, its store, and the time. */
 export class VersionedState {
@@ -30,6 +32,8 @@ export class VersionedState {
   #unrehearsed: Set<string> | undefined = new Set();
   /** The pace of the last rehearsal. */
   #msPerKey = Number.POSITIVE_INFINITY;
+  #rehearsals = 0;
+  #lastRehearsal: Promise<void> = Promise.resolve();
 
   constructor(chain: Chain) {
     this.#chain = chain;
@@ -42,8 +46,13 @@ export class VersionedState {
   }
 
   get backlogMs(): number {
-    const keys = this.#isLatest || !this.isUsed ? 0 : (this.#unrehearsed?.size ?? Number.POSITIVE_INFINITY);
-    return keys && keys * this.#msPerKey;
+    // A rehearsal in progress has taken keys that it has not tried yet.
+    if (this.#rehearsals > 0) return Number.POSITIVE_INFINITY;
+    return this.#backlog && this.#backlog * this.#msPerKey;
+  }
+
+  get #backlog(): number {
+    return this.#isLatest || !this.isUsed ? 0 : (this.#unrehearsed?.size ?? Number.POSITIVE_INFINITY);
   }
 
   get #isLatest(): boolean {
@@ -97,9 +106,18 @@ export class VersionedState {
     this.#activate(version, model, store);
   }
 
-  /** See `Versions.rehearse`. */
-  async rehearse(isCanceled: () => boolean): Promise<void> {
-    if (this.backlogMs === 0) return;
+  /** See `Versions.rehearse`. Calls run one at a time, because each takes over the whole backlog. */
+  rehearse(isCanceled: () => boolean): Promise<void> {
+    const run = (): Promise<void> => this.#rehearse(isCanceled);
+    this.#rehearsals++;
+    const result = this.#rehearsals === 1 ? run() : this.#lastRehearsal.then(run);
+    const ended = (): void => void this.#rehearsals--;
+    this.#lastRehearsal = result.then(ended, ended);
+    return result;
+  }
+
+  async #rehearse(isCanceled: () => boolean): Promise<void> {
+    if (this.#backlog === 0 || isCanceled()) return;
     const { store } = this;
     const chain = this.#chain.slice(this.#chain.indexOf(this.model));
     const keys = [...(this.#unrehearsed ?? store.items().map(({ key }) => key))];
@@ -118,6 +136,9 @@ export class VersionedState {
         }
       }
       if (keys.length > 0) this.#msPerKey = Math.max(MIN_MS_PER_KEY, ((clock?.now() ?? 0) - startedAt) / keys.length);
+      const sample = store.get(keys[0] ?? '');
+      if (sample !== undefined && this.#msPerKey <= MAX_SAMPLE_MS && store === this.store)
+        checkDeterminism(chain, sample);
     } catch (error) {
       if (store !== this.store) return;
       this.#unrehearsed = undefined;

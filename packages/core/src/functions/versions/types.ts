@@ -17,7 +17,7 @@ export interface ObjectCommandContext extends CommandContext {
 
 /** A deadline that is derived from the state, or from each object. */
 export interface Alarm<State, Context = CommandContext> {
-  /** Returns the deadline in milliseconds since 1970, or undefined for none. Like a query, it must not change the state. */
+  /** Returns the deadline in milliseconds since 1970, or undefined for none. It must be deterministic, and change nothing. */
   readonly at: (state: State) => number | undefined;
   /**
    * Runs as a command once `this.now` has reached the deadline. It should handle everything that is due. If the deadline
@@ -82,11 +82,9 @@ export type Versioned<State, Commands, Queries, Context, Version, Previous, Fiel
   >;
 
 /** `this` is undefined without a `version`. */
-interface DefinitionWithoutVersion {}
+type DefinitionWithoutVersion = { readonly version?: never };
 
-interface Mistake<Message> {
-  readonly mistake: Message;
-}
+type Mistake<Message> = { readonly mistake: Message };
 
 type Rejecting<Message> = [Message] extends [never] ? unknown : { readonly version: Mistake<Message> };
 

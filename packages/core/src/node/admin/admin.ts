@@ -2,6 +2,7 @@ import { wallTimeOf } from '../../clock.js';
 import { membersOf } from '../../consensus/configuration.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { Message } from '../../messages.js';
+import { describeThrown } from '../../util/thrown.js';
 import type { LogIndex, NodeId } from '../../types.js';
 import type {
   CallOptions,
@@ -31,6 +32,7 @@ import { LeaderCalls } from './leader-calls.js';
 import type { LeaderCallsHost } from './leader-calls.js';
 import { MemberCalls } from './member-calls.js';
 import type { MemberCallsHost } from './member-calls.js';
+import type { CallOutcome } from './outgoing-calls.js';
 
 type PartsHost = AutoDigestsHost & ChecksHost & LeaderCallsHost & MemberCallsHost;
 
@@ -38,6 +40,8 @@ export interface AdminHost extends Omit<PartsHost, 'findings' | 'members' | 'ser
   readonly changes: MembershipChanges;
   readonly transfers: LeadershipTransfers;
   readonly reload: Reload;
+  /** Absent unless the state machine is a definition with a `version`. */
+  readonly rehearse?: (() => Promise<void>) | undefined;
 }
 
 /** Routes administrative calls to this node or to another member, and serves the calls that other members send. */
@@ -89,6 +93,15 @@ export class Admin {
     return repair({ ...this.#host, members: this.#members, checks: this.#checks }, options);
   }
 
+  askToRehearse(id: NodeId, signal: AbortSignal): Promise<CallOutcome> {
+    // The call ends much sooner if the member stops responding.
+    return this.#members.call(
+      id,
+      { type: 'rehearse' },
+      { deadline: this.#host.options.clock.now() + 3_600_000, signal },
+    );
+  }
+
   /** Returns false for a message that belongs to the Raft core. */
   receive(message: Message): boolean {
     return this.#members.receive(message);
@@ -124,6 +137,11 @@ export class Admin {
         return caller.resolve(this.autoCheck.request());
       case 'clock':
         return caller.resolve(wallTimeOf(options.clock));
+      case 'rehearse':
+        if (this.#host.rehearse === undefined)
+          return caller.reject(new InvalidArgumentError('it has no versioned definition'));
+        // A faulty migration is the result, so that the leader can tell it from a member that is not ready.
+        return void this.#host.rehearse().catch(describeThrown).then(caller.resolve);
       case 'checked':
         this.#findings.record(request);
         if (request.isCompared) this.autoCheck.covered(request.index);

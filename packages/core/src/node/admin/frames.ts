@@ -27,6 +27,7 @@ export type AdminRequest =
   | ({ readonly type: 'digest'; readonly isAutomatic?: boolean } & DigestRequest)
   | { readonly type: 'checkSoon' }
   | { readonly type: 'clock' }
+  | { readonly type: 'rehearse' }
   | ({ readonly type: 'checked'; readonly isCompared: boolean } & LastCheck)
   | { readonly type: 'reload'; readonly term: Term; readonly index: LogIndex };
 

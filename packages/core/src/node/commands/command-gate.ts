@@ -14,12 +14,16 @@ export interface CommandGateOptions {
   readonly self: NodeId;
   /** This node's record for `Configuration.commandNames`. */
   readonly commandNames: string | undefined;
+  /** See `RaftOptions.versionedFrom`. */
+  readonly versionedFrom?: number | undefined;
 }
 
 /** How long commands wait for members to report, per term. A longer wait would outlast a client's attempt. */
 const MAX_REPORT_WAIT_MS = 1000;
 /** The same limit if other commands of the lane have to wait too. A running member reports well within it. */
 const MAX_LANE_DELAY_MS = 200;
+/** How long commands wait for the switch to a definition's version, per term. A faulty migration postpones it indefinitely. */
+const MAX_SWITCH_WAIT_MS = 1000;
 
 /** `pending` means that the command waits for this node to catch up, or for the leader to record something. */
 type Verdict = 'allowed' | 'pending' | Unsupported;
@@ -58,6 +62,7 @@ export class CommandGate {
   /** The commands that some member lacks, cached per configuration. */
   #blocked: { readonly configuration: Configuration; readonly members: ReadonlyMap<string, NodeId[]> } | undefined;
   #reportWait: { readonly term: Term; readonly since: number } | undefined;
+  #switchWait: { readonly term: Term; readonly inUse: number; readonly until: number } | undefined;
 
   constructor(options: CommandGateOptions) {
     this.#options = options;
@@ -145,8 +150,20 @@ export class CommandGate {
     // A follower that does not forward redirects the caller, so the request is left to the leader.
     const mayPropose = raft.role === 'leader' || this.#options.forward;
     const mayChange = mayPropose ? raft.requestCommandVersion(version, now) : isSupported;
-    if (mayChange && isSupported) return 'pending';
-    return { mayChange, error: () => versionNotEnabledError(version, raft, mayChange) };
+    if (mayChange && isSupported && this.#waitForVersion(version, raft, now)) return 'pending';
+    const isReportExpected = mayChange && !isSupported;
+    return { mayChange: isReportExpected, error: () => versionNotEnabledError(version, raft, isReportExpected) };
+  }
+
+  /** Whether to keep waiting for a version that all members support. */
+  #waitForVersion(version: number, { commandVersion: inUse, term }: Raft, now: number): boolean {
+    const { versionedFrom } = this.#options;
+    if (versionedFrom === undefined || !supportsVersion(version, versionedFrom)) return true;
+    if (this.#switchWait?.term !== term || this.#switchWait.inUse !== inUse)
+      this.#switchWait = { term, inUse, until: now + MAX_SWITCH_WAIT_MS };
+    if (now >= this.#switchWait.until) return false;
+    this.retryAt = Math.min(this.retryAt, this.#switchWait.until);
+    return true;
   }
 
   #checkName(name: string, raft: Raft, now: number): Verdict {

@@ -82,7 +82,11 @@ function causesOf(version: number, { leaderId, memberVersions }: VersionStatus):
       );
     }
   }
-  return causes.length > 0 ? causes : ['all members support it, and it is about to be enabled; try again shortly'];
+  return causes.length > 0
+    ? causes
+    : [
+        "all members support it, and it is about to be enabled; try again shortly, or look for migration_failed in the leader's log",
+      ];
 }
 
 /** Returns an error if the node does not support every command version that may be in the log. */

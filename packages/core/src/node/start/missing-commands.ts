@@ -39,6 +39,8 @@ export async function checkLoggedCommands(
     throw new CommandVersionError(
       `cannot start node ${options.raft.id}: at index ${pending.index}, ${missingCommandMessage(pending.name)}`,
     );
+  // A later version may remove a command, and a rollback past a switch is refused.
+  if (traits.versions !== undefined) return;
   try {
     const applied = await find(firstIndex, appliedIndex);
     if (applied === undefined) return;

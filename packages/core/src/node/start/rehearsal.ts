@@ -4,6 +4,7 @@ import { replayLog } from '../commands/replay.js';
 import { latestOf } from '../machine/versions.js';
 import { changesState } from '../snapshots/snapshots.js';
 import type { Starting, Startup } from '../starting.js';
+import { rehearseFirst } from '../versions/first-rehearsal.js';
 
 /**
  * Refuses to start with a faulty migration, so that a deploy stops at its first member. The snapshot may be old or
@@ -29,8 +30,9 @@ export async function rehearseAtStart(starting: Starting, startup: Startup): Pro
       }
     },
   });
-  await versions.rehearse(starting.hasStopped).catch((cause: unknown) => {
-    const advice = 'the data is unchanged, so fix the migration or return to the previous release';
+  await rehearseFirst(starting.options, versions, starting.hasStopped).catch((cause: unknown) => {
+    const advice =
+      'the data is unchanged, so fix the migration, or return to the previous release and correct the data';
     throw Object.assign(new InvalidArgumentError(`${failure}: ${describeThrown(cause)}; ${advice}`), { cause });
   });
   return { ...startup, appliedIndex: lastIndex, baseline };

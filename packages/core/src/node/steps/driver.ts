@@ -108,6 +108,7 @@ export class Driver<Command, Result, Query, Answer> {
     this.#announced = { role: 'follower', term: this.raft.term, leaderId: undefined };
     this.proposals = new Proposals(calls, {
       commandNames: options.raft.commandNames,
+      versionedFrom: options.raft.versionedFrom,
       self: options.raft.id,
       forward,
       maxInflightBytes,
@@ -142,6 +143,7 @@ export class Driver<Command, Result, Query, Answer> {
         failed,
         raft: this.raft,
         appliedIndex: () => this.appliedIndex,
+        askToRehearse: (id, signal) => this.admin.askToRehearse(id, signal),
         scheduleStep: () => this.steps.schedule(),
       });
     this.raft.applied(appliedIndex);
@@ -212,6 +214,7 @@ export class Driver<Command, Result, Query, Answer> {
       transfers: this.transfers,
       digests: this.snapshots.digests,
       reload: this.snapshots.installer.reload,
+      rehearse: this.switcher?.rehearse.bind(this.switcher),
       digestSource: (limit) => machine.digestSource(limit),
       budget: budgetOf(clock, host.sharedTransport),
       proposeMarker: host.closeSession,

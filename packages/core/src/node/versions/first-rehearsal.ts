@@ -1,0 +1,35 @@
+import { supportsVersion } from '../../consensus/extensions/version-pairs.js';
+import { describeThrown } from '../../util/thrown.js';
+import { latestOf } from '../machine/versions.js';
+import type { Versions } from '../machine/versions.js';
+import type { ResolvedOptions } from '../options/resolve-options.js';
+
+export function isHeld({ raft }: ResolvedOptions, versions: Versions): boolean {
+  const needed = versions.toCommandVersion(latestOf(versions));
+  return versions.active() < latestOf(versions) && !supportsVersion(raft.automaticVersion ?? needed, needed);
+}
+
+/**
+ * Rejects if the migration of a starting member fails, unless the member holds the switch. A hold can last for days, and one
+ * write in that time must not keep every member from restarting.
+ */
+export async function rehearseFirst(
+  options: ResolvedOptions,
+  versions: Versions,
+  isCanceled: () => boolean,
+): Promise<void> {
+  try {
+    await versions.rehearse(isCanceled);
+  } catch (error) {
+    if (!isHeld(options, versions)) throw error;
+    reportFailure(options, versions, error);
+  }
+}
+
+export function reportFailure({ logger }: ResolvedOptions, versions: Versions, error: unknown): void {
+  const advice = 'correct the data with a command, deploy a fixed migration, or roll back';
+  logger('error', `the cluster stays at version ${versions.active()}: ${describeThrown(error)}; ${advice}`, {
+    event: 'migration_failed',
+    error,
+  });
+}
