@@ -199,6 +199,19 @@ describe('an alarm', () => {
     expect(await t.read('1', 'expired', 'a')).toEqual([[until, until]]);
   });
 
+  test('follows a deadline that moves later, and appends nothing at the old one', async () => {
+    const at = (show: { holds: { until: number }[] }) => show.holds.at(-1)?.until;
+    await start(v2With({ alarm: { at, run: (show: { holds: unknown[] }) => void (show.holds = []) } }));
+    await t.propose('1', 'hold', 'a', '1', 1000);
+    await t.clock.advance(500);
+    await t.propose('1', 'hold', 'a', '2', 1000);
+    const before = lastIndex();
+    await t.clock.advance(990);
+    expect(lastIndex()).toBe(before);
+    await t.clock.advance(20);
+    expect(lastIndex()).toBe(before + 2);
+  });
+
   test('survives a failover, and an outage that outlasts its deadline', async () => {
     await start(v2);
     await t.propose('1', 'hold', 'a', '1', 10_000);

@@ -33,7 +33,7 @@ export interface AlarmSource {
 interface Alarm {
   readonly key: string;
   deadline: number;
-  /** When to propose the command. Later than the deadline for a retry. */
+  /** When to propose the command. Later than the deadline for a retry, and earlier if the deadline has been postponed. */
   dueAt: number;
   /** How often the command has been applied without moving the deadline. */
   runs: number;
@@ -128,8 +128,12 @@ class LeaderAlarms {
     while (unseen.length > 0 && clock.now() <= refreshedAt + SLICE_MS) this.#update(unseen.pop()!);
     // The log has whole milliseconds.
     const now = Math.floor(this.#wallNow());
-    while (this.#inFlight < MAX_IN_FLIGHT && (this.#heap.first?.dueAt ?? Infinity) <= now)
-      this.#propose(this.#heap.first!);
+    while (this.#inFlight < MAX_IN_FLIGHT && (this.#heap.first?.dueAt ?? Infinity) <= now) {
+      const alarm = this.#heap.first!;
+      this.#heap.remove(0);
+      if (alarm.deadline > now) this.#schedule(alarm.key, alarm.deadline, alarm.deadline, 0);
+      else this.#propose(alarm);
+    }
     if (this.#changed.size > 0 || unseen.length > 0) return this.#wakeIn(0);
     if (this.#heap.first === undefined || this.#inFlight >= MAX_IN_FLIGHT) return;
     const delayMs = Math.ceil(this.#heap.first.dueAt - now);
@@ -141,7 +145,7 @@ class LeaderAlarms {
     const now = wallTimeOf(this.#context.clock);
     if (now < this.#lastWallNow) {
       for (const alarm of this.#byKey.values()) {
-        if (alarm.position === undefined || alarm.dueAt === alarm.deadline) continue;
+        if (alarm.position === undefined || alarm.dueAt <= alarm.deadline) continue;
         this.#heap.remove(alarm.position);
         this.#schedule(alarm.key, alarm.deadline, alarm.deadline, 0);
       }
@@ -155,6 +159,9 @@ class LeaderAlarms {
     if (alarm !== undefined && alarm.position === undefined) return;
     const deadline = this.#deadlineOf(key);
     if (deadline === (alarm?.deadline ?? Infinity)) return;
+    // Most writes postpone a deadline, as for a timeout. The heap can wait until the old one passes.
+    if (alarm !== undefined && alarm.dueAt <= alarm.deadline && alarm.deadline < deadline && deadline < Infinity)
+      return void (alarm.deadline = deadline);
     if (alarm !== undefined) this.#heap.remove(alarm.position!);
     this.#schedule(key, deadline, deadline, 0);
   }
@@ -177,7 +184,6 @@ class LeaderAlarms {
 
   #propose(alarm: Alarm): void {
     const { logger, node } = this.#context;
-    this.#heap.remove(0);
     alarm.position = undefined;
     this.#inFlight++;
     node.propose(this.#source.commandOf(alarm.key)).then(

@@ -28,7 +28,7 @@ export function encodeCommands<Command>(
     try {
       const version = commandVersionOf(command, commandVersions);
       data[position] = encodeCommand(command, codec, maxEntryBytes);
-      if (version > 0) (versions ??= Array.from(data, () => 0))[position] = version;
+      if (version > 0) (versions ??= data.map(() => 0))[position] = version;
       const name = commandNames?.of(command);
       if (name !== undefined) (names ??= [])[position] = name;
     } catch (error) {
