@@ -134,9 +134,9 @@ it.each(projects)('the code in the docs type-checks, and its option lists are co
   expect(stdout).toBe('');
 });
 
-it('the compiler explains a mistake in a version in one sentence', async () => {
+it('the compiler explains an invalid version in one sentence', async () => {
   const mistakes = {
-    'the state differs from that of previous: add migrate': 'initial: { n: 0, m: 0 }, commands: {}, queries: {}',
+    'the state has changed since previous: add migrate': 'initial: { n: 0, m: 0 }, commands: {}, queries: {}',
     'the command add has other arguments than in previous: give it a new name':
       'initial: { n: 0 }, commands: { add(state, by: number, max?: number) { return this.now; } }, queries: {}',
     'the query n has other arguments than in previous: give it a new name':

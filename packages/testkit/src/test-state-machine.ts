@@ -107,7 +107,7 @@ class Run {
       await alarms;
     }
     stop?.();
-    if (failures.length > 0) throw failures[0];
+    if (failures[0] !== undefined) throw failures[0];
     this.#events.now = end;
   }
 

@@ -108,7 +108,7 @@ test.each([
 });
 
 test('a definition without a version refuses a versioned snapshot', async () => {
-  await expect(single().restore(streamOf(recorded))).rejects.toThrow();
+  await expect(single().restore(streamOf(recorded))).rejects.toThrow(SyntaxError);
   await expect(objects().restore(streamOf(recorded))).rejects.toThrow('cannot restore the snapshot');
 });
 

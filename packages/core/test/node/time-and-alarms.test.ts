@@ -405,8 +405,8 @@ describe('behind a wrapper', () => {
   const hide = (machine: Machine) => ({
     ...wrappers['that only forwards']!(machine),
     codec: {
-      encode: (call: never) => machine.codec!.encode(call),
-      decode: (bytes: never) => machine.codec!.decode(bytes),
+      encode: (call: never) => machine.codec.encode(call),
+      decode: (bytes: never) => machine.codec.decode(bytes),
     },
   });
 

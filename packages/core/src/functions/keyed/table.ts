@@ -105,7 +105,7 @@ export class ObjectTable<State> {
   }
 }
 
-/** A row whose state is made from that of another on first use. If that throws, so does every later use. */
+/** A row whose state is converted from another row's state on first use. If that throws, so does every later use. */
 export class LazyRow<State> implements Row<State> {
   readonly key: string;
   readonly epoch: number = 0;

@@ -83,7 +83,7 @@ export class VersionedState {
   switchTo(version: number, kind: SwitchKind | undefined): void {
     if (version <= this.version) return;
     if (kind === undefined) {
-      // The definition without a `version` may have command versions of its own.
+      // The definition without a `version` may have its own command versions.
       if (!this.#chain.some((model) => versionOf(model) > 0 && versionOf(model) <= version)) return;
       throw new InvalidArgumentError(
         `the cluster already uses command version ${version} without a versioned definition; set version to more than ${version}`,

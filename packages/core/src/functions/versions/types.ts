@@ -29,7 +29,7 @@ export interface Alarm<State, Context = CommandContext> {
 /** The optional fields that make a definition replaceable. Never edit a released definition: add the next version. */
 export interface VersionOptions<State, OldState, Context = CommandContext> {
   /**
-   * A positive integer, greater than that of `previous`. The other fields here, and `this` in commands, require it. The
+   * A positive integer, greater than the version of `previous`. The other fields here, and `this` in commands, require it. The
    * cluster switches to this version, at one log index, once every member has it. That ends the option to roll back.
    */
   readonly version?: number | undefined;
@@ -101,7 +101,7 @@ type MissingMigration<State, Context, Previous, Fields> = [Previous] extends [ne
       ? 'previous has a single state: add split'
       : [StateOf<Previous>] extends [State]
         ? never
-        : 'the state differs from that of previous: add migrate'
+        : 'the state has changed since previous: add migrate'
     : never;
 
 /** Either version may run a call, so a function that keeps its name must keep its arguments. */

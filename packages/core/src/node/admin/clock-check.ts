@@ -39,7 +39,7 @@ export class ClockCheck {
   async #compare(leaderId: NodeId): Promise<void> {
     const { clock, logger } = this.#options;
     const before = wallTimeOf(clock);
-    // The call ends by itself when the leader responds or stays silent.
+    // The call ends as soon as the leader responds or stays silent.
     const limits = { deadline: clock.now() + INTERVAL_MS, signal: new AbortController().signal };
     const outcome = await this.#members.call(leaderId, { type: 'clock' }, limits);
     // A leader of an earlier release responds with an error.

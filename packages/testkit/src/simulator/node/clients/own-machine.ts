@@ -1,3 +1,4 @@
+import { traitsOf } from '@raft/core/internal';
 import { checkExactlyOnce } from '../../../checker/exactly-once.js';
 import { checkLogOrder } from '../../../checker/log-order.js';
 import { checkSequential } from '../../../checker/sequential.js';
@@ -47,7 +48,11 @@ export class OwnApplication implements Application {
   }
 
   createMachine(now = (): number => 0): Machine {
-    return withWallClock(new TaggedMachine(this.own.create()), now);
+    const machine = this.own.create();
+    // The simulator adds a tag to each command, and replays the log without a node.
+    if (traitsOf(machine).versions !== undefined)
+      throw new RangeError('cannot simulate a definition with a version; use testStateMachine and stateMachineSuite');
+    return withWallClock(new TaggedMachine(machine), now);
   }
 
   createClient(...[name, rng, scene]: Parameters<Application['createClient']>): SimulatedClient {
