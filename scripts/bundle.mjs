@@ -19,6 +19,8 @@ const input = Object.fromEntries(
 const bundle = await rolldown({
   input,
   platform: 'node',
+  // Omit the comment that names each module, like all other comments. The source maps have the names.
+  experimental: { attachDebugInfo: 'none' },
   // Packages with native code are installed as regular dependencies. @grpc/grpc-js needs @grpc/proto-loader only for
   // services that these binaries do not use, and bundling it would double their size.
   external: [...Object.keys(dependencies), '@grpc/proto-loader'],

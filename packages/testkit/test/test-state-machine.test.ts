@@ -127,6 +127,6 @@ test.each([
 );
 
 test('the simulator says that it cannot run a definition with a version', async () => {
-  const { failure } = await simulate({ seed: 1, stateMachine: { create: v1, commands, queries: [['$keys']] } });
-  expect(JSON.stringify(failure)).toContain('cannot simulate a definition with a version');
+  const run = simulate({ seed: 1, stateMachine: { create: v1, commands, queries: [['$keys']] } });
+  await expect(run).rejects.toThrow('cannot simulate a definition with a version');
 });
