@@ -24,6 +24,7 @@ it.each([true, false])('stores until it succeeds, with the stop time only if it 
   const { context, time } = fakeContext();
   const found = vi.fn<typeof context.control.found>().mockRejectedValueOnce(new Error('a Date'));
   context.control.found = found;
+  context.control.expectMembers = () => {};
   const snapshot = new FirstSnapshot(context);
   snapshot.store({ clusterUuid: 'new', index: 99, commandVersion: 1, founders: [], predecessor: 'own', heals }, 7000);
   await settle();
