@@ -40,7 +40,7 @@ export interface VersionOptions<State, OldState, Context = CommandContext> {
   readonly previous?: (() => unknown) | undefined;
   /**
    * Returns the new form of the state, or of one object. It must be deterministic, and may change its argument. Without it,
-   * the state stays as it is. A member refuses to start if it throws.
+   * the state stays as it is. If it throws, a member refuses to start, unless `automatic` is false.
    */
   readonly migrate?: (old: OldState) => State;
   /** Replaces `migrate` if `previous` is from `defineStateMachine`, and this version is from `defineObjects`. */

@@ -23,7 +23,7 @@ const eventsOf = (box: unknown): string[] => (box as Box).journal.map((line) => 
 export class VersionedApp {
   /** The release that the platform starts. */
   release: Release;
-  /** The clients use the commands up to this version. Using those of a held release ends the hold. */
+  /** The clients use the commands up to this version. Using a command of a held release ends the hold. */
   launched: number;
   /** Whether the clients have stopped setting and moving deadlines. */
   isQuiet = false;

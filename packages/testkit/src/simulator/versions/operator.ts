@@ -7,7 +7,7 @@ import type { Release } from './reminders.js';
 
 /** Rolls releases out and back, one member at a time and regardless of the faults in progress. */
 export class Operator {
-  /** The clients use the commands up to this version. Using those of a held release ends the hold. */
+  /** The clients use the commands up to this version. Using a command of a held release ends the hold. */
   launched: number;
   readonly #scene: LoadScene;
   readonly #rng: Rng;
