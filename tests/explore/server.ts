@@ -185,7 +185,13 @@ export class Server {
     const { state } = this;
     Object.assign(state.attempts, { candidacies: 0, campaigns: 0, leaderQueries: 0 });
     Object.assign(state.disk.writeTimes, { _sequence: undefined, _startedAt: 0, _latest: [], averageMs: 0 });
+    Object.assign(state.disk.lag, { _write: undefined, _measuredAt: 0, _lagMs: 0, latest: undefined });
     Object.assign(state, { startTerm: 0 });
+    if (state.leader !== undefined) state.leader.uncommittedSince = 0;
+    for (const progress of state.leader?.progress.values() ?? []) {
+      Object.assign(progress, { losesEntries: false, _probedBytes: 0 });
+      if (progress.keepsAfter === undefined) progress.advancedAt = 0;
+    }
     state.voteResponses.clear();
     if (state.founding !== undefined) Object.assign(state.founding, { rounds: 0, notice: undefined });
     const { stores } = state.configurations.at(state.log.commitIndex).configuration;

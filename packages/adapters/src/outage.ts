@@ -145,7 +145,7 @@ class Stall extends RaftError {
   readonly isLeader: boolean;
 
   constructor({ id, role, healthy, diskFull }: Awaited<ReturnType<KvClient['status']>>) {
-    const fault = diskFull ? 'has a full disk' : 'is waiting for its disk or state machine';
+    const fault = diskFull ? 'has a full disk' : 'is waiting for its disk, its state machine or a quorum';
     super('RAFT_OVERLOADED', `node ${id} ${healthy ? 'is waiting for a quorum to store its entries' : fault}`);
     this.isLeader = role === 'leader';
   }

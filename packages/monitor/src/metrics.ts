@@ -89,8 +89,13 @@ export class Metrics {
       ),
       gauge(
         'healthy',
-        '0 if the disk or the event loop is too slow for this node to lead, otherwise 1',
+        '0 if the disk, the event loop, the state machine or replication is stalled, otherwise 1',
         ({ healthy }) => Number(healthy),
+      ),
+      gauge(
+        'replication_stalled',
+        '1 if this node leads but no quorum stores its entries, otherwise 0',
+        ({ replicationStalled }) => Number(replicationStalled === true),
       ),
       gauge('disk_full', '1 if the disk is full, otherwise 0', ({ diskFull }) => Number(diskFull)),
       gauge(

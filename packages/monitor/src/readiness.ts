@@ -40,7 +40,7 @@ export class Readiness {
   }
 
   async #read(): Promise<string | undefined> {
-    const { state, leaderId, autopilot } = this.#node.status();
+    const { state, leaderId, autopilot, replicationStalled, diskFull } = this.#node.status();
     if (state !== 'running') return 'the node is stopped';
     const expired = certificateProblem(this.#tls);
     if (expired !== undefined) return expired;
@@ -49,10 +49,12 @@ export class Readiness {
       return `the node is ${autopilot.phase}${autopilot.waitingFor === undefined ? '' : `: waiting for ${autopilot.waitingFor}`}`;
     }
     if (leaderId === undefined) return 'no leader is known';
+    if (replicationStalled === true && !diskFull)
+      return 'replication is stalled: no quorum stores the entries of this leader';
     try {
       await this.#node.barrier({ timeoutMs: readTimeoutMs });
       // Only a node that has caught up can tell from its log that it once had other storage.
-      const { awaitsReadmission, role, healthy, diskFull } = this.#node.status();
+      const { awaitsReadmission, role, healthy } = this.#node.status();
       // A sole voter keeps leading and serving reads while its disk hangs.
       if (role === 'leader' && !healthy && !diskFull) return 'the disk or the state machine is stalled';
       return awaitsReadmission === true ? 'the node has lost its data, and its vote does not count yet' : undefined;

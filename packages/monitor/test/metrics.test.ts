@@ -45,6 +45,14 @@ afterAll(async () => {
   await transport.close();
 });
 
+test('reports stalled replication', async () => {
+  expect(text).toContain('\nraft_replication_stalled 0\n');
+  const stalled = { ...node.status(), replicationStalled: true };
+  const status = vi.spyOn(node, 'status').mockReturnValue(stalled);
+  onTestFinished(() => status.mockRestore());
+  expect(await metrics.render([], { version: '1.2.3' })).toContain('\nraft_replication_stalled 1\n');
+});
+
 test("reports the node's activity and times one in 16 proposals", () => {
   const { term, commitIndex } = node.status();
   const lines = text.split('\n');

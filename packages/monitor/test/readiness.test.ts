@@ -32,3 +32,9 @@ it('is not ready while it leads with a hung disk, although reads succeed', async
   const status = { state: 'running', role: 'leader', leaderId: '1', healthy: false } as NodeStatus;
   expect(await new Readiness({ status: () => status, barrier: async () => {} }).check()).toContain('stalled');
 });
+
+it('is not ready while it leads but commits nothing, although reads succeed', async () => {
+  const status = { state: 'running', role: 'leader', leaderId: '1', replicationStalled: true } as NodeStatus;
+  const readiness = new Readiness({ status: () => status, barrier: async () => {} });
+  expect(await readiness.check()).toContain('replication is stalled');
+});

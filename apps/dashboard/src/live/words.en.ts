@@ -133,7 +133,8 @@ export const words = {
   checkSkipped: (id: string, reason: string) => `Automatic checks skip node ${id}: ${reason}.`,
   diskFull: (id: string) => `Node ${id} cannot append entries because its disk is full.`,
   slowDisk: (id: string, ms: number) => `Node ${id} has a slow disk: writes take ${count(ms)} ms.`,
-  unhealthy: (id: string) => `Node ${id} should not be leader because its disk or CPU is too slow.`,
+  unhealthy: (id: string) =>
+    `Node ${id} should not be leader because its disk or CPU is too slow, or it cannot replicate entries.`,
   applies: (id: string, entries: number) => `Node ${id} has ${count(entries)} committed entries left to apply.`,
   isStuck: (lock: string, waiters: number, owner: string | undefined) =>
     `${count(waiters)} waiting for lock ${lock}${owner === undefined ? '' : `, held by ${owner}`}.`,

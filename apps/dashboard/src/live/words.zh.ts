@@ -120,7 +120,7 @@ export const words: LiveWords = {
   checkSkipped: (id, reason) => `自动检查跳过了节点 ${id}：${reason}。`,
   diskFull: (id) => `节点 ${id} 的磁盘已满，无法追加条目。`,
   slowDisk: (id, ms) => `${id} 的磁盘很慢：写入一次需要 ${count(ms)} 毫秒。`,
-  unhealthy: (id) => `节点 ${id} 的磁盘或 CPU 太慢，不适合担任领导者。`,
+  unhealthy: (id) => `节点 ${id} 的磁盘或 CPU 太慢，或无法复制日志条目，不适合担任领导者。`,
   applies: (id, entries) => `${id} 还有 ${count(entries)} 个条目要应用。`,
   isStuck: (lock, waiters, owner) =>
     `${count(waiters)} 个等待者在等待锁 ${lock}${owner === undefined ? '' : `，持有者是 ${owner}`}。`,

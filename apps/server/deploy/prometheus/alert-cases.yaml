@@ -369,3 +369,18 @@ tests:
           - { labels: '{alertname="RaftReplicasDiffer", job="raft"}', value: 1 }
       - { expr: *firing, eval_time: 8m, exp_samples: *differ }
       - { expr: *firing, eval_time: 11m, exp_samples: [] }
+  - name: the leader commits nothing for five minutes
+    interval: 15s
+    input_series:
+      - { series: 'up{job="raft", instance="a"}', values: '1x40' }
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x40' }
+      - { series: 'raft_leader{job="raft", instance="a"}', values: '1x40' }
+      - { series: 'raft_healthy{job="raft", instance="a"}', values: '1x9 0x19 1x10' }
+      - { series: 'raft_replication_stalled{job="raft", instance="a"}', values: '0x9 1x19 0x10' }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 2m, exp_samples: [] }
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="RaftReplicationStalled", job="raft", instance="a"}', value: 1 }
+      - { expr: *firing, eval_time: 9m, exp_samples: [] }

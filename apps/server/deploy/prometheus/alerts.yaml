@@ -37,6 +37,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.job }} has no leader and cannot accept writes. Start the nodes that are down, and check their logs.'
+      - alert: RaftReplicationStalled
+        expr: raft_replication_stalled == 1
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} leads {{ $labels.job }} but commits nothing, so writes fail. Check the disks of the followers and the MTU of the network.'
       - alert: RaftTwoClusters
         expr: max by (job) (raft_other_clusters) > 0
         labels: { severity: critical }
@@ -61,7 +67,7 @@ groups:
         annotations:
           summary: 'Prometheus has no target for {{ $value }} of the voters of {{ $labels.job }}. They are down, or missing from its configuration.'
       - alert: RaftUnhealthy
-        expr: raft_healthy == 0 or raft_disk_full == 1
+        expr: (raft_healthy == 0 unless raft_replication_stalled == 1) or raft_disk_full == 1
         for: 1m
         labels: { severity: warning }
         annotations:

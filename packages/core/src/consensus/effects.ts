@@ -32,6 +32,12 @@ export interface Effects {
   readonly transfer: TransferOutcome | undefined;
   /** Members whose storage was replaced after they joined. A leader reports each store ID once. */
   readonly wiped: readonly NodeId[];
+  /** Members that still have their storage, but have lost entries that they acknowledged to this leader. */
+  readonly reverted?: readonly RevertedMember[] | undefined;
+  /** This leader has begun to hand over because its disk is slow. */
+  readonly outpaced?: Outpaced | undefined;
+  /** `Raft.isReplicationStalled` has become true. */
+  readonly replicationStall?: ReplicationStall | undefined;
   /** The index of a committed configuration that has removed this node; reported once. */
   readonly removed: LogIndex | undefined;
   /** Voters whose votes are missing after many failed elections. Reported once until a leader is elected. */
@@ -62,6 +68,26 @@ export interface Laggard {
   readonly why: 'stuck' | 'slow';
   /** How long the leader waits before it sends the follower another snapshot. */
   readonly pauseMs: number;
+}
+
+export interface RevertedMember {
+  readonly id: NodeId;
+  readonly acknowledgedIndex: LogIndex;
+  /** The member has none of the leader's entries after this one. */
+  readonly keptIndex: LogIndex;
+}
+
+export interface Outpaced {
+  readonly target: NodeId;
+  /** How long a recent write took on this node, and how long the followers took to commit it. */
+  readonly writeMs: number;
+  readonly commitMs: number;
+}
+
+export interface ReplicationStall {
+  readonly waitedMs: number;
+  /** The voters whose acknowledgments are overdue. */
+  readonly voters: readonly NodeId[];
 }
 
 export interface MissingVotes {

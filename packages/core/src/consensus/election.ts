@@ -1,6 +1,6 @@
 import type { AppendEntries, InstallSnapshot, Message, RequestVote, RequestVoteResponse } from '../messages.js';
 import type { NodeId, Term } from '../types.js';
-import { assert } from './assert.js';
+import { assert, majorityLostData } from './assert.js';
 import { isVoter } from './configuration.js';
 import type { RoleChange } from './effects.js';
 import { recordBlockedCandidate } from './extensions/blocking-learner.js';
@@ -99,7 +99,7 @@ export function recognizeLeader(
   { term, from, round }: AppendEntries | InstallSnapshot,
 ): asserts state is Follower {
   if (!state.isFollower() || state.leaderId !== from) {
-    assert(state.leaderId === undefined, `two leaders in term ${term}: ${state.leaderId} and ${from}`);
+    if (state.leaderId !== undefined) majorityLostData(`two leaders in term ${term}: ${state.leaderId} and ${from}`);
     becomeFollower(state, term, from, `${from} is the leader`);
   }
   assert(state.isFollower(), 'expected to be a follower');

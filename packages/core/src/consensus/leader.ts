@@ -23,7 +23,7 @@ export function becomeLeader(state: RaftState, reason: string): void {
   // Committing an empty entry in this term also commits earlier entries and establishes the commit index (section 8).
   appendEntry(state, EntryType.empty, new Uint8Array(0));
   takeOverReads(state);
-  startHeartbeatRound(state);
+  startPeriodicRound(state);
 }
 
 /** Takes over the reads that this node had sent to, or queued for, the previous leader. */
@@ -38,6 +38,7 @@ function takeOverReads({ leader, readRequests }: Leader): void {
 /** If command received from client: append entry to local log (figure 2). Returns the entry's index. */
 export function appendEntry(state: Leader, type: EntryType, data: Uint8Array): LogIndex {
   const entry: Entry = { index: state.log.lastIndex + 1, term: state.currentTerm, type, data };
+  if (state.log.commitIndex === state.log.lastIndex) state.leader.uncommittedSince = state.now;
   if (state.appendToLog(entry)) applyConfiguration(state);
   state.leader.uncommittedBytes += sizeOf(entry);
   wakeGroup(state);
@@ -50,9 +51,17 @@ export function appendEntry(state: Leader, type: EntryType, data: Uint8Array): L
 export function startHeartbeatRound(state: Leader): number {
   const { now } = state;
   advanceCatchUp(state);
-  state.leader.heartbeatAt = now + heartbeatDelayMs(state);
   state.leader.heartbeats.started(++state.leader.round, now, state.wallNow);
   return state.leader.round;
+}
+
+/**
+ * Starts a heartbeat round and restarts the heartbeat timer. That timer also runs the leader's periodic duties (`tick.ts`),
+ * so no other round may postpone it: steady reads would switch them off.
+ */
+export function startPeriodicRound(state: Leader): void {
+  state.leader.heartbeatAt = state.now + heartbeatDelayMs(state);
+  startHeartbeatRound(state);
 }
 
 export function validateProposal(state: RaftState, bytes: number): ProposalRejection | undefined {

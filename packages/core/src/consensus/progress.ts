@@ -23,6 +23,10 @@ export class Progress {
   /** The index from which a rejection last made the leader resend entries, and its heartbeat round at that time. */
   resentFrom: LogIndex = 0;
   resentRound = 0;
+  /** The resent entries were lost too, and the follower has acknowledged no others since. */
+  losesEntries = false;
+  /** When the follower last acknowledged new entries or part of a snapshot. */
+  advancedAt = 0;
   /** The highest heartbeat rounds sent to and acknowledged by the follower. */
   sentRound = 0;
   ackedRound = 0;
@@ -57,8 +61,6 @@ export class Progress {
   // Snapshots.
   /** Entries after this one are retained until the follower has caught up, within the limits in `compaction.ts`. */
   keepsAfter: LogIndex | undefined;
-  /** When the follower last acknowledged new entries or a snapshot while entries were retained for it. */
-  advancedAt = 0;
   /** Bytes of the latest snapshot sent to the follower. */
   snapshotBytes = 0;
   /** How many times in a row the follower has failed to catch up, and when it may try again. */
@@ -92,6 +94,7 @@ export class Progress {
 
   /** The last entry in the current probe. `replicate` continues after it. */
   #probedTo: LogIndex = 0;
+  #probedBytes = 0;
   #inflight: { readonly lastIndex: LogIndex; readonly bytes: number }[] = [];
   #inflightBytes = 0;
 
@@ -107,6 +110,11 @@ export class Progress {
 
   get inflightBytes(): number {
     return this.#inflightBytes;
+  }
+
+  /** Like `inflightBytes`, but includes the probe, which does not count toward the window. */
+  get unacknowledgedBytes(): number {
+    return this.#inflightBytes + (this.#probedTo > this.matchIndex ? this.#probedBytes : 0);
   }
 
   /** Entries are in flight that the follower has not acknowledged. */
@@ -127,6 +135,7 @@ export class Progress {
     if (this.state === 'probe') {
       this.probing = true;
       this.#probedTo = lastIndex;
+      this.#probedBytes = bytes;
       return;
     }
     assert(lastIndex >= this.nextIndex, `last sent index ${lastIndex} is below nextIndex ${this.nextIndex}`);
@@ -150,6 +159,7 @@ export class Progress {
     }
     if (matchIndex <= this.matchIndex) return false;
     this.matchIndex = matchIndex;
+    this.losesEntries = false;
     this.nextIndex = Math.max(this.nextIndex, matchIndex + 1);
     return true;
   }

@@ -1,6 +1,6 @@
 import type { AppendEntries, AppendEntriesResponse, Rejection } from '../messages.js';
 import type { Entry, LogIndex, NodeId, Term } from '../types.js';
-import { assert, broken } from './assert.js';
+import { assert, majorityLostData } from './assert.js';
 import { caughtUp, firstSendableIndex, requestSnapshot } from './compaction.js';
 import { canCampaign, recognizeLeader } from './election.js';
 import { namesToReport, startReporting } from './extensions/command-names.js';
@@ -17,6 +17,7 @@ import { configurationCommitted } from './membership.js';
 import type { Progress } from './progress.js';
 import { completeReads } from './read-index.js';
 import type { Follower, Leader, RaftState } from './state.js';
+import { transferIfOutpaced } from './transfer.js';
 
 const none: readonly Entry[] = [];
 
@@ -74,9 +75,7 @@ function hasPrevious(log: RaftLog, { from, prevLogIndex, prevLogTerm }: AppendEn
 function assertCommitted(log: RaftLog, leader: NodeId, index: LogIndex, term: Term): void {
   const own = log.termAt(index);
   if (own === undefined || own === term) return;
-  broken(
-    `leader ${leader} has term ${term} for entry ${index}, but the committed entry has term ${own}: a majority has lost its data`,
-  );
+  majorityLostData(`leader ${leader} has term ${term} for entry ${index}, but the committed entry has term ${own}`);
 }
 
 function deleteConflictingEntries(state: Follower, from: LogIndex): void {
@@ -252,21 +251,24 @@ export function receiveAppendEntriesResponse(state: RaftState, message: AppendEn
   const { from, matchIndex, rejection, round } = message;
   const progress = state.leader?.progress.get(from);
   if (!state.isLeader() || message.term !== state.currentTerm || progress === undefined) return;
-  assert(matchIndex <= state.log.lastIndex, `${from} acknowledged entries beyond the end of the leader's log`);
   recordReport(state, progress, message);
   progress.ackedRound = Math.max(progress.ackedRound, round);
   if (rejection !== undefined) {
-    forgetLostEntries(progress, round, rejection);
+    forgetLostEntries(state, progress, message, rejection);
     decrementNextIndex(state, progress, round, rejection);
   }
-  updateMatchIndex(state, progress, matchIndex);
+  updateMatchIndex(state, from, progress, matchIndex);
   completeReads(state);
 }
 
 /** If successful: update nextIndex and matchIndex. The follower has durably stored the log up to `matchIndex`. */
-export function updateMatchIndex(state: Leader, progress: Progress, matchIndex: LogIndex): void {
+export function updateMatchIndex(state: Leader, id: NodeId, progress: Progress, matchIndex: LogIndex): void {
+  const { lastIndex } = state.log;
+  if (matchIndex > lastIndex)
+    majorityLostData(`node ${id} acknowledged entry ${matchIndex}, beyond the end of the leader's log at ${lastIndex}`);
   if (!progress.acknowledged(matchIndex)) return;
   progress.matchedRound = state.leader.round;
+  progress.advancedAt = state.now;
   progress.mayReplay = false;
   if (progress.keepsAfter !== undefined || progress.state === 'snapshot') caughtUp(state, progress);
   advanceCommitIndex(state);
@@ -287,14 +289,28 @@ function decrementNextIndex(
   // After one lost message, the follower rejects every message that was in flight behind it. Only the first rejection
   // is news. If the resent entries are lost too, a message of the next heartbeat round reveals that.
   if (nextIndex === progress.resentFrom && round <= progress.resentRound) return;
+  progress.losesEntries = nextIndex === progress.resentFrom;
   progress.resentFrom = nextIndex;
   progress.resentRound = state.leader.round;
   progress.probe(nextIndex);
 }
 
 /** Resets matchIndex if the follower has lost entries that it acknowledged, so that they are replicated again. */
-function forgetLostEntries(progress: Progress, round: number, { prevLogIndex }: Rejection): void {
-  if (prevLogIndex <= progress.matchIndex && round > progress.matchedRound) progress.matchIndex = 0;
+function forgetLostEntries(
+  state: Leader,
+  progress: Progress,
+  { from, round }: AppendEntriesResponse,
+  { prevLogIndex, hintIndex }: Rejection,
+): void {
+  if (prevLogIndex > progress.matchIndex || round <= progress.matchedRound) return;
+  // A member that has lost its whole log is reported as wiped instead.
+  if (hintIndex > 0)
+    (state.rareEffects.reverted ??= []).push({
+      id: from,
+      acknowledgedIndex: progress.matchIndex,
+      keptIndex: hintIndex,
+    });
+  progress.matchIndex = 0;
 }
 
 /**
@@ -320,9 +336,13 @@ function commit(state: Leader, index: LogIndex): void {
   const own = log.cached(Math.max(previous + 1, state.leader.emptyEntryIndex), index, Number.POSITIVE_INFINITY);
   for (const entry of own ?? []) state.leader.uncommittedBytes -= sizeOf(entry);
   log.commitTo(index);
+  state.disk.lag.committed(index, state.now);
+  state.leader.uncommittedSince = state.now;
+  state.leader.isReplicationStalled = false;
   // Delay the notification: a separate message costs as much as a write, and the next proposal may carry the index.
   state.leader.sendCommitAt = state.now + state.options.commitNoticeDelayMs;
   // A new leader may find a joint configuration that was committed before its election.
   const isNew = state.configurationIndex > previous || previous < state.leader.emptyEntryIndex;
   if (isNew && state.configurationIndex <= index) configurationCommitted(state);
+  else transferIfOutpaced(state);
 }

@@ -78,6 +78,15 @@ export interface LeaderState {
   // `extensions/priority.ts`
   /** When the leader next looks for a voter with a higher priority. */
   priorityCheckAt: number;
+
+  // `extensions/disk-lag.ts`
+  /** When the leader may retry a failed handover. Proposals are blocked during each attempt. */
+  outpacedRetryAt: number;
+
+  // `extensions/stalled-replication.ts`
+  /** While there are uncommitted entries: since when the leader has been waiting for the next commit. */
+  uncommittedSince: number;
+  isReplicationStalled: boolean;
 }
 
 /** The id of a local read, or the request of a follower. */
@@ -112,6 +121,9 @@ export function newLeaderState(emptyEntryIndex: LogIndex, now: number): LeaderSt
     timeIndex: 0,
     reportedNames: new Map(),
     priorityCheckAt: now,
+    outpacedRetryAt: now,
+    uncommittedSince: now,
+    isReplicationStalled: false,
   };
 }
 

@@ -4,6 +4,7 @@ import type { Configuration, Entry, LogIndex, NodeId, SnapshotMeta, Term } from 
 import { ConfigurationLog } from './configuration-log.js';
 import { decodeConfiguration, isVoter } from './configuration.js';
 import type { ActiveRole, Effects, LoadRequest, ReadOutcome, RoleChange } from './effects.js';
+import { DiskLag } from './extensions/disk-lag.js';
 import type { ApplyHealth, DiskHealth, Forwarding, Founding, JobActivity, Quiescence } from './extensions/state.js';
 import { WriteTimes } from './extensions/write-times.js';
 import { RaftLog } from './log.js';
@@ -155,6 +156,7 @@ export class RaftState {
     this.needsSnapshot = initial.needsSnapshot === true;
     this.disk = {
       writeTimes: new WriteTimes(this.options),
+      lag: new DiskLag(this.options),
       pendingSince: Number.POSITIVE_INFINITY,
       rejectedSequence: 0,
       retryAt: undefined,
@@ -299,7 +301,7 @@ interface Attempts {
 }
 
 export type RareEffects = {
-  -readonly [Name in RareName]?: Effects[Name] extends readonly (infer T)[] ? T[] : Effects[Name];
+  -readonly [Name in RareName]?: NonNullable<Effects[Name]> extends readonly (infer T)[] ? T[] : Effects[Name];
 };
 
 type RareName = Exclude<keyof Effects, 'write' | 'messages' | 'loads' | 'reads' | 'roleChange'>;

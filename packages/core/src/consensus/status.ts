@@ -206,9 +206,14 @@ export class RaftStatus {
     return this.state.attempts.campaigns > CAMPAIGNS_UNTIL_NOTICE;
   }
 
-  /** False while the disk is full, or the disk or the state machine is stalled. Then this node should not lead. */
+  /** False while the disk is full, or the disk, the state machine or replication is stalled. Then this node should not lead. */
   get isHealthy(): boolean {
-    return isDiskHealthy(this.state) && !this.isApplyStalled;
+    return isDiskHealthy(this.state) && !this.isApplyStalled && !this.isReplicationStalled;
+  }
+
+  /** Whether this leader has committed nothing for ten election timeouts, because no quorum stores its entries. */
+  get isReplicationStalled(): boolean {
+    return this.state.leader?.isReplicationStalled === true;
   }
 
   /** Whether the state machine has been busy with one batch or restore for the maximum election timeout. */

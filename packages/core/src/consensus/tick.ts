@@ -5,9 +5,10 @@ import { continueFounding } from './extensions/founding.js';
 import { leavesCampaignToOthers } from './extensions/priority.js';
 import { announceIfIdle, isQuiescent, nextProbeAt } from './extensions/quiescence.js';
 import { isIrreplaceable } from './extensions/sole-voter.js';
+import { detectStalledReplication } from './extensions/stalled-replication.js';
 import { continueAlone } from './extensions/two-voters.js';
 import { askForLeader, needsLeader, probeUnreachable } from './extensions/wake-up.js';
-import { startHeartbeatRound } from './leader.js';
+import { startPeriodicRound } from './leader.js';
 import { readRetryAt } from './read-index.js';
 import type { Leader, RaftState } from './state.js';
 import { diskTimeoutAt, stepDownForDisk, transferByPriority, transferIfStalled } from './transfer.js';
@@ -72,9 +73,10 @@ function tickLeader(state: Leader): void {
   else if (now >= diskTimeoutAt(state)) stepDownForDisk(state);
   else if (now >= state.leader.heartbeatAt) {
     releaseStuckFollowers(state);
+    detectStalledReplication(state);
     transferIfStalled(state);
     transferByPriority(state);
-    startHeartbeatRound(state);
+    startPeriodicRound(state);
     announceIfIdle(state);
   }
 }

@@ -88,6 +88,18 @@ export function transferIfStalled(state: Leader): void {
   if (target !== undefined) begin(state, target, { isRequested: false, mustStepDown: false });
 }
 
+/** Hands over if this leader's disk lags. Called at each commit, when only the fastest voters have the committed entry. */
+export function transferIfOutpaced(state: Leader): void {
+  const { disk, leader, log, now } = state;
+  if (!disk.lag.isOutpaced || state.transfer !== undefined || now < leader.outpacedRetryAt) return;
+  const target = bestSuccessor(state);
+  if (target === undefined || log.durableIndex >= log.commitIndex) return;
+  if ((leader.progress.get(target)?.matchIndex ?? 0) < log.commitIndex) return;
+  leader.outpacedRetryAt = disk.lag.handedOver(now);
+  state.rareEffects.outpaced = { target, ...disk.lag.latest };
+  begin(state, target, { isRequested: false, mustStepDown: false });
+}
+
 /** When the leader must step down because its disk is unresponsive. It gets more time if all disks are slow. */
 export function diskTimeoutAt(state: Leader): number {
   const { disk, electionTimeoutsMs, options, transfer } = state;

@@ -417,9 +417,15 @@ export interface NodeStatus {
   /**
    * False while the disk is full or unresponsive, the event loop is lagging, or a call to the state machine's `apply`
    * or `restore` has been pending for an election timeout. An unhealthy leader transfers leadership or steps down. A
-   * leader with a stalled state machine keeps leading only while no other voter can take over.
+   * leader with a stalled state machine keeps leading only while no other voter can take over. Also false during
+   * {@link replicationStalled}.
    */
   readonly healthy: boolean;
+  /**
+   * True while this node leads but has committed nothing for ten election timeouts, because no quorum stores its entries.
+   * It keeps leading.
+   */
+  readonly replicationStalled?: boolean | undefined;
   /**
    * Moving average of this node's synced write latency in milliseconds, weighted toward recent writes; undefined before
    * the first write. On a slow disk, elections wait up to six times this latency, capped at ten times the election

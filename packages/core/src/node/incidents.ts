@@ -1,5 +1,13 @@
 import { membersOf } from '../consensus/configuration.js';
-import type { Effects, Laggard, MissingVotes, Stranger } from '../consensus/effects.js';
+import type {
+  Effects,
+  Laggard,
+  MissingVotes,
+  Outpaced,
+  ReplicationStall,
+  RevertedMember,
+  Stranger,
+} from '../consensus/effects.js';
 import type { Raft } from '../consensus/raft.js';
 import type { Logger } from '../logger.js';
 import { describeWipe } from '../util/remedies.js';
@@ -33,6 +41,7 @@ export class Incidents {
   hasKnownLeader = false;
   #isMissingResultCodec = false;
   #isApplyStalled = false;
+  #isReplicationStalled = false;
 
   /** `isManaged` returns whether membership is automatic. */
   constructor(id: NodeId, groupId: GroupId, logger: Logger, events: EventEmitter, isManaged: () => boolean) {
@@ -48,15 +57,17 @@ export class Incidents {
   }
 
   /** Reports the incidents of one step of the Raft core. */
-  report(
-    { wiped, removed, missingVotes, diskFull, founding, suggestion, founded, demoted, strangers, laggards }: Effects,
-    raft: Pick<Raft, 'clusterUuid' | 'configuration' | 'leaderId' | 'stretchedTimeoutMs' | 'writeMs'>,
-  ): void {
+  report(effects: Effects, raft: Raft): void {
+    const { wiped, removed, missingVotes, diskFull, founding, suggestion, founded, demoted, strangers, laggards } =
+      effects;
     if (raft.leaderId !== undefined) {
       this.noLeaderReason = undefined;
       this.hasKnownLeader = true;
     }
     this.#reportDiskSpeed(raft);
+    this.#reportReplication(effects.replicationStall, raft);
+    if (effects.outpaced !== undefined) this.#reportOutpaced(effects.outpaced);
+    effects.reverted?.forEach((member) => this.#reportReverted(member));
     if (founding !== undefined) {
       this.noLeaderReason = founding;
       this.#logger('warn', founding, { event: 'bootstrap_waiting', ...(suggestion && { suggestion }) });
@@ -107,6 +118,35 @@ export class Incidents {
       'warn',
       'the state machine has no resultCodec, so a retried session command fails with RAFT_RESULT_FORGOTTEN instead of returning its result',
       { event: 'no_result_codec' },
+    );
+  }
+
+  #reportReplication(stall: ReplicationStall | undefined, { isReplicationStalled, role }: Raft): void {
+    if (stall !== undefined) {
+      this.#logger(
+        'error',
+        `this leader has committed nothing for ${Math.round(stall.waitedMs)} ms, because these voters do not acknowledge its entries: ${stall.voters.join(', ')}; check their disks, and whether the network drops large packets (MTU); if this node's link is at fault, stop this node so that another can lead`,
+        { event: 'replication_stalled' },
+      );
+    } else if (this.#isReplicationStalled && !isReplicationStalled && role === 'leader') {
+      this.#logger('info', 'this leader is committing entries again', { event: 'replication_resumed' });
+    }
+    this.#isReplicationStalled = isReplicationStalled;
+  }
+
+  #reportOutpaced({ target, writeMs, commitMs }: Outpaced): void {
+    this.#logger(
+      'warn',
+      `transferring leadership to node ${target} because this node's disk is slow: a synced write takes ${Math.round(writeMs)} ms, but the followers commit it in ${Math.round(commitMs)} ms`,
+      { event: 'leader_disk_slow' },
+    );
+  }
+
+  #reportReverted({ id, acknowledgedIndex, keptIndex }: RevertedMember): void {
+    this.#logger(
+      'error',
+      `node ${id} has lost entries ${keptIndex + 1} to ${acknowledgedIndex} after acknowledging them: it runs on an older copy of its data, such as a reverted VM snapshot, or its disk ignores fsync; this leader resends them, but the same fault can lose acknowledged writes`,
+      { event: 'peer_reverted' },
     );
   }
 

@@ -50,6 +50,7 @@ export function statusOf(source: Source): NodeStatus {
     ...(stateMachineVersion !== undefined && { stateMachineVersion }),
     stores: raft?.configuration.stores ?? {},
     healthy: isRunning && raft?.isHealthy === true,
+    ...(isRunning && raft?.isReplicationStalled === true && { replicationStalled: true }),
     writeMs: raft?.writeMs,
     diskFull: incidents.isDiskFull,
     removed: incidents.isRemoved,

@@ -36,7 +36,8 @@ describe('a leader whose disk stalls', () => {
   });
 
   it('stays leader as long as writes keep completing, even with more in flight', () => {
-    const cluster = new Cluster();
+    // Two faster followers would be a reason to hand over.
+    const cluster = new Cluster({ nodes: 2 });
     cluster.elect('1');
     cluster.holdDisk('1');
     cluster.propose('1');

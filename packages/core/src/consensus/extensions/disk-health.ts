@@ -12,8 +12,9 @@ export function isDiskSlow({ disk, options }: RaftState): boolean {
   return 2 * (disk.writeTimes.averageMs ?? 0) >= options.electionTimeoutMs.max;
 }
 
-export function writeStarted({ disk, now, writeSequence }: RaftState): void {
+export function writeStarted({ disk, log, now, role, writeSequence }: RaftState): void {
   disk.writeTimes.started(writeSequence, now);
+  disk.lag.started(writeSequence, log.lastIndex, now, role === 'leader');
   if (disk.pendingSince === Number.POSITIVE_INFINITY) disk.pendingSince = now;
 }
 
@@ -21,6 +22,7 @@ export function writeStarted({ disk, now, writeSequence }: RaftState): void {
 export function writeCompleted(state: RaftState, sequence: number, completedAt: number): void {
   const { disk, now, options } = state;
   disk.writeTimes.completed(sequence, completedAt);
+  disk.lag.completed(sequence, completedAt);
   const wasLate = now - disk.pendingSince >= options.electionTimeoutMs.min;
   disk.pendingSince = sequence >= state.writeSequence ? Number.POSITIVE_INFINITY : now;
   // This node could not vote while its disk was stalled. Reset the election timer to give candidates time to retry.
@@ -38,6 +40,7 @@ export function diskIsFull(state: RaftState, sequence: number): boolean {
   disk.rejectedSequence = state.writeSequence;
   state.log.rejected(sequence);
   disk.writeTimes.rejected();
+  disk.lag.rejected();
   if (state.hardStateSequence >= sequence) state.hardStateDirty = true;
   state.writtenCommit = Math.min(state.writtenCommit, state.log.durableIndex);
   disk.pendingSince = Number.POSITIVE_INFINITY;

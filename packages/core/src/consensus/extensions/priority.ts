@@ -17,7 +17,8 @@ export function leavesCampaignToOthers({ apply, attempts, options }: RaftState):
 
 /** The priority that this node reports to its leader; 0 while it could not take over. */
 export function reportedPriority(state: RaftState, canCampaign: boolean): number {
-  return canCampaign && !isDiskSlow(state) && !isApplySlow(state) ? state.options.priority : 0;
+  const isSlow = isDiskSlow(state) || state.disk.lag.declinesToLead(state.now) || isApplySlow(state);
+  return canCampaign && !isSlow ? state.options.priority : 0;
 }
 
 export function victoryReason({ candidate, options }: Candidate): string {

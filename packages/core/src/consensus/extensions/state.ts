@@ -1,4 +1,5 @@
 import type { Configuration, NodeId } from '../../types.js';
+import type { DiskLag } from './disk-lag.js';
 import type { WriteTimes } from './write-times.js';
 
 // The parts of `RaftState` that belong to the extensions.
@@ -25,6 +26,7 @@ export type JobActivity = 'none' | 'waiting' | 'running';
 
 export interface DiskHealth {
   readonly writeTimes: WriteTimes;
+  readonly lag: DiskLag;
   /** When the current wait for the disk began, or Infinity if no write is in flight. */
   pendingSince: number;
   /** Failures of writes up to this sequence number have already been handled. */
