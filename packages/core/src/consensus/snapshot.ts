@@ -146,7 +146,7 @@ export function receiveInstallSnapshotResponse(state: RaftState, message: Instal
   if (!state.isLeader() || message.term !== state.currentTerm || progress === undefined) return;
   recordContact(state, message.from, progress, message.storeId);
   progress.ackedRound = Math.max(progress.ackedRound, message.round);
-  if (message.outcome === 'continue' || message.outcome === 'installed') progress.advancedAt = state.now;
+  if (message.outcome === 'continue' && progress.isStreaming) progress.advancedAt = state.now;
   if (message.outcome === 'installed') {
     progress.snapshotsRefused = 0;
     // A snapshot contains only committed entries, which are all in this leader's log.
