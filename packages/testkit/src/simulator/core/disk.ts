@@ -20,6 +20,8 @@ export class Disk extends Content {
   readonly before: Disk | undefined;
   /** Whether the disk is full and rejects new entries. */
   isFull = false;
+  /** Replaces the profile's fsync latency. */
+  fixedSyncMs: number | undefined;
   /** Writes that are not durable yet, oldest first. */
   readonly unsynced: PendingWrite[] = [];
 

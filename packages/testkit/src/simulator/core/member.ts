@@ -1,5 +1,5 @@
 import { EntryType } from '@raft/core';
-import type { Entry, MembershipChange, Message, NodeId } from '@raft/core';
+import type { Entry, MembershipChange, Message, NodeId, Term } from '@raft/core';
 import type { Effects, Raft, RaftOptions, ReadLevel } from '@raft/core/consensus';
 import type { DiskLosses } from '../shared/disk-losses.js';
 import type { EventQueue } from '../shared/event-queue.js';
@@ -87,6 +87,10 @@ export class Member {
 
   get isRunning(): boolean {
     return this.#process.isRunning;
+  }
+
+  get term(): Term {
+    return this.host.raft.term;
   }
 
   get voters(): readonly NodeId[] {
@@ -328,7 +332,7 @@ export class Member {
     const count = this.disk.unsynced.length;
     if (this.#syncing || this.#stalls > 0 || count === 0 || !this.isUp) return;
     this.#syncing = true;
-    this.#later(this.#rng.within(this.#world.profile.syncMs), () => {
+    this.#later(this.disk.fixedSyncMs ?? this.#rng.within(this.#world.profile.syncMs), () => {
       let sequence = 0;
       let refused: number | undefined;
       for (let left = count; left > 0 && refused === undefined; left--) {

@@ -7,6 +7,8 @@ import { Rng } from '../shared/rng.js';
 import type { Range } from '../shared/rng.js';
 import { FaultSchedule } from '../shared/fault-schedule.js';
 import { cutLinks, isolate, linksInto, linksOutOf } from '../shared/faults.js';
+import { checkHandovers } from '../shared/handovers.js';
+import type { SteadyLoad } from '../shared/handovers.js';
 import { isQuorum, membersOf } from '../shared/ledger.js';
 import { Links } from '../shared/links.js';
 import { checkOptions } from '../shared/options.js';
@@ -130,7 +132,18 @@ class CoreSimulation implements CoreWorld, CoreScene, CoreLoadScene {
     // The leader was transferring leadership, so retry on its successor.
     if (this.#lastRefusal === 'transferring') this.#askOnceMore();
     must(this.checker.reads.ackedIndex > committedIndex, () => 'the last command was not acknowledged');
+    if (this.#broken.size === 0) this.#checkHandovers();
     this.coverage.counts.oldTermsCommitted = this.checker.ledger.oldTermsCommitted;
+  }
+
+  #checkHandovers(): void {
+    const load: SteadyLoad<Member> = {
+      heartbeatIntervalMs: this.profile.raft.heartbeatIntervalMs,
+      read: (leader) => leader.read(this.takeId(), 'linearizable'),
+      write: (leader) => leader.propose(this.takeId(), new Uint8Array(1)),
+    };
+    for (const ms of checkHandovers(this, load, this.rng)) this.agenda.runUntil(this.agenda.now + ms);
+    this.#converge('after the steady load');
   }
 
   #askOnceMore(): void {
@@ -197,6 +210,7 @@ class CoreSimulation implements CoreWorld, CoreScene, CoreLoadScene {
     const { id, host } = member;
     const { raft } = host;
     if (effects.roleChange?.role === 'leader') this.#askOthersWhoLead(member);
+    must(effects.reverted === undefined, () => `false alarm on ${id}: ${JSON.stringify(effects.reverted)}`);
     this.#lastRefusal = refused.at(-1)?.why ?? this.#lastRefusal;
     const { term, lastIndex, commitIndex } = raft;
     this.#trace.fact(this.agenda.now * 1000, Number(id), term, lastIndex, commitIndex, effects.messages.length);

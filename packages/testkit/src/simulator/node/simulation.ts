@@ -15,6 +15,8 @@ import { NodeDisk } from './cluster/disk.js';
 import { DiskLosses } from '../shared/disk-losses.js';
 import { noMembers } from '../shared/content.js';
 import { FaultSchedule } from '../shared/fault-schedule.js';
+import { checkHandovers } from '../shared/handovers.js';
+import type { SteadyLoad } from '../shared/handovers.js';
 import { faultNames, faultTable } from './faults/faults.js';
 import type { NodeScene, NodeVictim } from './faults/scene.js';
 import { Backup } from './faults/restore.js';
@@ -226,6 +228,7 @@ class Simulation implements World, NodeScene, LoadScene {
     if (this.profile.plantsDifferences) await this.#complete(this.differences.finish(), 'the last repair does not end');
     if (this.versions !== undefined) await this.#complete(this.versions.finish(), 'the alarms do not end');
     await this.#serve();
+    if (this.#options.stateMachine === undefined && this.versions === undefined) await this.#checkHandovers();
     await this.#awaitLeaderJob();
     const difference = await this.#awaitAgreement();
     must(difference === undefined, () => `the cluster has not converged after one more write and read: ${difference}`);
@@ -235,6 +238,18 @@ class Simulation implements World, NodeScene, LoadScene {
     counts.convergences++;
     for (const { id, disk } of this.members)
       if (disk.lost.size > 0 && this.leader?.voters.includes(id) === true) counts.nodesReadmitted++;
+  }
+
+  async #checkHandovers(): Promise<void> {
+    const options = { timeoutMs: this.profile.load.timeoutMs.max };
+    const load: SteadyLoad<NodeMember> = {
+      heartbeatIntervalMs: this.profile.node.heartbeatIntervalMs,
+      // The reads only have to cause heartbeat rounds. Those on a hung leader may time out.
+      read: (leader) => this.#track(Promise.allSettled([leader.call((node) => node.barrier(options))])),
+      write: (leader) => this.writeThrough(leader, this.#rng),
+    };
+    for (const ms of checkHandovers(this, load, this.#rng)) await this.#runUntil(this.agenda.now + ms);
+    await this.#complete(Promise.resolve(), 'a call of the steady load hangs');
   }
 
   async #awaitLeaderJob(): Promise<void> {

@@ -21,6 +21,8 @@ const sharedSituations = [
   'leadersRemoved',
   'transfersDone',
   'transfersFailed',
+  'slowLeadersReplaced',
+  'slowLeadersKept',
   // Network.
   'messagesLost',
   'messagesDuplicated',

@@ -65,6 +65,8 @@ export class NodeDisk {
   #crashes = 0;
   /** Factor by which all operations are slower than in the profile. */
   slowness = 1;
+  /** Replaces the profile's fsync latency. */
+  fixedSyncMs: number | undefined;
   isFull = false;
   /** Whether a full disk still has reserved space for the hard state. */
   hasReserve = true;
@@ -157,7 +159,7 @@ export class NodeDisk {
     if (this.#isSyncing || this.isStalled || count === 0) return;
     this.#isSyncing = true;
     const crashes = this.#crashes;
-    this.#agenda.after(this.delay(this.profile.syncMs), () => {
+    this.#agenda.after(this.fixedSyncMs ?? this.delay(this.profile.syncMs), () => {
       if (crashes !== this.#crashes) return;
       this.#isSyncing = false;
       const synced = this.#unsynced.splice(0, count);

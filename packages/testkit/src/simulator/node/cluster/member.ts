@@ -152,6 +152,10 @@ export class NodeMember implements NodeVictim {
     return this.#machine;
   }
 
+  get term(): number {
+    return this.status?.term ?? 0;
+  }
+
   get voters(): readonly NodeId[] {
     return this.#membership?.voters ?? [];
   }
@@ -215,6 +219,8 @@ export class NodeMember implements NodeVictim {
       logger: (level, message, fields) => {
         this.#note(() => `${level}: ${message}`);
         this.#world.versions?.logged(this.id, fields?.['event'], message);
+        if (fields?.['event'] === 'peer_reverted')
+          this.#world.violated(new Violation(`false alarm on ${this.id}: ${message}`));
         if (fields?.['event'] === 'state_lost' && this.stateDisk?.isLost !== true)
           this.#world.violated(new Violation(`the checkpoint of ${this.id} is ahead of its intact state: ${message}`));
       },
