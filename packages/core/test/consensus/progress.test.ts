@@ -72,3 +72,13 @@ describe('Progress', () => {
     expect(progress.nextIndex).toBe(5);
   });
 });
+
+it('counts a probe as unacknowledged, also after a heartbeat has overtaken it', () => {
+  const progress = new Progress(5, 0, { maxInflightMessages: 10, maxInflightBytes: 10_000 });
+  progress.sent(6, 1000);
+  progress.acknowledged(4);
+  progress.sent(7, 10);
+  expect(progress.unacknowledgedBytes).toBe(1010);
+  progress.acknowledged(6);
+  expect(progress.unacknowledgedBytes).toBe(10);
+});
