@@ -127,7 +127,6 @@ export function requestSnapshot(state: Leader, peer: NodeId, progress: Progress)
 export function caughtUp(state: RaftState, progress: Progress): void {
   const { log } = state;
   const { matchIndex } = progress;
-  progress.advancedAt = state.now;
   if (progress.keepsAfter !== undefined) progress.keepsAfter = Math.max(progress.keepsAfter, matchIndex);
   if (progress.state === 'snapshot' && matchIndex >= firstSendableIndex(state, progress) - 1) {
     progress.isStreaming = false;

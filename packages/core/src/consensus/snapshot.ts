@@ -146,7 +146,9 @@ export function receiveInstallSnapshotResponse(state: RaftState, message: Instal
   if (!state.isLeader() || message.term !== state.currentTerm || progress === undefined) return;
   recordContact(state, message.from, progress, message.storeId);
   progress.ackedRound = Math.max(progress.ackedRound, message.round);
-  if (message.outcome === 'continue' && progress.isStreaming) progress.advancedAt = state.now;
+  const isAccepted = message.outcome === 'continue' || message.outcome === 'installed';
+  // A duplicate that arrives after the stream has ended is not progress.
+  if (isAccepted && progress.isStreaming) progress.advancedAt = state.now;
   if (message.outcome === 'installed') {
     progress.snapshotsRefused = 0;
     // A snapshot contains only committed entries, which are all in this leader's log.

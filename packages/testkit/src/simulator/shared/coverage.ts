@@ -21,6 +21,7 @@ const sharedSituations = [
   'leadersRemoved',
   'transfersDone',
   'transfersFailed',
+  'handoversUnderLoad',
   'slowLeadersReplaced',
   'slowLeadersKept',
   // Network.

@@ -54,12 +54,15 @@ export function* checkHandovers<Member extends HandoverMember>(
   const gapMs = 0.7 * load.heartbeatIntervalMs;
   // With the smallest windows, a follower gets one entry per round trip.
   const readsPerWrite = Math.max(3, Math.ceil(roundTripMs / gapMs));
+  let lastTerm = scene.leader?.term;
 
   /** Returns whether `isDone` became true within that many election timeouts. */
   function* loadUntil(timeouts: number, isDone: (leader: Member) => boolean): Generator<number, boolean> {
     for (let reads = 0; reads * gapMs < timeouts * electionTimeoutMs.max; reads++) {
       const { leader } = scene;
       if (leader !== undefined) {
+        if (leader.term !== lastTerm) counts.handoversUnderLoad++;
+        lastTerm = leader.term;
         if (isDone(leader)) return true;
         load.read(leader);
         if (reads % readsPerWrite === 0) load.write(leader);
