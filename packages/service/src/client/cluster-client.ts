@@ -26,7 +26,7 @@ import { downloadBackup } from './backup.js';
 import type { Dispatcher } from './dispatcher.js';
 import { checkCall } from './options.js';
 import type { History } from './known-history.js';
-import { statusRequest } from './request.js';
+import { type PreparedRequest, statusRequest } from './request.js';
 
 const endSessionTimeoutMs = 1000;
 const checkTimeoutMs = 60_000;
@@ -59,11 +59,12 @@ export class ClusterClient {
 
   /**
    * Fetches the status of one server, leader or not, identified by node id or address. The request is not retried, so
-   * it can also reject with `RAFT_CHANNEL_LOST` or `RAFT_CHANNEL_REFUSED`.
+   * it can also reject with `RAFT_CHANNEL_LOST` or `RAFT_CHANNEL_REFUSED`. The latter includes a member's address that
+   * leads to another cluster from this client.
    */
   async status(server: NodeId, options: CallOptions = {}): Promise<ServerStatus> {
     options = this.#checkOptions('status', options);
-    const { status } = await this.#dispatcher.callServer(this.#addressOf(server), statusRequest, options);
+    const { status } = await this.#callServer(server, statusRequest, options);
     this.#dispatcher.servers.learn(status.membership);
     return status;
   }
@@ -75,7 +76,7 @@ export class ClusterClient {
   async snapshot(server: NodeId, options: CallOptions = {}): Promise<SnapshotInfo> {
     options = this.#checkOptions('snapshot', options);
     const request = { type: 'snapshot', encode: protoRequest({ snapshot: {} }), kind: 'read' } as const;
-    const { index, term } = await this.#dispatcher.callServer(this.#addressOf(server), request, options);
+    const { index, term } = await this.#callServer(server, request, options);
     return { index, term };
   }
 
@@ -91,7 +92,7 @@ export class ClusterClient {
     options = this.#checkOptions('configure', options);
     const encode = protoRequest({ configure: { changes: settingsToProto(normalizeSettings(changes)) } });
     const request = { type: 'configure', encode, kind: 'read' } as const;
-    return (await this.#dispatcher.callServer(this.#addressOf(server), request, options)).settings;
+    return (await this.#callServer(server, request, options)).settings;
   }
 
   /** Fetches the current members from the leader. */
@@ -209,9 +210,16 @@ export class ClusterClient {
     return checkCall(method, options, callOptionNames, this.#dispatcher.options.logger);
   }
 
-  #addressOf(server: NodeId): string {
+  #callServer<Type extends ClusterResponse['type']>(
+    server: NodeId,
+    request: PreparedRequest<Type>,
+    options: CallOptions,
+  ) {
     checkType('server', server, 'string');
-    return this.#dispatcher.servers.resolve(server);
+    const { servers } = this.#dispatcher;
+    const address = servers.resolve(server);
+    // An address that the client does not know is the application's own choice, such as a server that has yet to join.
+    return this.#dispatcher.callServer(address, request, options, !servers.addresses.includes(address));
   }
 
   #call<Type extends ClusterResponse['type']>(

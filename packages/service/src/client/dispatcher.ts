@@ -76,7 +76,7 @@ export class Dispatcher<Own extends Answer> {
       missing,
     );
     const connection = new ConnectionStage(
-      { servers, discovery, protocol, lifetime, timeoutMs: options.timeoutMs },
+      { servers, discovery, protocol, lifetime, logger: options.logger, timeoutMs: options.timeoutMs },
       (sent, outcome) => retry.receive(sent, outcome),
     );
 
@@ -105,17 +105,20 @@ export class Dispatcher<Own extends Answer> {
     return this.#batching.submit(command, options);
   }
 
-  /** Sends a request to one server, without retries. */
+  /** Sends a request to one server, without retries. With `isAnyCluster`, the server may belong to another cluster. */
   async callServer<Type extends Own['type'] | ClusterResponse['type']>(
     address: string,
     request: PreparedRequest<Type>,
     { timeoutMs = this.options.timeoutMs, signal }: CallOptions,
+    isAnyCluster: boolean = false,
   ): Promise<AnswerOf<Own, Type>> {
     checkTimeout(timeoutMs);
     const interruption = this.#lifetime.interruption(signal);
     if (interruption !== undefined) throw interruption;
     const send = (historyId: number | undefined): Promise<Answer> =>
-      this.#connection.sendOnce(address, request, { timeoutMs, signal }, historyId);
+      isAnyCluster
+        ? this.#connection.sendUnchecked(address, request, { timeoutMs, signal }, historyId)
+        : this.#connection.sendOnce(address, request, { timeoutMs, signal }, historyId);
     return this.#historyStage.sendOnce(request, send) as Promise<AnswerOf<Own, Type>>;
   }
 

@@ -31,6 +31,9 @@ export interface LeaderHint {
 /** Maximum open channels to servers known only from leader hints. Beyond this, the oldest is closed. */
 const maxHintedChannels = 8;
 
+/** Maximum number of servers that are probed in parallel. */
+export const maxParallelProbes = 16;
+
 /** A response may take this many round trips if the connection is new and the server forwards the request. */
 const roundTripsPerResponse = 8;
 
@@ -115,6 +118,11 @@ export class Servers {
     return this.#roundTripMs ?? 0;
   }
 
+  /** Whether the address comes from a server, and not from the application or its discovery. */
+  isLearned(address: Address): boolean {
+    return !this.configured.includes(address);
+  }
+
   isSeed(address: Address): boolean {
     return this.#seeds.includes(address);
   }
@@ -187,7 +195,21 @@ export class Servers {
     this.#switch(address, hint);
   }
 
-  #switch(address: Address, hint?: LeaderHint): void {
+  /** The servers to try if `address` is silent, most likely first. For a hinted leader, that is its follower. */
+  alternativesTo(address: Address): readonly Address[] {
+    if (this.#hintedLeader?.leader === address) return [this.#hintedLeader.follower];
+    const tried = this.#addresses.filter((other) => !this.isUntried(other));
+    const all = new Set([...tried, ...this.#addresses.slice(this.#position), ...this.#addresses]);
+    return [...all].filter((other) => other !== address).slice(0, maxParallelProbes);
+  }
+
+  /** Fails over from a silent server to one of its alternatives, unless another call has already failed over. */
+  divert(silent: Address, reached: Address): void {
+    if (this.#target !== silent) return;
+    this.#switch(silent, undefined, reached);
+  }
+
+  #switch(address: Address, hint?: LeaderHint, next?: Address): void {
     this.#silentSince = undefined;
     void this.#connector.lookUp?.();
     this.#updateSeeds();
@@ -196,7 +218,7 @@ export class Servers {
     const hinted = this.#relay === address ? undefined : this.#hinted(hint);
     this.#relay = hint === undefined && last?.leader === address ? last.follower : undefined;
     this.#hintedLeader = hinted === undefined || hinted === address ? undefined : { leader: hinted, follower: address };
-    this.#target = this.#relay ?? this.#hintedLeader?.leader ?? this.#nextRoundRobin(address);
+    this.#target = this.#relay ?? this.#hintedLeader?.leader ?? next ?? this.#nextRoundRobin(address);
   }
 
   /**
@@ -242,6 +264,10 @@ export class Servers {
 
   setReached(address: Address): void {
     if (this.isUntried(address)) this.#reached.add(address);
+  }
+
+  setUntried(address: Address): void {
+    this.#reached.delete(address);
   }
 
   close(): void {

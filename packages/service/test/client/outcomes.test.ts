@@ -245,7 +245,7 @@ describe.each(worlds)('a deadline (%s)', (_client, world) => {
     const { servers, client, clock } = world({ peers: ['a'] });
     servers.on('a', follows('9', 'new'));
     servers.on('new', (asked) => {
-      if (asked.request.status) clock.setTimer(clock.now() + 900, () => leads(asked));
+      if (asked.request.status) clock.setTimer(clock.now() + 200, () => leads(asked));
     });
     const transfer = watch(client.transferLeadership('2', { timeoutMs: 1000 }));
     await clock.advance(999);

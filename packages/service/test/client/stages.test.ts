@@ -293,7 +293,14 @@ describe('the connection stage', () => {
     const held: Asked[] = [];
     fake.on('a', (asked) => void held.push(asked));
     const protocol = { decode: () => ({ type: 'status' }), observe() {} };
-    const parts = { servers: new Servers(['a'], fake), discovery: { onAnswer() {} }, protocol, lifetime, timeoutMs: 9 };
+    const parts = {
+      servers: new Servers(['a'], fake),
+      discovery: { onAnswer() {} },
+      protocol,
+      lifetime,
+      logger() {},
+      timeoutMs: 9,
+    };
     const stage = new ConnectionStage(parts, ({ attempt }, outcome) => links.respond(attempt.call, outcome));
     const call = callOf('status');
     const first = { call, timeoutMs: 500, leftMs: 1000, serverTimeoutMs: 1000, onLateAnswer: undefined };

@@ -1,12 +1,14 @@
-import { type CallOptions, type Channel, ChannelError, RaftError } from '@raft/core';
+import { type Channel, ChannelError, type Logger, RaftError } from '@raft/core';
 import { calleeTimeoutMs, OutOfOrderError } from '@raft/core/internal';
 import type { RequestHeader } from '../../wire/request.js';
 import type { ErrorResponse } from '../../wire/response.js';
 import { assert } from '../assert.js';
 import { BatchSupport } from '../batch-support.js';
 import type { Attempt } from '../call.js';
-import { type Discovery, reachTimeoutMs } from '../discovery.js';
+import { ClusterGuard, historyIdOf, type SendLimits } from '../cluster-guard.js';
+import type { Discovery } from '../discovery.js';
 import type { Lifetime } from '../lifetime.js';
+import { Probes } from '../probes.js';
 import { Relocation } from '../relocation.js';
 import { type Answer, isBatchAnswer, isError, type PreparedRequest, type Protocol, statusRequest } from '../request.js';
 import { decodeServerResponse } from '../responses.js';
@@ -35,6 +37,7 @@ export interface ConnectionParts {
   readonly discovery: Pick<Discovery, 'onAnswer'>;
   readonly protocol: Protocol<Answer>;
   readonly lifetime: Lifetime;
+  readonly logger: Logger;
   /** The timeout of a probe for batch support. */
   readonly timeoutMs: number;
 }
@@ -54,6 +57,8 @@ export class ConnectionStage {
   readonly #parts: ConnectionParts;
   readonly #respond: (sent: Readonly<SentAttempt>, outcome: Outcome) => void;
   readonly #batchSupport: BatchSupport;
+  readonly #guard: ClusterGuard;
+  readonly #probes: Probes;
   readonly #relocation: Relocation | undefined;
   readonly #stranded = new StrandedCommands<SentAttempt>();
 
@@ -61,9 +66,11 @@ export class ConnectionStage {
     this.#parts = parts;
     this.#respond = respond;
     this.#batchSupport = new BatchSupport(parts.lifetime.clock, parts.protocol);
+    this.#guard = new ClusterGuard(parts.servers, parts.lifetime, parts.logger, this.sendUnchecked.bind(this));
+    this.#probes = new Probes(parts.servers, parts.lifetime, this.#guard);
     this.#relocation = parts.servers.canLookUp
       ? new Relocation(parts.servers, parts.lifetime, (to, timeoutMs) =>
-          this.sendOnce(to, statusRequest, { timeoutMs }),
+          this.sendUnchecked(to, statusRequest, { timeoutMs }),
         )
       : undefined;
   }
@@ -88,12 +95,28 @@ export class ConnectionStage {
         if (!isCurrent(attempt)) return;
         const outcome = this.#answered(sent, bytes);
         if (!isError(outcome) || outcome.error instanceof OutOfOrderError) this.#retryStranded(sent.address);
-        this.#respond(sent, outcome);
+        if (isError(outcome)) this.#rejected(sent, outcome);
+        else this.#respond(sent, outcome);
       },
       (error: unknown) => {
         this.#stranded.delete(sent);
         if (isCurrent(attempt)) this.#respond(sent, this.#failed(sent, error));
       },
+    );
+  }
+
+  /** The earlier stages would follow a server into its history, so they get such a rejection only if the guard agrees. */
+  #rejected(sent: SentAttempt, response: ErrorResponse): void {
+    const { attempt, address } = sent;
+    const { call } = attempt;
+    const historyId = historyIdOf(response);
+    if (historyId === 0 || historyId === call.history.id) return this.#respond(sent, response);
+    const timeoutMs = Math.min(attempt.timeoutMs, call.deadline - this.#parts.lifetime.clock.now());
+    const admission = this.#guard.admit(address, historyId, { timeoutMs, signal: call.limits.signal });
+    if (admission === undefined) return this.#respond(sent, response);
+    admission.then(
+      () => isCurrent(attempt) && this.#respond(sent, response),
+      (error: unknown) => isCurrent(attempt) && this.#respond(sent, this.#failed(sent, unusable(address, error))),
     );
   }
 
@@ -107,14 +130,22 @@ export class ConnectionStage {
     }
   }
 
+  /** Like {@link sendUnchecked}, but a server of another cluster does not run the request. */
+  sendOnce(address: string, request: PreparedRequest, limits: SendLimits, historyId?: number): Promise<Answer> {
+    if (historyId === undefined) return this.#guard.send(address, request, limits);
+    return this.sendUnchecked(address, request, limits, historyId);
+  }
+
   /** Sends a request to the given server. Resolves with its response, which may be an error other than a timeout. */
-  async sendOnce(
+  async sendUnchecked(
     address: string,
     request: PreparedRequest,
-    { timeoutMs, signal }: CallOptions & { readonly timeoutMs: number },
+    { timeoutMs, signal }: SendLimits,
     historyId?: number,
   ): Promise<Answer> {
-    const { servers, protocol } = this.#parts;
+    const { servers, protocol, lifetime } = this.#parts;
+    // A probe can outlive the client, and must not open another channel.
+    if (lifetime.isClosed) throw new ChannelError('RAFT_ABORTED', 'the client was closed', 'no');
     const payload = request.encode({ timeoutMs: calleeTimeoutMs(timeoutMs), historyId });
     const bytes = await servers.channel(address).request(payload, { timeoutMs, signal });
     const response = decodeServerResponse(protocol, bytes, address, request);
@@ -172,16 +203,14 @@ export class ConnectionStage {
 
   /** Probes a server before sending it a write, because a write with no response would have an unknown outcome. */
   async #reachFirst(sent: SentAttempt): Promise<Uint8Array> {
-    const { servers, lifetime } = this.#parts;
+    const { lifetime } = this.#parts;
     const { attempt, address } = sent;
     const { call } = attempt;
     const { signal } = call.limits;
     try {
-      await this.sendOnce(address, statusRequest, { timeoutMs: Math.min(reachTimeoutMs, attempt.timeoutMs), signal });
-      servers.setReached(address);
+      await this.#probes.reach(address, { timeoutMs: attempt.timeoutMs, signal });
     } catch (error) {
-      if (!(error instanceof ChannelError) || error.code === 'RAFT_ABORTED') throw error;
-      throw new ChannelError('RAFT_CHANNEL_LOST', `${address} is unreachable from this client: ${error.message}`, 'no');
+      throw unusable(address, error);
     }
     // A call that a late response has ended no longer has a sequence number, and would be applied again.
     if (!isCurrent(attempt) || lifetime.isClosed) {
@@ -215,6 +244,12 @@ export class ConnectionStage {
     const response: ErrorResponse = { type: 'error', error, maybeDone: false };
     return response;
   }
+}
+
+/** Makes a call fail over from a server that has not run it. */
+function unusable(address: string, error: unknown): unknown {
+  if (!(error instanceof RaftError) || error.code === 'RAFT_ABORTED') return error;
+  return new ChannelError('RAFT_CHANNEL_LOST', `${address} is unreachable from this client: ${error.message}`, 'no');
 }
 
 /** A read may have been served locally, and the response to a batch may consist of errors. */

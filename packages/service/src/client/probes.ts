@@ -1,0 +1,63 @@
+import { type Address, ChannelError, RaftError } from '@raft/core';
+import type { ClusterGuard, SendLimits } from './cluster-guard.js';
+import { reachTimeoutMs } from './discovery.js';
+import type { Lifetime } from './lifetime.js';
+import type { Servers } from './servers.js';
+import { SharedTasks } from './shared-tasks.js';
+
+/** Milliseconds for which an untried server is probed alone. */
+const headStartMs = 250;
+
+/**
+ * Probes a server that has never responded. Private addresses behind a load balancer, and stale discovered ones, drop
+ * packets, so trying them one by one would take a timeout each. After a head start, the alternatives are therefore probed
+ * in parallel, and the client continues with the first that responds. The probe of a server that is only slow still
+ * completes, so that the server is used the next time.
+ */
+export class Probes {
+  readonly #servers: Servers;
+  readonly #lifetime: Lifetime;
+  readonly #guard: ClusterGuard;
+  readonly #races: SharedTasks;
+  readonly #probes: SharedTasks;
+
+  constructor(servers: Servers, lifetime: Lifetime, guard: ClusterGuard) {
+    this.#servers = servers;
+    this.#lifetime = lifetime;
+    this.#guard = guard;
+    this.#races = new SharedTasks(lifetime);
+    this.#probes = new SharedTasks(lifetime);
+  }
+
+  /** Resolves if the client can use the server. */
+  reach(address: Address, limits: SendLimits): Promise<void> {
+    return this.#races.join(address, 'the first request', limits, () => this.#race(address));
+  }
+
+  async #race(address: Address): Promise<void> {
+    const servers = this.#servers;
+    const probe = this.#probe(address);
+    await this.#lifetime.pause(headStartMs, undefined, probe);
+    if (!servers.isUntried(address)) return;
+    const others = servers.alternativesTo(address).map((other) => this.#probe(other).then(() => other));
+    // If no alternative responds either, the server's own error is reported.
+    const winner = await Promise.race([probe, Promise.any(others).catch(() => probe)]);
+    if (winner === undefined) return;
+    servers.divert(address, winner);
+    throw new ChannelError('RAFT_TIMEOUT', `no response within ${headStartMs} ms`, 'no');
+  }
+
+  #probe(address: Address): Promise<void> {
+    return this.#probes.run(address, async () => {
+      try {
+        await this.#guard.probe(address, { timeoutMs: reachTimeoutMs });
+      } catch (error) {
+        if (!(error instanceof RaftError) || error instanceof ChannelError) throw error;
+        // Another cluster would reject the token before it compares the history id, and that would fail the call.
+        if (error.code === 'RAFT_UNAUTHENTICATED' && this.#servers.isLearned(address)) throw error;
+        // The server has responded, for example that it is overloaded. The call's history id still protects the call.
+        this.#servers.setReached(address);
+      }
+    });
+  }
+}

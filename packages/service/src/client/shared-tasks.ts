@@ -1,0 +1,33 @@
+import { type CallOptions, ChannelError } from '@raft/core';
+import type { Lifetime } from './lifetime.js';
+
+/** Lets concurrent calls wait for one task, such as the probe of a server, each with its own timeout and signal. */
+export class SharedTasks {
+  readonly #lifetime: Lifetime;
+  readonly #running = new Map<string, Promise<void>>();
+
+  constructor(lifetime: Lifetime) {
+    this.#lifetime = lifetime;
+  }
+
+  /** Starts `task`, unless one with this key is running. The task must limit its own duration. */
+  run(key: string, task: () => Promise<void>): Promise<void> {
+    const running = this.#running.get(key) ?? task().finally(() => this.#running.delete(key));
+    this.#running.set(key, running);
+    return running;
+  }
+
+  /** Like {@link run}, but stops waiting at the caller's limits. `name` describes the task in a timeout error. */
+  async join(
+    key: string,
+    name: string,
+    { timeoutMs, signal }: CallOptions & { readonly timeoutMs: number },
+    task: () => Promise<void>,
+  ): Promise<void> {
+    let isDone = false;
+    const done = this.run(key, task).then(() => (isDone = true));
+    await this.#lifetime.pause(timeoutMs, signal, done);
+    if (isDone) return;
+    throw this.#lifetime.interruption(signal) ?? new ChannelError('RAFT_TIMEOUT', `${name} timed out`, 'no');
+  }
+}
