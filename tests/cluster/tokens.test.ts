@@ -9,6 +9,8 @@ import { KvClient } from '@raft/kv';
 import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { runLine } from '../../apps/client/src/cli.js';
+import { Connections } from '../../apps/client/src/connection/connections.js';
 import { freeBasePort } from '../support/ports.js';
 import { until } from '../support/until.js';
 import { startNode } from './support/node.js';
@@ -104,6 +106,25 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
       await says(new RegExp(`^warn refused a request from 127\\.0\\.0\\.1:\\d+: ${reason}`));
     } finally {
       client.close();
+    }
+  });
+
+  test('a running raft-client uses a replaced token file once its token is rejected', async () => {
+    const file = join(directory, 'client.token');
+    const connections = new Connections();
+    const succeedsWith = async (token: string): Promise<boolean> => {
+      writeFileSync(file, token);
+      const args = ['set', 'rotated', 'yes', '--peers', address, '--transport', kind, '--token-file', file];
+      return (
+        (await runLine(args, { env: { RAFT_TIMEOUT: '60s' }, directory, stdout() {}, stderr() {} }, connections)) === 0
+      );
+    };
+    try {
+      expect(await succeedsWith('revoked')).toBe(false);
+      expect(await succeedsWith(clientTokens.write)).toBe(true);
+      expect(await succeedsWith('not-loaded-by-the-server-yet')).toBe(true);
+    } finally {
+      await connections.close();
     }
   });
 

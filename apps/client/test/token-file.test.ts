@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { readToken } from '../src/flags/token.js';
+import { readToken, tokenReloader } from '../src/flags/token.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'raft-token-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -24,4 +24,15 @@ test('--token-file reports why a file is unusable', async () => {
   await expect(read('#todo\n')).rejects.toThrow('--token-file contains only comments');
   await expect(read(Buffer.from('raft_é', 'latin1'))).rejects.toThrow('--token-file is not valid UTF-8');
   await expect(read('raft_one\nraft_two\n')).rejects.toThrow('--token-file does not contain a valid token');
+});
+
+test('reloading reports an unusable file once, and recovers', async () => {
+  await read('raft_old');
+  const path = join(directory, 'token');
+  const notes: string[] = [];
+  const reload = tokenReloader({ name: '--token-file', path }, (text) => notes.push(text));
+  rmSync(path);
+  expect([reload(), reload(), notes.length]).toEqual([undefined, undefined, 1]);
+  writeFileSync(path, 'raft_new');
+  expect(reload()).toBe('raft_new');
 });

@@ -4,6 +4,7 @@ import { describeOpenFile, openTlsFiles } from '@raft/cli';
 import { maxBatchEntries } from '../backup/batches.js';
 import type { GivenOptions } from '../flags/options.js';
 import type { Request } from '../flags/request.js';
+import { tokenReloader } from '../flags/token.js';
 import { Attempts } from './attempts.js';
 import { findCluster, localCandidates, withCertificates } from './local-clusters.js';
 import { connectorFor } from './transports.js';
@@ -41,7 +42,8 @@ export class Connections {
     const attempts = new Attempts(cluster, await connectorFor(cluster));
     const client = new KvClient({
       peers: cluster.addresses,
-      connector: attempts,
+      // The client calls `reloadToken` when a server rejects the token.
+      connector: Object.assign(attempts, { reloadToken: tokenReloader(given.tokenFile, note) }),
       token,
       // Pass only an explicit timeout, because the client extends only its default timeout.
       timeoutMs: given.isTimeoutGiven ? given.timeoutMs : undefined,

@@ -1,3 +1,4 @@
+import { existsSync, statSync } from 'node:fs';
 import { isToken, parseSecrets, plainValue, readTextFile, UsageError } from '@raft/cli';
 import type { NamedFile } from '@raft/cli';
 import { startCommand } from '@raft/cli/internal';
@@ -15,6 +16,25 @@ export function readToken(file: NamedFile | undefined, env: Environment): string
   throw new UsageError(
     `${name} does not contain a valid token: expected one word, as printed by ${startCommand('raft-server token')}`,
   );
+}
+
+/** Returns a function that reads the token again. If the file is unusable, it reports that once and returns undefined. */
+export function tokenReloader(file: NamedFile | undefined, note: (text: string) => void): () => string | undefined {
+  // A pipe can be read only once, and opening it again could block forever.
+  if (file === undefined || !existsSync(file.path) || !statSync(file.path).isFile()) return () => undefined;
+  let reported: string | undefined;
+  return () => {
+    try {
+      const token = readToken(file, {});
+      reported = undefined;
+      return token;
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      if (error.message !== reported) note(`cannot reload the token: ${error.message}`);
+      reported = error.message;
+      return undefined;
+    }
+  };
 }
 
 function readFile(file: string, name: string): string {

@@ -1,16 +1,15 @@
-import { type Address, type CallOptions, ChannelError, type Logger, NotLeaderError, RaftError } from '@raft/core';
+import { type Address, ChannelError, type Logger, NotLeaderError, RaftError } from '@raft/core';
 import { HistoryChangedError } from '../errors.js';
 import type { ServerStatus } from '../status.js';
 import { reachTimeoutMs } from './discovery.js';
 import type { Lifetime } from './lifetime.js';
 import { type Answer, type AnswerOf, isError, type PreparedRequest, statusRequest } from './request.js';
+import { countDown, type SendLimits } from './send-limits.js';
 import { maxParallelProbes, type Servers } from './servers.js';
 import { SharedTasks } from './shared-tasks.js';
 
 /** Maximum number of skipped addresses to remember. */
 const maxSkipped = 256;
-
-export type SendLimits = CallOptions & { readonly timeoutMs: number };
 
 /** Sends one request, and resolves with the response, which may be an error. */
 type Send = (address: Address, request: PreparedRequest, limits: SendLimits, historyId?: number) => Promise<Answer>;
@@ -48,7 +47,7 @@ export class ClusterGuard {
 
   /** Sends a request that has no history id of its own. Rejects like {@link admit}. */
   async send(address: Address, request: PreparedRequest, limits: SendLimits): Promise<Answer> {
-    const left = this.#countDown(limits);
+    const left = countDown(this.#lifetime.clock, limits);
     let response: Answer;
     if (this.#servers.isLearned(address)) {
       const sentId = this.#servers.isUntried(address) ? await this.probe(address, limits) : this.#historyId;
@@ -67,7 +66,7 @@ export class ClusterGuard {
 
   /** Resolves with a server's history id, or 0 if it has none. Rejects with the server's error, or like {@link admit}. */
   async probe(address: Address, limits: SendLimits): Promise<number> {
-    const left = this.#countDown(limits);
+    const left = countDown(this.#lifetime.clock, limits);
     // Any other id would tell another cluster that it has a predecessor, and it would delay its locks.
     const response = await this.#send(address, statusRequest, limits, 0);
     const historyId = historyIdOf(response);
@@ -152,13 +151,6 @@ export class ClusterGuard {
 
   async #fetchStatus(address: Address): Promise<ServerStatus> {
     return statusOf(await this.#send(address, statusRequest, { timeoutMs: reachTimeoutMs }));
-  }
-
-  /** Lets consecutive requests share one timeout. */
-  #countDown({ timeoutMs, signal }: SendLimits): () => SendLimits {
-    const { clock } = this.#lifetime;
-    const deadline = clock.now() + timeoutMs;
-    return () => ({ timeoutMs: Math.max(1, Math.ceil(deadline - clock.now())), signal });
   }
 }
 

@@ -1,7 +1,8 @@
 import { type Address, ChannelError, RaftError } from '@raft/core';
-import type { ClusterGuard, SendLimits } from './cluster-guard.js';
+import type { ClusterGuard } from './cluster-guard.js';
 import { reachTimeoutMs } from './discovery.js';
 import type { Lifetime } from './lifetime.js';
+import type { SendLimits } from './send-limits.js';
 import type { Servers } from './servers.js';
 import { SharedTasks } from './shared-tasks.js';
 

@@ -17,6 +17,12 @@ export interface SingleServerConnector extends Connector {
   readonly isSingleServer: true;
 }
 
+/** A connector whose access token can change, such as one that reads it from a file. */
+interface ReloadingConnector extends Connector {
+  /** Returns the current token, or undefined if it is not available. Called when a server has rejected the token. */
+  reloadToken(): string | undefined;
+}
+
 /** A channel that may lead to a node in the same process, and then cannot lose a request. */
 export interface ServerChannel extends Channel {
   readonly isInProcess?: boolean | undefined;
@@ -45,8 +51,10 @@ const maxSilenceMs = 2400;
  * use.
  */
 export class Servers {
-  readonly #connector: Connector & Partial<SeedingConnector & SingleServerConnector>;
-  readonly #token: string | undefined;
+  readonly #connector: Connector & Partial<SeedingConnector & SingleServerConnector & ReloadingConnector>;
+  #token: string | undefined;
+  /** The channels with the previous token. They stay open, so that their requests in flight get a definite outcome. */
+  #retired: readonly Channel[] = [];
   readonly #configuredById: ReadonlyMap<NodeId, Address>;
   #configured: readonly Address[];
   /** From a {@link SeedingConnector}. They may be stale, so they count as untried until they respond. */
@@ -97,6 +105,10 @@ export class Servers {
   /** The server for the next request. */
   get target(): Address {
     return this.#target;
+  }
+
+  get token(): string | undefined {
+    return this.#token;
   }
 
   get count(): number {
@@ -171,6 +183,20 @@ export class Servers {
   /** The cluster has a new history, whose membership may have a lower index. */
   forgetIndex(): void {
     this.#learnedIndex = 0;
+  }
+
+  /**
+   * Returns whether there is another token to try. Switching only after a rejection gives the servers time to load a new
+   * token.
+   */
+  replaceToken(rejected: string | undefined): boolean {
+    if (rejected !== this.#token) return true;
+    this.#token = this.#connector.reloadToken?.() ?? rejected;
+    if (rejected === this.#token) return false;
+    for (const channel of this.#retired) channel.close();
+    this.#retired = [...this.#channels.values()];
+    this.#channels.clear();
+    return true;
   }
 
   channel(address: Address): ServerChannel {
@@ -271,7 +297,7 @@ export class Servers {
   }
 
   close(): void {
-    for (const channel of this.#channels.values()) channel.close();
+    for (const channel of [...this.#retired, ...this.#channels.values()]) channel.close();
     this.#channels.clear();
   }
 

@@ -1,5 +1,6 @@
-import { type CallOptions, ChannelError } from '@raft/core';
+import { ChannelError } from '@raft/core';
 import type { Lifetime } from './lifetime.js';
+import type { SendLimits } from './send-limits.js';
 
 /** Lets concurrent calls wait for one task, such as the probe of a server, each with its own timeout and signal. */
 export class SharedTasks {
@@ -18,12 +19,7 @@ export class SharedTasks {
   }
 
   /** Like {@link run}, but stops waiting at the caller's limits. `name` describes the task in a timeout error. */
-  async join(
-    key: string,
-    name: string,
-    { timeoutMs, signal }: CallOptions & { readonly timeoutMs: number },
-    task: () => Promise<void>,
-  ): Promise<void> {
+  async join(key: string, name: string, { timeoutMs, signal }: SendLimits, task: () => Promise<void>): Promise<void> {
     let isDone = false;
     const done = this.run(key, task).then(() => (isDone = true));
     await this.#lifetime.pause(timeoutMs, signal, done);

@@ -5,7 +5,7 @@ import type { ErrorResponse } from '../../wire/response.js';
 import { assert } from '../assert.js';
 import { BatchSupport } from '../batch-support.js';
 import type { Attempt } from '../call.js';
-import { ClusterGuard, historyIdOf, type SendLimits } from '../cluster-guard.js';
+import { ClusterGuard, historyIdOf } from '../cluster-guard.js';
 import type { Discovery } from '../discovery.js';
 import type { Lifetime } from '../lifetime.js';
 import { Probes } from '../probes.js';
@@ -13,6 +13,7 @@ import { Relocation } from '../relocation.js';
 import { type Answer, isBatchAnswer, isError, type PreparedRequest, type Protocol, statusRequest } from '../request.js';
 import { decodeServerResponse } from '../responses.js';
 import { isRefusedCall } from '../retry-policy.js';
+import { countDown, type SendLimits } from '../send-limits.js';
 import type { Servers } from '../servers.js';
 import type { Slot } from '../session-window.js';
 import { StrandedCommands } from '../stranded-commands.js';
@@ -48,6 +49,7 @@ export interface SentAttempt {
   readonly address: string;
   /** Whether the request acknowledged all earlier commands of its session. */
   wasOldest: boolean;
+  readonly token?: string | undefined;
 }
 
 /** The last stage. It makes one attempt, at the server that is most likely the leader. */
@@ -77,7 +79,8 @@ export class ConnectionStage {
 
   send(attempt: Attempt): void {
     assert(attempt.timeoutMs > 0 && attempt.timeoutMs <= attempt.leftMs, 'an attempt ends by the deadline of its call');
-    const sent: SentAttempt = { attempt, address: this.#parts.servers.target, wasOldest: false };
+    const { target, token } = this.#parts.servers;
+    const sent: SentAttempt = { attempt, address: target, wasOldest: false, token };
     let response: Promise<Uint8Array> | undefined;
     try {
       response = this.#start(sent);
@@ -105,10 +108,17 @@ export class ConnectionStage {
     );
   }
 
-  /** The earlier stages would follow a server into its history, so they get such a rejection only if the guard agrees. */
   #rejected(sent: SentAttempt, response: ErrorResponse): void {
     const { attempt, address } = sent;
     const { call } = attempt;
+    if (rejectsToken(response) && this.#parts.servers.replaceToken(sent.token)) {
+      // This code retries the call at the same server.
+      return this.#respond(
+        sent,
+        this.#failed(sent, new ChannelError('RAFT_CHANNEL_BUSY', response.error.message, 'no')),
+      );
+    }
+    // The earlier stages would follow a server into its history, so they get that rejection only if the guard agrees.
     const historyId = historyIdOf(response);
     if (historyId === 0 || historyId === call.history.id) return this.#respond(sent, response);
     const timeoutMs = Math.min(attempt.timeoutMs, call.deadline - this.#parts.lifetime.clock.now());
@@ -138,6 +148,20 @@ export class ConnectionStage {
 
   /** Sends a request to the given server. Resolves with its response, which may be an error other than a timeout. */
   async sendUnchecked(
+    address: string,
+    request: PreparedRequest,
+    limits: SendLimits,
+    historyId?: number,
+  ): Promise<Answer> {
+    const { servers, lifetime } = this.#parts;
+    const { token } = servers;
+    const left = countDown(lifetime.clock, limits);
+    const response = await this.#exchange(address, request, limits, historyId);
+    if (!rejectsToken(response) || !servers.replaceToken(token)) return response;
+    return this.#exchange(address, request, left(), historyId);
+  }
+
+  async #exchange(
     address: string,
     request: PreparedRequest,
     { timeoutMs, signal }: SendLimits,
@@ -244,6 +268,11 @@ export class ConnectionStage {
     const response: ErrorResponse = { type: 'error', error, maybeDone: false };
     return response;
   }
+}
+
+function rejectsToken(response: Answer): boolean {
+  if (!isError(response) || response.maybeDone) return false;
+  return response.error.code === 'RAFT_UNAUTHENTICATED' || response.error.code === 'RAFT_PERMISSION_DENIED';
 }
 
 /** Makes a call fail over from a server that has not run it. */
