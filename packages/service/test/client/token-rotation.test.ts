@@ -36,7 +36,7 @@ it.each([
 ])('retries each rejected call once with the new token (%s)', async (code, script) => {
   const { clock, servers, client } = setUp();
   servers.on('new', script);
-  const outcomes = [client.propose(bytes), client.read(bytes), client.status('a')].map((call) => watch(call));
+  const outcomes = [client.propose(bytes), client.read(bytes), client.status('a')].map((call) => watch<unknown>(call));
   await clock.advance(100);
   expect(outcomes.map((outcome) => outcome.code)).toEqual([code, code, code]);
   expect(servers.asked.filter(({ address }) => address === 'new')).toHaveLength(3);
