@@ -22,6 +22,8 @@ export interface StatusReport {
     readonly id: string;
     /** With discovery, the member's `owner` or host name. Absent if unknown. */
     readonly label?: string;
+    /** Absent if the member has no zone, or if it is unknown. */
+    readonly zone?: string;
     readonly address: string;
     readonly role: 'leader' | 'voter' | 'learner';
     /** Milliseconds since the leader last heard from the member: 0 for the leader itself, and null if unknown. */

@@ -483,6 +483,8 @@ export interface MemberStatus {
   readonly id: NodeId;
   /** The member's `owner` or host name, for display. Absent if unknown. */
   readonly label?: string | undefined;
+  /** The member's `zone`. Absent if it has none, or if it is unknown. */
+  readonly zone?: string | undefined;
   readonly role: 'leader' | 'voter' | 'learner';
   /** Milliseconds since the leader last heard from the member, as far as this node knows. Absent if it has not. */
   readonly lastContactMs?: number | undefined;

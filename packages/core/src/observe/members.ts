@@ -5,6 +5,8 @@ export interface MemberReport {
   readonly id: string;
   /** See `MemberStatus.label`. */
   readonly label?: string;
+  /** See `MemberStatus.zone`. */
+  readonly zone?: string;
   readonly address: string;
   readonly role: 'leader' | 'voter' | 'learner';
   /** Milliseconds since the leader last heard from the member: 0 for the leader itself, and null if unknown. */
@@ -29,10 +31,11 @@ export function describeMembers(
   const contacts = new Map((leader?.peers ?? autopilot?.members)?.map(({ id, lastContactMs }) => [id, lastContactMs]));
   return [...new Set([...voters, ...membership.learners])].map((id) => {
     const contactMs = id === leader?.id ? 0 : contacts.get(id);
-    const label = autopilot?.members.find((member) => member.id === id)?.label;
+    const { label, zone } = autopilot?.members.find((member) => member.id === id) ?? {};
     return {
       id,
       ...(label !== undefined && { label }),
+      ...(zone !== undefined && { zone }),
       address: membership.addresses[id] ?? '',
       role: id === leaderId ? 'leader' : voters.has(id) ? 'voter' : 'learner',
       lastContactMs: contactMs === undefined ? null : Math.round(contactMs),
