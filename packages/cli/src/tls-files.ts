@@ -4,7 +4,7 @@ import { isIP } from 'node:net';
 import { resolve } from 'node:path';
 import type { Logger } from '@raft/core';
 import type { MutualTls, TlsConfig } from '@raft/net';
-import { expiryOf } from './certificates/chain.js';
+import { expiryOf, ExpiryWarning } from '@raft/net/internal';
 import { loadCredentials, predictRejection } from './certificates/credentials.js';
 import type { Credentials } from './certificates/credentials.js';
 import { describeOpenFile } from './secret-files.js';
@@ -16,9 +16,6 @@ import { UsageError } from './usage-error.js';
 const pollIntervalMs = 1000;
 /** Files that failed to load are retried after this many polls, because validation takes tens of milliseconds. */
 const retryPolls = 5;
-const dayMs = 86_400_000;
-/** Start logging warnings this many days before a certificate expires. */
-const warnDays = 14;
 const absent = new Uint8Array();
 
 export interface TlsFilesOptions {
@@ -60,7 +57,7 @@ export class TlsFiles implements MutualTls {
   /** The error already logged for the most recently observed version. */
   #failure: string | undefined;
   #pollsToSkip = 0;
-  #reported: 'warn' | 'error' | undefined;
+  readonly #expiry = new ExpiryWarning('renew it, and restart the server if the file is a copy that does not update');
 
   /** Throws a {@link UsageError} that names the file and suggests a fix. */
   constructor(names: Partial<TlsFileNames>, options: TlsFilesOptions = {}) {
@@ -180,22 +177,13 @@ export class TlsFiles implements MutualTls {
     if (rejection !== undefined && isWorking) throw new UsageError(rejection);
     this.#loaded = loaded;
     this.#rejection = rejection;
-    this.#reported = undefined;
     logger('info', 'reloaded TLS certificates for new connections', { until: new Date(this.expiresAt).toISOString() });
     const risk = this.#describeRejection();
     if (risk !== undefined) logger('warn', risk, { event: 'tls_risk' });
   }
 
   #reportExpiry(logger: Logger): void {
-    const remainingMs = this.expiresAt - Date.now();
-    const level = remainingMs < 0 ? 'error' : 'warn';
-    if (remainingMs > warnDays * dayMs || this.#reported === level) return;
-    this.#reported = level;
-    const title = this.#loaded.firstToExpire?.title;
-    const date = new Date(this.expiresAt).toISOString();
-    const fix = 'renew it, and restart the server if the file is a copy that does not update';
-    if (level === 'warn') logger(level, `${title} expires on ${date}; ${fix}`, { event: 'tls_expiring' });
-    else logger(level, `${title} expired on ${date}, so new TLS connections fail; ${fix}`, { event: 'tls_expired' });
+    this.#expiry.check(this.#loaded.firstToExpire, Date.now(), logger);
   }
 }
 

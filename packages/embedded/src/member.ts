@@ -7,6 +7,7 @@ import { totalMemoryBytes } from '@raft/kv/internal';
 import { hostApp, startMember } from '@raft/member/internal';
 import type { HandoverOptions, Member } from '@raft/member/internal';
 import { memoryStorage } from '@raft/storage-memory';
+import { watchExpiry } from './certificate-expiry.js';
 import { tokenLookup } from './client-tokens.js';
 import { localAddress } from './local-connector.js';
 import type { MemberCode } from './member-code.js';
@@ -91,6 +92,7 @@ export async function startLocalMember(
   }).catch((error: unknown) => explainStartError(error, options, files));
 
   const { node, handover } = member;
+  if (tls !== undefined && members !== undefined) watchExpiry(tls, options.thread === true, logger, member.stopped);
   warnOfIgnoredOptions(options, resolved, clusterId);
   if (node.status().lastIndex === 0) warnOfWaitingToJoin(resolved, member.logger);
   // Unlike a server, an application neither waits for its peers nor exits because of them.

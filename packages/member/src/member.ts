@@ -17,6 +17,8 @@ import { renderingSuggestions } from './suggestions.js';
 export interface Member {
   /** Stopping it also closes the transport and ends all background work, as a fatal error does. */
   readonly node: MemberNode;
+  /** Aborts when the node stops, for any reason. */
+  readonly stopped: AbortSignal;
   /** Serves the requests of clients. */
   readonly handler: CallHandler;
   /** A logger that adds this cluster's connection flags to the commands that its messages suggest. */
@@ -101,6 +103,7 @@ export async function startMember(options: MemberOptions): Promise<Member> {
   if (fixed !== undefined) logMembershipMismatch(fixed, status, names, logger);
   return {
     node,
+    stopped: stopped.signal,
     handler,
     logger,
     otherCluster: findOtherCluster(transport, status, { ...options, id, peers: fixed?.peers ?? {}, timeoutMs: min }),

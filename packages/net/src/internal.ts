@@ -26,6 +26,17 @@ export type { EnvelopeSource } from './peer/envelope-queue.js';
 export type { LinkEnd, PeerDial, PeerWriter } from './peer/peer.js';
 export { validateHello, validateReply } from './security/handshake.js';
 export type { VersionedHello } from './security/handshake.js';
+export {
+  authoritiesOf,
+  buildChain,
+  describeDates,
+  expiryOf,
+  isAnchor,
+  isSelfIssued,
+  quoteName,
+} from './security/certificate-chain.js';
+export type { CertificateList, Chain, Link } from './security/certificate-chain.js';
+export { ExpiryWarning, firstToExpire } from './security/certificate-expiry.js';
 export { readUsages } from './security/certificate-usages.js';
 export { validateCertificate } from './security/tls.js';
 export { TlsIdentity } from './security/tls-identity.js';

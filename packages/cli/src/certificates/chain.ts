@@ -1,85 +1,14 @@
-import type { X509Certificate } from 'node:crypto';
-import { readUsages } from '@raft/net/internal';
+import { describeDates, isAnchor, isSelfIssued, quoteName, readUsages } from '@raft/net/internal';
+import type { Chain, Link } from '@raft/net/internal';
 import type { CertificateFile } from './pem.js';
 
 /** An extended key usage: accepting connections, or opening them. */
 export type TlsUsage = 'serverAuth' | 'clientAuth';
 
-/** A certificate, and how messages refer to it. */
-export interface Link {
-  readonly certificate: X509Certificate;
-  readonly title: string;
-  /** Whether it is in the CA file. */
-  readonly isTrusted: boolean;
-}
-
-/** A leaf certificate, followed by its issuers as far as they are known. */
-export type Chain = readonly [Link, ...Link[]];
-
 const usageIds: Readonly<Record<TlsUsage, string>> = {
   serverAuth: '1.3.6.1.5.5.7.3.1',
   clientAuth: '1.3.6.1.5.5.7.3.2',
 };
-
-export const expiryOf = ({ certificate }: Link): number => Date.parse(certificate.validTo);
-
-export const isSelfIssued = ({ subject, issuer }: X509Certificate): boolean => subject === issuer;
-
-/** Despite its type, an empty subject or issuer is undefined. */
-const quoteName = (name: string | undefined): string => JSON.stringify((name ?? '').replaceAll('\n', ', '));
-
-function leafOf({ source, certificates }: CertificateFile): Link {
-  return { certificate: certificates[0], title: source, isTrusted: false };
-}
-
-/** Returns the certificates in the CA file, starting with the one that expires last. */
-export const authoritiesOf = (ca: CertificateFile | undefined): Link[] => linksOf(ca, true);
-
-function linksOf(file: CertificateFile | undefined, isTrusted: boolean): Link[] {
-  const links = file?.certificates.map((certificate) => {
-    const isAlone = file.certificates.length === 1;
-    const title = isAlone ? file.source : `${file.source}: certificate ${quoteName(certificate.subject)}`;
-    return { certificate, title, isTrusted };
-  });
-  return (links ?? []).toSorted((one, other) => expiryOf(other) - expiryOf(one));
-}
-
-/**
- * Follows the issuers from the leaf. Like OpenSSL, this prefers the CA file and certificates that are valid now, so an
- * old CA or a cross-signed root that is still in a file does not count.
- */
-export function buildChain(cert: CertificateFile, ca: CertificateFile | undefined): Chain {
-  const leaf = leafOf(cert);
-  const isOutdated = (link: Link): number => Number(describeDates(link) !== undefined);
-  const candidates = [authoritiesOf(ca), linksOf(cert, false)]
-    .flatMap((links) => links.toSorted((one, other) => isOutdated(one) - isOutdated(other)))
-    .filter(({ certificate }) => certificate !== leaf.certificate);
-  const chain: [Link, ...Link[]] = [leaf];
-  for (const link of chain) {
-    const issuer = candidates.find((other) => !chain.includes(other) && isIssuer(other.certificate, link.certificate));
-    if (issuer !== undefined && !isAnchor(link)) chain.push(issuer);
-  }
-  return chain;
-}
-
-export const isAnchor = ({ certificate, isTrusted }: Link): boolean => isTrusted && isSelfIssued(certificate);
-
-function isIssuer(issuer: X509Certificate, certificate: X509Certificate): boolean {
-  try {
-    return issuer.subject === certificate.issuer && certificate.verify(issuer.publicKey);
-  } catch {
-    // The runtime does not support the key type, so it cannot use this issuer in a handshake either.
-    return false;
-  }
-}
-
-/** Returns the reason why a certificate is not valid now, if any. */
-export function describeDates(link: Link): string | undefined {
-  const [from, to] = [Date.parse(link.certificate.validFrom), expiryOf(link)];
-  if (to < Date.now()) return `${link.title} expired on ${new Date(to).toISOString()}; renew the certificate`;
-  if (from <= Date.now()) return undefined;
-  return `${link.title} is not valid before ${new Date(from).toISOString()}; check the system clock`;
-}
 
 /** Returns the reason why the extended key usage of a certificate rules out one of these usages, if it does. */
 export function describeUsages({ certificate, title }: Link, usages: readonly TlsUsage[]): string | undefined {

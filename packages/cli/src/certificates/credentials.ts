@@ -1,20 +1,21 @@
 import type { X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import type { SecureContextOptions } from 'node:tls';
-import { readUsages, validateCertificate } from '@raft/net/internal';
-import type { TlsFileNames } from '../tls-flags.js';
-import { UsageError } from '../usage-error.js';
 import {
   authoritiesOf,
   buildChain,
-  describeChain,
   describeDates,
-  describeUsages,
-  expiryOf,
+  firstToExpire,
   isAnchor,
   isSelfIssued,
-} from './chain.js';
-import type { Chain, Link, TlsUsage } from './chain.js';
+  readUsages,
+  validateCertificate,
+} from '@raft/net/internal';
+import type { Chain, Link } from '@raft/net/internal';
+import type { TlsFileNames } from '../tls-flags.js';
+import { UsageError } from '../usage-error.js';
+import { describeChain, describeUsages } from './chain.js';
+import type { TlsUsage } from './chain.js';
 import { readCertificates, readKey } from './pem.js';
 import type { CertificateFile, KeyFile } from './pem.js';
 import { handshakeWithSelf } from './self-handshake.js';
@@ -58,10 +59,7 @@ export function loadCredentials(
     const { code, message } = error as NodeJS.ErrnoException;
     reject(`cannot use ${(cert ?? ca)?.source}: ${failures[code ?? ''] ?? `${message}; generate new certificates`}`);
   }
-  // If the chain does not lead to the CA file, that file still verifies the other side until its last CA expires. Only
-  // the leaf's own issuer counts then: what follows may be a cross-signed root that the other side never uses.
-  const relied = chain?.some(isAnchor) === true ? chain : [...(chain?.slice(0, 2) ?? []), ...authorities.slice(0, 1)];
-  return { pem, ca, chain, firstToExpire: relied.toSorted((one, other) => expiryOf(one) - expiryOf(other))[0] };
+  return { pem, ca, chain, firstToExpire: firstToExpire(chain, ca) };
 }
 
 /**

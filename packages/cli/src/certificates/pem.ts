@@ -1,17 +1,15 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
 import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs';
+import type { CertificateList } from '@raft/net/internal';
 import { readTextFile } from '../text-file.js';
 import { tlsContents } from '../tls-flags.js';
 import type { NamedFile, TlsPart } from '../tls-flags.js';
 import { UsageError } from '../usage-error.js';
 
 /** The certificates in a file, and their canonical PEM text. */
-export interface CertificateFile {
-  /** The setting and the path, for messages. */
-  readonly source: string;
+export interface CertificateFile extends CertificateList {
   readonly pem: string;
-  readonly certificates: readonly [X509Certificate, ...X509Certificate[]];
 }
 
 export interface KeyFile {
