@@ -202,3 +202,15 @@ describe('the version of the state machine', () => {
     expect(footerOf({ latest: 1 }, { latest: 1 }, { latest: 1 }, {})).toBe('state machine: version 1 is active');
   });
 });
+
+test('shows the zones, including that of an unreachable member', () => {
+  const members = ['1', '2'].map((id) => ({ id, zone: `rack-${id}`, role: 'voter' as const, stopping: false }));
+  const autopilot = { phase: 'member', targetVoters: 3, otherClusters: 0, members } as const;
+  const both = { ...membership, voters: ['1', '2'], addresses: { 1: 'a:1', 2: 'b:1' } };
+  const responses = [
+    { address: 'a:1', status: { ...status, membership: both, autopilot } },
+    { address: 'b:1', error: 'down' },
+  ];
+  expect(statusTable(responses)).toMatch(/zone rack-1\n.*zone rack-2; /);
+  expect(statusJson(responses)).toMatchObject({ members: [{ zone: 'rack-1' }, { zone: 'rack-2' }] });
+});

@@ -17,6 +17,7 @@ import { program as certs, readCertificatesOptions } from './certs/options.js';
 import { configFlags, describeConfig } from './flags/config-file.js';
 import { settleDirectory } from './flags/directory.js';
 import { readFlags } from './flags/flags.js';
+import { readZone } from './node/discovery-options.js';
 import { hasData } from './node/earlier-data.js';
 import { createLog } from './node/log.js';
 import { describeRisks, program as server, readOptions } from './node/options.js';
@@ -70,16 +71,16 @@ async function serve(line: CommandLine): Promise<number> {
   const unknown = describeUnknownVariables(process.env);
   try {
     const options = readOptions(line);
+    const zone = readZone(line);
+    const warnings = line.warnings().concat(zone.warning ?? []);
     if (line.get(configFlags.print)) {
       // Reject a secret that was given instead of its file name, rather than print it.
       options.clusterToken?.();
-      for (const warning of line.warnings()) process.stderr.write(`raft-server: warning: ${escapeControls(warning)}\n`);
-      return await print(describeConfig(server, line));
+      for (const warning of warnings) process.stderr.write(`raft-server: warning: ${escapeControls(warning)}\n`);
+      return await print(describeConfig(server, line, zone.warning === undefined ? [] : ['zone']));
     }
     const settled = await settleDirectory(line, hasData);
-    const notes = [unknown, settled?.note, ...line.warnings(), ...describeRisks(options)].filter(
-      (note) => note !== undefined,
-    );
+    const notes = [unknown, settled?.note, ...warnings, ...describeRisks(options)].filter((note) => note !== undefined);
     return await runServer({ ...options, directory: settled?.directory ?? '' }, notes);
   } catch (error) {
     // The missing value may be in a variable whose name is misspelled.

@@ -1,9 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Environment } from '@raft/cli/internal';
+import type { CommandLine, Environment } from '@raft/cli/internal';
 import { expect, it } from 'vitest';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
+import { describeConfig } from '../src/flags/config-file.js';
 import { readFlags } from '../src/flags/flags.js';
+import { readZone } from '../src/node/discovery-options.js';
 import { program, readOptions } from '../src/node/options.js';
 import type { ServerOptions } from '../src/node/options.js';
 import { UsageError } from '../src/usage-error.js';
@@ -20,9 +22,9 @@ it('reads the settings from flags, the environment and a config file', async () 
   writeFileSync(file, 'discover: [a:7001, b:7001]\nremove-after: 2m\n');
   // RAFT_PEERS is meant for raft-client.
   const env = { RAFT_CONFIG: file, RAFT_BOOTSTRAP_EXPECT: '0', RAFT_PEERS: 'a:7001' };
-  expect(await parse('--voters 5', env)).toMatchObject({
+  expect(await parse('--voters 5 --zone east', env)).toMatchObject({
     peers: undefined,
-    discovery: { addresses: ['a:7001', 'b:7001'], voters: 5, bootstrapExpect: 0, removeAfterMs: 120_000 },
+    discovery: { addresses: ['a:7001', 'b:7001'], voters: 5, zone: 'east', bootstrapExpect: 0, removeAfterMs: 120_000 },
   });
 });
 
@@ -37,9 +39,22 @@ it.each([
   ['--discover a:1 --transport inmemory', 'use grpc or tcp'],
   ['--id 1 --peers 1=a:1 --remove-after 5m', '--remove-after requires --discover'],
   ['--id 1 --peers 1=a:1 --leave-on-stop', '--leave-on-stop requires --discover'],
+  ['--id 1 --peers 1=a:1 --zone east', '--zone requires --discover'],
+  ['--discover a:1 --zone a\tb', '--zone must not have control characters'],
   ['--id 1 --peers 1=a:1 --ephemeral', '--ephemeral requires --discover'],
   ['--discover a:1 --storage level --data d --ephemeral --id 1', 'remove --id'],
 ])('rejects %s', async (args, message) => {
   await expect(parse(args)).rejects.toThrow(UsageError);
   await expect(parse(args)).rejects.toThrow(message);
+});
+
+it.each([
+  ['--id 1 --peers 1=a:1', 'it requires --discover', 'east'],
+  ['--discover a:1', 'it is empty', ''],
+  ['--discover a:1', 'it must be at most 255 characters, got 256', 'z'.repeat(256)],
+])('with %s, ignores RAFT_ZONE with the warning that %s', async (args, reason, zone) => {
+  const line = (await readFlags(program, args.split(' '), { RAFT_ZONE: zone }, '1.2.3')) as CommandLine;
+  expect(readOptions(line).discovery?.zone).toBeUndefined();
+  expect(readZone(line).warning).toBe(`ignoring RAFT_ZONE: ${reason}`);
+  expect(describeConfig(program, line, ['zone'])).toContain('# zone: none');
 });

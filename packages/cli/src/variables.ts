@@ -11,6 +11,7 @@ export const variables: readonly string[] = [
     'HEARTBEAT_INTERVAL',
     'ELECTION_TIMEOUT',
     'PRIORITY',
+    'ZONE',
     'AUTO_CHECK',
     'RESTORE_FROM',
     'LEASE_READS',

@@ -44,6 +44,11 @@ export interface JoinOptions {
    * serving while lookups fail. Default false. A fixed list of IP addresses implies it.
    */
   readonly completeDiscovery?: boolean | undefined;
+  /**
+   * With `discover`: a name for the instances that fail together, such as an availability zone, a rack or a host. The
+   * cluster spreads its voters across the zones. An empty string is ignored with a warning. Default: none.
+   */
+  readonly zone?: string | undefined;
   /** With `discover`: the `host:port` at which the others reach this instance. Default: derived from `listen`. */
   readonly advertise?: Address | undefined;
   /** This instance's key in `peers`. A number is converted to a string. With `discover`, ids are generated. */
@@ -158,6 +163,7 @@ const optionNames: Readonly<Record<keyof JoinOptions, true>> = {
   bootstrapExpect: true,
   removeAfterMs: true,
   completeDiscovery: true,
+  zone: true,
   advertise: true,
   id: true,
   peers: true,
@@ -270,7 +276,14 @@ function resolveDiscovery(options: JoinOptions, source: Discover, id: NodeId | u
 /** A lower limit is probably given in the wrong unit. */
 const minMemoryBytes = 8 * 1024 * 1024;
 
-const discoveryOptionNames = ['voters', 'bootstrapExpect', 'removeAfterMs', 'completeDiscovery', 'advertise'] as const;
+const discoveryOptionNames = [
+  'voters',
+  'bootstrapExpect',
+  'removeAfterMs',
+  'completeDiscovery',
+  'zone',
+  'advertise',
+] as const;
 
 function checkStorage({ directory, ephemeral, peers, shared }: JoinOptions): void {
   checkOptional('ephemeral', ephemeral, 'boolean');

@@ -41,6 +41,7 @@ const networkOptions = [
   'bootstrapExpect',
   'removeAfterMs',
   'completeDiscovery',
+  'zone',
 ] as const;
 
 /** Ignored options are not errors, so that the same call works where a variable turns off `discover` or `thread`. */
@@ -52,6 +53,7 @@ export function warnOfIgnoredOptions(
   const warn = (names: readonly string[], reason: string): void =>
     logger('warn', `ignoring ${names.join(', ')}: ${reason}`, { event: 'option_ignored', names });
   if (options.maxBlockedMs !== undefined && options.thread !== true) warn(['maxBlockedMs'], 'thread is not true');
+  if (options.zone === '' && members !== undefined) warn(['zone'], 'it is empty');
   // A worker thread gets `discover` only as part of `members`.
   if (members !== undefined) return;
   const unused = networkOptions.filter((name) => options[name] !== undefined && options[name] !== false);

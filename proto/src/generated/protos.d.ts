@@ -9357,6 +9357,9 @@ export namespace kv {
             /** MemberStatus label. */
             label: string;
 
+            /** MemberStatus zone. */
+            zone: string;
+
             /**
              * Encodes the specified MemberStatus message. Does not implicitly {@link kv.v1.MemberStatus.verify|verify} messages.
              * @param message MemberStatus message or plain object to encode
@@ -9395,6 +9398,9 @@ export namespace kv {
 
                 /** MemberStatus label */
                 label?: (string|null);
+
+                /** MemberStatus zone */
+                zone?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -11714,6 +11720,9 @@ export namespace kv {
             /** InstanceReport backupId. */
             backupId: number;
 
+            /** InstanceReport zone. */
+            zone: string;
+
             /**
              * Encodes the specified InstanceReport message. Does not implicitly {@link kv.v1.InstanceReport.verify|verify} messages.
              * @param message InstanceReport message or plain object to encode
@@ -11830,6 +11839,9 @@ export namespace kv {
 
                 /** InstanceReport backupId */
                 backupId?: (number|null);
+
+                /** InstanceReport zone */
+                zone?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -12134,6 +12146,9 @@ export namespace kv {
             /** RosterEntry stopsFirst. */
             stopsFirst: boolean;
 
+            /** RosterEntry zone. */
+            zone: string;
+
             /**
              * Encodes the specified RosterEntry message. Does not implicitly {@link kv.v1.RosterEntry.verify|verify} messages.
              * @param message RosterEntry message or plain object to encode
@@ -12184,6 +12199,9 @@ export namespace kv {
 
                 /** RosterEntry stopsFirst */
                 stopsFirst?: (boolean|null);
+
+                /** RosterEntry zone */
+                zone?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -12234,6 +12234,7 @@ export const kv = $root.kv = (() => {
             MemberStatus.prototype.lastContactMs = null;
             MemberStatus.prototype.stopping = false;
             MemberStatus.prototype.label = "";
+            MemberStatus.prototype.zone = "";
 
             let $oneOfFields;
 
@@ -12257,6 +12258,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(32).bool(message.stopping);
                 if (message.label != null && $hasOwn.call(message, "label") && message.label !== "")
                     writer.uint32(42).string(message.label);
+                if (message.zone != null && $hasOwn.call(message, "zone") && message.zone !== "")
+                    writer.uint32(50).string(message.zone);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -12325,6 +12328,15 @@ export const kv = $root.kv = (() => {
                                 message.label = value;
                             else
                                 delete message.label;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.zone = value;
+                            else
+                                delete message.zone;
                             continue;
                         }
                     }
@@ -15089,6 +15101,7 @@ export const kv = $root.kv = (() => {
             InstanceReport.prototype.stopsFirst = false;
             InstanceReport.prototype.mayReturn = false;
             InstanceReport.prototype.backupId = 0;
+            InstanceReport.prototype.zone = "";
 
             InstanceReport.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -15161,6 +15174,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(240).bool(message.mayReturn);
                 if (message.backupId != null && $hasOwn.call(message, "backupId") && (typeof message.backupId === "object" ? message.backupId.low || message.backupId.high : message.backupId !== 0))
                     writer.uint32(248).uint64(message.backupId);
+                if (message.zone != null && $hasOwn.call(message, "zone") && message.zone !== "")
+                    writer.uint32(258).string(message.zone);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -15454,6 +15469,15 @@ export const kv = $root.kv = (() => {
                                 message.backupId = value;
                             else
                                 delete message.backupId;
+                            continue;
+                        }
+                    case 32: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.zone = value;
+                            else
+                                delete message.zone;
                             continue;
                         }
                     }
@@ -15831,6 +15855,7 @@ export const kv = $root.kv = (() => {
             RosterEntry.prototype.hasDirectory = false;
             RosterEntry.prototype.label = "";
             RosterEntry.prototype.stopsFirst = false;
+            RosterEntry.prototype.zone = "";
 
             let $oneOfFields;
 
@@ -15862,6 +15887,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(66).string(message.label);
                 if (message.stopsFirst != null && $hasOwn.call(message, "stopsFirst") && message.stopsFirst !== false)
                     writer.uint32(72).bool(message.stopsFirst);
+                if (message.zone != null && $hasOwn.call(message, "zone") && message.zone !== "")
+                    writer.uint32(82).string(message.zone);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -15966,6 +15993,15 @@ export const kv = $root.kv = (() => {
                                 message.stopsFirst = value;
                             else
                                 delete message.stopsFirst;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.zone = value;
+                            else
+                                delete message.zone;
                             continue;
                         }
                     }

@@ -82,11 +82,18 @@ export function statusTable(responses: readonly StatusResponse[]): string {
     const id = 'status' in response ? response.status.id : member?.id;
     const differs = id !== undefined && lastCheck !== undefined && lastCheck.differing.includes(id);
     const alarm = differs ? [`STATE DIFFERS at index ${lastCheck.index}: see raft-client check`] : [];
-    return [...alarm, ...remarksOn(response, member)].join('; ');
+    return [...alarm, ...zoneRemark(response, member), ...remarksOn(response, member)].join('; ');
   });
   const version = versionOf(responses);
   const footer = version === undefined ? [] : ['', describeVersion(version)];
   return [first, ...rows.map((line, at) => `${line}  ${remarks[at]}`.trimEnd()), ...footer].join('\n');
+}
+
+/** Prefers the server's own report, because a leader of an earlier release does not relay zones. */
+function zoneRemark(response: StatusResponse, member: MemberReport | undefined): string[] {
+  const status = 'status' in response ? response.status : undefined;
+  const { zone } = status?.autopilot?.members.find(({ id }) => id === status.id) ?? member ?? {};
+  return zone === undefined ? [] : [`zone ${oneLine(zone)}`];
 }
 
 function remarksOn(response: StatusResponse, member: MemberReport | undefined): string[] {

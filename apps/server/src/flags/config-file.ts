@@ -23,12 +23,13 @@ export function configurableFlags(program: Program): Flag[] {
 }
 
 /** Returns a config file with the given values and their sources. The other flags are comments with their defaults. */
-export function describeConfig(program: Program, line: CommandLine): string {
+export function describeConfig(program: Program, line: CommandLine, ignored: readonly string[] = []): string {
   const flags = configurableFlags(program);
   // --join and --discover override peers that were set elsewhere, but one file cannot have both.
   const overridesPeers = flags.some((flag) => ['join', 'discover'].includes(flag.name) && Boolean(line.get(flag)));
   const lines = flags.map((flag) => {
-    const given = overridesPeers && flag.name === 'peers' ? undefined : line.raw(flag);
+    const isIgnored = ignored.includes(flag.name) || (overridesPeers && flag.name === 'peers');
+    const given = isIgnored ? undefined : line.raw(flag);
     if (given === undefined) return `# ${flag.name}: ${describeDefault(flag) ?? 'none'}`;
     // The flag stays set, so that no server starts from this file without its protection.
     const isHidden = secretFiles.has(flag.name) && !existsSync(plainValue(given));

@@ -1,4 +1,5 @@
-import { duration, integer, parseAddress, splitList, text, toggle } from '@raft/cli/internal';
+import { plainValue } from '@raft/cli';
+import { duration, integer, parseAddress, splitList, text, toggle, validateZone } from '@raft/cli/internal';
 import type { CommandLine, Flag } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
 
@@ -32,9 +33,12 @@ const settings = {
   leaveOnStop: toggle('leave-on-stop', 'With --discover: give up the membership when stopping, even with --data'),
 };
 
+const zone = text('zone', 'With --discover: availability zone, rack or host; voters are spread across zones');
+
 export const discoveryFlags: Readonly<Record<string, Flag>> & { readonly discover: Flag<string | undefined> } = {
   discover,
   ...settings,
+  zone,
 };
 
 /** Settings that are undefined have the same defaults as in `joinCluster`. */
@@ -45,13 +49,30 @@ export interface DiscoveryOptions {
   readonly bootstrapExpect: number | undefined;
   readonly removeAfterMs: number | undefined;
   readonly completeDiscovery: boolean;
+  readonly zone: string | undefined;
   readonly ephemeral: boolean;
   readonly leaveOnStop: boolean;
+}
+
+/**
+ * Returns the zone, or a warning that says why it is ignored. A platform that does not know the zone supplies an empty
+ * value, and RAFT_ZONE may be meant for another program, so neither keeps the server from starting. Throws {@link UsageError}.
+ */
+export function readZone(line: CommandLine): { readonly name?: string; readonly warning?: string } {
+  const [given, source] = [line.raw(zone), line.source(zone)];
+  if (given === undefined) return {};
+  const name = plainValue(given);
+  if (name === '') return { warning: `ignoring ${source}: it is empty` };
+  const problem = line.raw(discover) === undefined ? 'requires --discover' : validateZone(name);
+  if (problem === undefined) return { name };
+  if (line.origin(zone) === 'environment') return { warning: `ignoring ${source}: it ${problem}` };
+  throw new UsageError(`${source} ${problem}`);
 }
 
 /** Returns undefined without `--discover`. Throws {@link UsageError}. */
 export function readDiscovery(line: CommandLine): DiscoveryOptions | undefined {
   const given = line.get(discover);
+  const { name } = readZone(line);
   if (given === undefined) {
     const stray = Object.values(settings).find((flag) => line.raw(flag) !== undefined);
     if (stray === undefined) return undefined;
@@ -64,5 +85,5 @@ export function readDiscovery(line: CommandLine): DiscoveryOptions | undefined {
     if (address.includes('=')) throw new UsageError(`${source} takes addresses without IDs: "host:port,host:port"`);
     parseAddress(address, source);
   }
-  return { addresses, ...line.read(settings) };
+  return { addresses, zone: name, ...line.read(settings) };
 }

@@ -1,5 +1,7 @@
+import { InvalidArgumentError } from '@raft/core';
 import type { Address, CallOptions, Connector, Logger, NodeId, Random, SnapshotMeta } from '@raft/core';
 import { checkInteger, checkType } from '@raft/core/internal';
+import { validateZone } from '@raft/net/internal';
 import type { AbandonedLog } from '@raft/storage-common/internal';
 
 export interface AutopilotSettings {
@@ -11,6 +13,8 @@ export interface AutopilotSettings {
   readonly removeAfterMs?: number | undefined;
   /** Discovery lists an instance until it can never run again, so an ephemeral one need not suspend. Default false. */
   readonly completeDiscovery?: boolean | undefined;
+  /** A name for the instances that fail together. Voters are spread across zones. Default: empty, for none. */
+  readonly zone?: string | undefined;
 }
 
 export type ResolvedSettings = { readonly [Name in keyof AutopilotSettings]-?: NonNullable<AutopilotSettings[Name]> };
@@ -85,12 +89,15 @@ export type StartAutopilot = (options: AutopilotOptions) => Autopilot;
 
 /** Applies the defaults. Throws {@link InvalidArgumentError}, so a host can call it before it starts anything. */
 export function resolveAutopilotSettings(settings: AutopilotSettings): ResolvedSettings {
-  const { voters = 3, bootstrapExpect = 3, removeAfterMs = 60_000, completeDiscovery = false } = settings;
+  const { voters = 3, bootstrapExpect = 3, removeAfterMs = 60_000, completeDiscovery = false, zone = '' } = settings;
   checkInteger('voters', voters, 1);
   checkInteger('bootstrapExpect', bootstrapExpect, 0);
   checkInteger('removeAfterMs', removeAfterMs, 1);
   checkType('completeDiscovery', completeDiscovery, 'boolean');
-  return { voters, bootstrapExpect, removeAfterMs, completeDiscovery };
+  checkType('zone', zone, 'string');
+  const problem = validateZone(zone);
+  if (problem !== undefined) throw new InvalidArgumentError(`invalid zone: ${problem}`);
+  return { voters, bootstrapExpect, removeAfterMs, completeDiscovery, zone };
 }
 
 /** Returns an id for a node with new storage. Leaders recognize the format, and know that such a member can rejoin. */

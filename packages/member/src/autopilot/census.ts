@@ -26,6 +26,8 @@ export class Census {
   /** The latest report of each member and applicant in this term, including this node's. */
   readonly #reporters = new Map<NodeId, Reporter>();
   readonly #currentSince = new Map<NodeId, number>();
+  /** When each member was last found to have been silent for an election timeout. */
+  readonly #silentAt = new Map<NodeId, number>();
   /** When an instance last arrived or announced its departure. */
   #changedAt: number;
   #observedAt: number;
@@ -92,7 +94,17 @@ export class Census {
       const isVoter = configuration.voters.includes(id) || configuration.outgoing.includes(id);
       const role = isVoter ? 'voter' : 'learner';
       const label = this.#members.labelOf(id);
-      const entry = { id, address, label, state, hasDirectory, stopsFirst, isAutomatic: this.#members.isAutomatic(id) };
+      const zone = this.#members.zoneOf(id);
+      const entry = {
+        id,
+        address,
+        label,
+        zone,
+        state,
+        hasDirectory,
+        stopsFirst,
+        isAutomatic: this.#members.isAutomatic(id),
+      };
       return id === self ? { ...entry, role: 'leader', lastContactMs: 0 } : { ...entry, role, lastContactMs };
     });
   }
@@ -105,7 +117,9 @@ export class Census {
     for (const [id, { at }] of this.#reporters) {
       if (now - at > timing.alarmMs && !ids.includes(id)) this.#reporters.delete(id);
     }
-    for (const id of this.#currentSince.keys()) if (!ids.includes(id)) this.#currentSince.delete(id);
+    for (const times of [this.#currentSince, this.#silentAt]) {
+      for (const id of times.keys()) if (!ids.includes(id)) times.delete(id);
+    }
     for (const id of ids) {
       const reportedAt = this.#reporters.get(id)?.at ?? this.#since;
       const contactAt = control.raft.progress.get(id)?.contactAt ?? reportedAt;
@@ -113,6 +127,7 @@ export class Census {
         this.#members.forget(id);
         this.#reporters.delete(id);
       }
+      if (now - contactAt >= timing.idleMs) this.#silentAt.set(id, now);
       if (!this.#isCurrent(id, now)) this.#currentSince.delete(id);
       else if (!this.#currentSince.has(id)) this.#currentSince.set(id, now);
     }
@@ -189,8 +204,10 @@ export class Census {
     const isVoter = voters.includes(id);
     // A stopped scratch member is kept only for its vote, and only until it is clear that it has been scaled away.
     const hasLeft = state === 'stopped' && this.#context.ephemeral && this.isEphemeral(id) && (isExpired || !isVoter);
+    const { firstAt = now } = this.#reporters.get(id) ?? {};
     return {
       id,
+      zone: this.#members.zoneOf(id),
       isLeader,
       priority,
       isUrgent,
@@ -204,6 +221,7 @@ export class Census {
       isResponsive: !isDead && hasAnswered && silentMs < timing.responsiveMs && contactAt >= this.#changedAt,
       isCurrent: this.#isCurrent(id, now),
       isStable: now - (this.#currentSince.get(id) ?? now) >= timing.stableMs,
+      isProven: now - Math.max(firstAt, this.#silentAt.get(id) ?? firstAt) >= timing.provenMs,
     };
   }
 }

@@ -29,6 +29,7 @@ export class Exchange {
       id,
       address,
       label,
+      zone: context.settings.zone,
       clusterUuid,
       hasLog,
       leaderAddress,

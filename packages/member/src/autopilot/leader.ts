@@ -9,6 +9,7 @@ import { hasJoined, mayStop, planOf, successorOf, withCaretakers, withKeptVotes 
 import type { Member, Plan, Situation } from './plan.js';
 import type { Report, Roster } from './report.js';
 import type { Sources } from './sources.js';
+import { countInZone, criticalZone } from './zones.js';
 
 /** Carries out the decisions of `plan.ts` during one term of leadership. */
 export class Leader {
@@ -19,6 +20,8 @@ export class Leader {
   readonly #patrol: Patrol;
   #isBusy = false;
   #retryAt = 0;
+  /** The current {@link criticalZone}, and when to warn about it. */
+  #critical: { readonly zone: string | undefined; warnAt: number } = { zone: undefined, warnAt: Infinity };
 
   constructor(sources: Sources, fence: Fence, previousId: NodeId | undefined) {
     const { context, contacts, members } = sources;
@@ -60,12 +63,26 @@ export class Leader {
     this.#admission.callBack();
     if (this.#isBusy || now < this.#retryAt || !control.canChange) return;
     const situation = this.#situation();
+    this.#checkZones(situation, now);
     const successor = successorOf(situation);
     if (successor !== undefined) return void this.#run(() => this.#transfer(successor.id));
     const plan = planOf(situation);
     const admitted = this.#admission.admitted(now);
     if (plan.promote.length + plan.demote.length + plan.remove.length + admitted.length > 0)
       void this.#run(() => this.#change(plan, admitted));
+  }
+
+  /** Warns once about a zone that the cluster cannot lose, after the learners have had time to take over. */
+  #checkZones({ members }: Situation, now: number): void {
+    const { log, timing } = this.#context;
+    const voters = members.filter(({ isVoter }) => isVoter);
+    const zone = criticalZone(voters);
+    if (zone !== this.#critical.zone) this.#critical = { zone, warnAt: now + 3 * timing.provenMs };
+    if (zone === undefined || now < this.#critical.warnAt) return;
+    this.#critical.warnAt = Infinity;
+    const share = `zone ${JSON.stringify(zone)} has ${countInZone(voters, { zone })} of the ${voters.length} voters`;
+    const advice = 'spread the instances across at least three zones, and use an odd number of voters';
+    log('warn', 'zone_majority', `${share}, so losing it stops the cluster; ${advice}`, { zone });
   }
 
   #situation(): Situation {
@@ -111,13 +128,16 @@ export class Leader {
     const voters = `${control.raft.configuration.voters.length} of ${settings.voters} voters`;
     for (const { id, address } of admitted) log('info', 'member_added', `added node ${id} at ${address} as a learner`);
     for (const { id } of promote) log('info', 'voters_changed', `promoted node ${id} to voter (${voters})`);
-    for (const one of demote) log('info', 'voters_changed', `demoted node ${one.id}: ${reasonOf(one)} (${voters})`);
-    for (const one of remove) log('info', 'member_removed', `removed node ${one.id}: ${reasonOf(one)} (${voters})`);
+    for (const one of demote)
+      log('info', 'voters_changed', `demoted node ${one.id}: ${reasonOf(one, promote)} (${voters})`);
+    for (const one of remove)
+      log('info', 'member_removed', `removed node ${one.id}: ${reasonOf(one, promote)} (${voters})`);
   }
 }
 
-function reasonOf({ intent, isDead }: Member): string {
+function reasonOf({ intent, isDead, zone }: Member, promoted: readonly Member[]): string {
   if (intent === 'leave' || intent === 'retire') return 'it is leaving';
   if (intent === 'stop') return isDead ? 'it has stopped' : 'it is stopping';
-  return isDead ? 'it is not responding' : 'there are more voters than needed';
+  if (isDead) return 'it is not responding';
+  return promoted.length > 0 ? `zone ${JSON.stringify(zone)} has too many voters` : 'there are more voters than needed';
 }

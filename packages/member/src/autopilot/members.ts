@@ -6,6 +6,7 @@ import type { Report, Roster, RunState } from './report.js';
 export interface Acquaintance {
   readonly address: Address;
   readonly label: string;
+  readonly zone: string;
   readonly state: RunState;
   readonly isAutomatic: boolean;
   readonly hasDirectory: boolean;
@@ -43,6 +44,11 @@ export class Members {
   /** Empty if it is unknown. */
   labelOf(id: NodeId): string {
     return id === this.#context.id ? this.#context.label : (this.#known.get(id)?.label ?? '');
+  }
+
+  /** Empty if the member has none, or if it is unknown. */
+  zoneOf(id: NodeId): string {
+    return id === this.#context.id ? this.#context.settings.zone : (this.#known.get(id)?.zone ?? '');
   }
 
   isAutomatic(id: NodeId): boolean {
@@ -92,11 +98,11 @@ export class Members {
 
   /** Returns false for a report that has been overtaken by a later one. */
   record(report: Report): boolean {
-    const { id, address, label, state, hasDirectory, stopsFirst, incarnation, sequence } = report;
+    const { id, address, label, zone, state, hasDirectory, stopsFirst, incarnation, sequence } = report;
     const before = this.#known.get(id)?.report;
     if (before?.incarnation === incarnation && before.sequence >= sequence) return false;
     const at = this.#context.clock.now();
-    this.#update(id, { address, label, state, hasDirectory, stopsFirst, isAutomatic: true, at, report });
+    this.#update(id, { address, label, zone, state, hasDirectory, stopsFirst, isAutomatic: true, at, report });
     return true;
   }
 
@@ -104,13 +110,14 @@ export class Members {
     const { clock, timing } = this.#context;
     const at = clock.now();
     this.latest = { roster, at };
-    for (const { id, address, label, state, isAutomatic, hasDirectory, stopsFirst } of roster.members) {
+    for (const { id, address, label, zone, state, isAutomatic, hasDirectory, stopsFirst } of roster.members) {
       const known = this.#known.get(id);
       // The roster may have been sent before the member's own report.
       if (known?.report === undefined || at - known.at > timing.deadMs)
         this.#update(id, {
           address,
           label: label || (known?.label ?? ''),
+          zone,
           state,
           isAutomatic,
           hasDirectory,

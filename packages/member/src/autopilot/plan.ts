@@ -1,4 +1,5 @@
 import type { NodeId } from '@raft/core';
+import { countInZone, inSpreadOrder } from './zones.js';
 
 // The leader's decisions, as pure functions of what it knows about the members. Discovery plays no part in them.
 
@@ -7,6 +8,8 @@ export interface Member {
   readonly isVoter: boolean;
   readonly isLeader: boolean;
   readonly priority: number;
+  /** Empty if it has none, or if it is unknown. */
+  readonly zone: string;
   /** False for a member with fixed peers. It cannot rejoin, so it is never promoted, demoted or removed. */
   readonly isAutomatic: boolean;
   /**
@@ -30,6 +33,8 @@ export interface Member {
   readonly isCurrent: boolean;
   /** It has been current for a while without interruption. */
   readonly isStable: boolean;
+  /** It has neither restarted nor been silent for much longer, so it is unlikely to lose a new vote again. */
+  readonly isProven: boolean;
 }
 
 export interface Situation {
@@ -50,13 +55,18 @@ export interface Plan {
 const isLost = (member: Member): boolean => member.isAutomatic && (member.intent !== 'stay' || member.isDead);
 const keptVoters = (members: readonly Member[]): Member[] => members.filter((one) => one.isVoter && !isLost(one));
 const leaves = (member: Member): boolean => member.intent === 'leave';
+const isCandidate = (member: Member): boolean => !member.isVoter && member.isAutomatic && !isLost(member);
 
-export const mayPromote = (member: Member): boolean =>
-  !member.isVoter && member.isAutomatic && !isLost(member) && member.isStable && member.isResponsive;
+export const mayPromote = (member: Member): boolean => isCandidate(member) && member.isStable && member.isResponsive;
+
+/** The leader transfers leadership instead of retiring, which pauses writes for a shorter time. */
+const mayDemote = ({ isLeader, isAutomatic }: Member): boolean => !isLeader && isAutomatic;
 
 const isGoing = (member: Member): boolean => leaves(member) || member.intent === 'retire';
 
 const stays = ({ intent, isDead }: Member): boolean => intent === 'stay' && !isDead;
+
+const isReliable = (one: Member): boolean => stays(one) && (one.isLeader || (one.isResponsive && one.isCurrent));
 
 /** If every member is stopping, those whose applications still use the cluster keep it running. */
 export function withCaretakers(members: readonly Member[]): readonly Member[] {
@@ -67,7 +77,7 @@ export function withCaretakers(members: readonly Member[]): readonly Member[] {
 /** Whether the members that keep running would have no majority once the others have stopped. */
 function wouldBeStranded(members: readonly Member[]): boolean {
   const voters = members.filter(({ isVoter }) => isVoter);
-  const reliable = voters.filter((one) => stays(one) && (one.isLeader || (one.isResponsive && one.isCurrent)));
+  const reliable = voters.filter(isReliable);
   return members.some(stays) && 2 * reliable.length <= voters.length;
 }
 
@@ -96,7 +106,6 @@ function wantedVoters({ members, targetVoters }: Situation): number {
 function expectsSuccessor(situation: Situation, promote: readonly Member[] = []): boolean {
   const { members, hasApplicants } = situation;
   if (keptVoters(members).length + promote.length >= wantedVoters(situation)) return false;
-  const isCandidate = (one: Member): boolean => !one.isVoter && one.isAutomatic && !isLost(one);
   return hasApplicants || members.some((member) => isCandidate(member) && !promote.includes(member));
 }
 
@@ -118,24 +127,52 @@ export function planOf(situation: Situation): Plan {
   const learners = members.filter(({ isVoter, isAutomatic }) => !isVoter && isAutomatic);
   const gone = learners.filter((learner) => leaves(learner) || (learner.isDead && learner.isExpired));
   const vacancies = Math.max(0, wantedVoters(situation) - keptVoters(members).length);
-  const eligible = learners.filter(mayPromote);
   // Wait until a silent voter responds or is dead. If it has crashed, the learner must replace it and not join it, because
   // three live voters of four do not survive another crash.
   const isInDoubt = keptVoters(members).some(({ isAutomatic, isResponsive }) => isAutomatic && !isResponsive);
-  const promote = isInDoubt && voters.length < wantedVoters(situation) ? [] : eligible.slice(0, vacancies);
+  const promote = isInDoubt && voters.length < wantedVoters(situation) ? [] : successors(members, vacancies);
   const retiring = retiringVoters(situation, promote);
+  const swap = promote.length + retiring.length === 0 ? zoneSwap(members) : undefined;
+  if (swap !== undefined) return { ...swap, remove: gone };
   const next = [...voters, ...promote].filter((member) => !retiring.includes(member));
   // Wait until it is clear which voters are alive, because a change that lacks a quorum cannot be undone.
   if (!hasLiveMajority(next)) return { promote: [], demote: [], remove: gone };
   return { promote, demote: retiring.filter((one) => !leaves(one)), remove: [...gone, ...retiring.filter(leaves)] };
 }
 
+/**
+ * The learners to promote now. A vacancy stays open for a learner in a better zone that has caught up, because within
+ * seconds it is either eligible or no longer current. Otherwise the first to respond would win, which favors the leader's zone.
+ */
+function successors(members: readonly Member[], vacancies: number): Member[] {
+  if (vacancies === 0) return [];
+  const awaited = members.filter((one) => isCandidate(one) && one.zone !== '' && one.isCurrent && !mayPromote(one));
+  return inSpreadOrder([...members.filter(mayPromote), ...awaited], keptVoters(members))
+    .slice(0, vacancies)
+    .filter(mayPromote);
+}
+
+/**
+ * While all voters are healthy, replaces one with a learner whose zone has at least two voters fewer. Each swap makes the
+ * distribution more even, so the swaps end. The leader keeps its vote, because such a zone always has another voter.
+ */
+function zoneSwap(members: readonly Member[]): Omit<Plan, 'remove'> | undefined {
+  const voters = members.filter(({ isVoter }) => isVoter);
+  if (!voters.every(isReliable)) return undefined;
+  const byVoters = (a: Member, b: Member): number => countInZone(voters, a) - countInZone(voters, b);
+  const learner = members.filter((one) => mayPromote(one) && one.isProven && one.zone !== '').toSorted(byVoters)[0];
+  const voter = voters.filter(mayDemote).toSorted(byVoters).at(-1);
+  return learner && voter && byVoters(voter, learner) >= 2 ? { promote: [learner], demote: [voter] } : undefined;
+}
+
 function retiringVoters(situation: Situation, promote: readonly Member[]): Member[] {
   const voters = situation.members.filter(({ isVoter }) => isVoter);
-  // The leader transfers leadership instead of retiring, which pauses writes for a shorter time.
-  const others = voters.filter(({ isLeader, isAutomatic }) => !isLeader && isAutomatic);
   const rank = (one: Member): number => [leaves(one), one.isDead, isLost(one), !one.isResponsive, true].indexOf(true);
-  const ranked = others.toSorted((a, b) => rank(a) - rank(b));
+  const others = voters.filter(mayDemote).toSorted((a, b) => rank(a) - rank(b));
+  // Within a rank, a voter goes first if it leaves more voters behind in its zone.
+  const certain = [...voters.filter((one) => !mayDemote(one)), ...promote];
+  const leftBehind = (one: Member): number => countInZone([...certain, ...others.slice(others.indexOf(one) + 1)], one);
+  const ranked = others.toSorted((a, b) => rank(a) - rank(b) || leftBehind(b) - leftBehind(a));
   // A dead or stopping voter loses its vote only to a successor. Healthy voters are demoted only if they exceed the
   // target without counting a leader that is about to stop.
   const surplus = Math.max(0, voters.length + promote.length - wantedVoters(situation));

@@ -1,4 +1,5 @@
 import type { Address, LogIndex, MemberStatus, NodeId, Term } from '@raft/core';
+import { maxZoneLength } from '@raft/net/internal';
 import { DecodeError, decodeMessage, kvV1 } from '@raft/proto';
 import { encodeResponse, errorFrom, protoRequest } from '@raft/service/internal';
 
@@ -38,6 +39,7 @@ export interface Report {
   readonly removed: Address[];
   readonly stopsFirst: boolean;
   readonly backupId: number;
+  readonly zone: string;
 }
 
 export interface Formation {
@@ -75,6 +77,7 @@ export interface RosterEntry {
   readonly hasDirectory: boolean;
   readonly label: string;
   readonly stopsFirst: boolean;
+  readonly zone: string;
 }
 
 /** Labels are kept short, because every roster includes the labels of all members. */
@@ -116,6 +119,9 @@ export function decodeReportResponse(bytes: Uint8Array): Report {
 /** The generated classes supply a default for every missing field. */
 function checked(report: kvV1.InstanceReport.$Properties | null | undefined): Report {
   if (!report?.id || !report.address) throw new DecodeError('malformed instance report: missing id or address');
-  for (const one of [report, ...(report.roster?.members ?? [])]) one.label = truncateLabel(one.label ?? '');
+  for (const one of [report, ...(report.roster?.members ?? [])]) {
+    one.label = truncateLabel(one.label ?? '');
+    one.zone = (one.zone ?? '').slice(0, maxZoneLength);
+  }
   return report as Report;
 }

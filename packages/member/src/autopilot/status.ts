@@ -66,6 +66,14 @@ function memberStatuses({ context, handover, members, standing }: Parts): Member
     const role = id === leaderId ? 'leader' : configuration.learners.includes(id) ? 'learner' : 'voter';
     const contact = lastContactMs === null ? {} : { lastContactMs: lastContactMs + ageMs };
     const label = members.labelOf(id);
-    return { id, ...(label !== '' && { label }), role, ...contact, stopping: state !== 'running' };
+    const zone = members.zoneOf(id);
+    return {
+      id,
+      ...(label !== '' && { label }),
+      ...(zone !== '' && { zone }),
+      role,
+      ...contact,
+      stopping: state !== 'running',
+    };
   });
 }

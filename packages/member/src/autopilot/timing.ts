@@ -11,6 +11,8 @@ export interface Timing {
   readonly patrolMs: number;
   /** How long a set of instances must be unchanged before it forms a cluster, and a learner caught up before it votes. */
   readonly stableMs: number;
+  /** How long a learner must have kept responding before it replaces a healthy voter, to spread the voters across zones. */
+  readonly provenMs: number;
   /**
    * How long a new cluster waits before it grants locks, so that the holders of an earlier cluster can reach it first.
    * It is capped because it depends on their retry intervals, and must stay well below the timeout of a call.
@@ -44,6 +46,7 @@ export function timingOf({ min, max }: { readonly min: number; readonly max: num
     searchMs: max / 2,
     patrolMs: 5 * max,
     stableMs: max,
+    provenMs: 10 * max,
     firstLockMs: Math.min(max, 1000),
     responsiveMs: min,
     replaceMs: 2 * max,

@@ -41,7 +41,7 @@ it.each([
     contacts: { problem() {} },
     handover: { state: 'running' },
     lookups: {},
-    members: { addresses: [], labelOf: () => '' },
+    members: { addresses: [], labelOf: () => '', zoneOf: () => '' },
     seeker: { joining, addresses: [], lineage: {} },
     standing: { ledAt: 0 },
   };

@@ -31,6 +31,8 @@ function voter(id: string, ...traits: Trait[]): Member {
     isExpired: false,
     isCurrent: true,
     isStable: true,
+    isProven: true,
+    zone: '',
   };
   return Object.assign(healthy, ...traits);
 }
@@ -329,5 +331,71 @@ describe('voters with scratch directories that stop', () => {
 
   it('wait for a starting instance if they have the last copies', () => {
     expect(decide([leader('a', offering), bStops, cStops], true, { expectsApplicants: true })).toEqual({ mayStop: [] });
+  });
+});
+
+describe('planOf with zones', () => {
+  /** A member's zone is the first letter of its id, where `_` stands for none. The first voter leads. */
+  function zoned(voters: string, learners: string, traits: Record<string, Trait | undefined> = {}): Member[] {
+    const members = [
+      ...voters.split(' ').map((id, index) => (index === 0 ? leader(id) : voter(id))),
+      ...learners.split(' ').map((id) => learner(id)),
+    ];
+    return members.map((one) => ({ ...one, zone: one.id[0]!.replace('_', ''), ...traits[one.id] }));
+  }
+
+  it('promotes from the zones with the fewest voters', () => {
+    expect(plan(zoned('a1', 'a2 _1 b1 b2 c1'))).toEqual({ promote: ['b1', 'c1'] });
+    expect(plan(zoned('a1 b1', 'a2 _1'))).toEqual({ promote: ['_1'] });
+  });
+
+  it.each([dead, stopping, retiring])('replaces a voter from its own zone if it can (%j)', (c1) => {
+    expect(plan(zoned('a1 b1 c1', 'a2 c2', { c1 }))).toEqual({ promote: ['c2'], demote: ['c1'] });
+    expect(plan(zoned('a1 b1 c1', 'a2 c2', { c1, c2: lagging }))).toEqual({ promote: ['a2'], demote: ['c1'] });
+  });
+
+  it('waits for a learner that is about to be eligible only if its zone is better', () => {
+    expect(plan(zoned('a1 b1 c1', 'a2 c2', { c1: leaving, c2: silent }))).toEqual({});
+    expect(plan(zoned('a1 b1', 'c1 c2', { c1: unstable }))).toEqual({ promote: ['c2'] });
+  });
+
+  it('takes votes from the crowded zones first', () => {
+    expect(plan(zoned('a1 c1 b1 b2 a2', '_1'))).toEqual({ demote: ['b1', 'a2'] });
+    expect(plan(zoned('a1 b1 c1', 'c2', { b1: stopping, c1: stopping }))).toEqual({ promote: ['c2'], demote: ['c1'] });
+  });
+
+  it('swaps one voter at a time, and spares the leader of a crowded zone', () => {
+    expect(plan(zoned('a1 a2 b1', 'b2 c1'))).toEqual({ promote: ['c1'], demote: ['a2'] });
+    expect(plan(zoned('a1 a2 a3', 'b1 c1'))).toEqual({ promote: ['b1'], demote: ['a3'] });
+  });
+
+  it.each([
+    { b1: silent },
+    { b1: lagging },
+    { a2: fixed },
+    { c1: unstable },
+    { c1: stopping },
+    { c1: { isProven: false } },
+    { c1: { zone: '' } },
+    { a1: { zone: '' }, a2: { zone: '' } },
+  ])('does not swap with %j', (traits) => {
+    expect(plan(zoned('a1 a2 b1', 'c1', traits))).toEqual({});
+  });
+
+  it('stops swapping after two changes, for every placement of five members', () => {
+    for (let placement = 0; placement < 4 ** 5; placement++) {
+      let members = [a, b, c, x, y].map((one, index) => ({
+        ...one,
+        zone: ['', 'p', 'q', 'r'][(placement >> (2 * index)) & 3]!,
+      }));
+      for (let changes = 0; changes < 2; changes++) {
+        const { promote, demote } = planOf(situation(members));
+        members = members.map((one) => ({
+          ...one,
+          isVoter: one.isVoter ? !demote.includes(one) : promote.includes(one),
+        }));
+      }
+      expect(plan(members)).toEqual({});
+    }
   });
 });

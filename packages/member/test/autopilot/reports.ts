@@ -32,6 +32,7 @@ export function report(id: string, rest: Partial<Report> = {}): Report {
     lastTerm: 0,
     predecessor: '',
     label: '',
+    zone: '',
     healedFrom: [],
     removed: [],
     backupId: 0,

@@ -35,7 +35,12 @@ function autopilotToProto(status: AutopilotStatus): kvV1.AutopilotStatus.$Proper
     ...rest,
     waitingFor,
     dataLosses,
-    members: members.map((one) => ({ ...one, label: one.label ?? null, lastContactMs: one.lastContactMs ?? null })),
+    members: members.map((one) => ({
+      ...one,
+      label: one.label ?? null,
+      zone: one.zone ?? null,
+      lastContactMs: one.lastContactMs ?? null,
+    })),
   };
 }
 
@@ -109,10 +114,11 @@ function autopilotFrom({
   };
 }
 
-function memberFrom({ id, label, role, lastContactMs, stopping }: kvV1.MemberStatus): MemberStatus {
+function memberFrom({ id, label, zone, role, lastContactMs, stopping }: kvV1.MemberStatus): MemberStatus {
   return {
     id,
     ...(label !== '' && { label }),
+    ...(zone !== '' && { zone }),
     role: role as MemberStatus['role'],
     stopping,
     ...(typeof lastContactMs === 'number' && { lastContactMs }),
