@@ -32,6 +32,7 @@ export interface InstanceOptions {
   readonly id?: NodeId | undefined;
   readonly bootstrapExpect: number;
   readonly completeDiscovery: boolean;
+  readonly zone?: string | undefined;
   /** Runs with these fixed peers instead of discovery. */
   readonly peers?: Readonly<Record<NodeId, Address>> | undefined;
   /** Belongs to another deployment, and so has no client. */
@@ -165,7 +166,7 @@ export class Instance {
   }
 
   #members(): MemberOptions['members'] {
-    const { address: listen, peers, bootstrapExpect, completeDiscovery } = this.options;
+    const { address: listen, peers, bootstrapExpect, completeDiscovery, zone } = this.options;
     if (peers !== undefined) return { id: this.id, listen, advertise: this.advertised, peers, join: false };
     const { discovery, profile } = this.#scene;
     const own = { address: listen, correct: async () => {} };
@@ -175,7 +176,13 @@ export class Instance {
       id: undefined,
       listen,
       advertise: this.advertised,
-      settings: { voters: profile.voters, removeAfterMs: profile.removeAfterMs, bootstrapExpect, completeDiscovery },
+      settings: {
+        voters: profile.voters,
+        removeAfterMs: profile.removeAfterMs,
+        bootstrapExpect,
+        completeDiscovery,
+        zone,
+      },
       resolver: { createDiscovery: () => () => discovery.lookUp(this), findOwnAddress: async () => own },
     };
   }

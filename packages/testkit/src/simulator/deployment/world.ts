@@ -172,12 +172,12 @@ export class World {
 
   /** Starts the next process of an instance that is down. It keeps its id exactly if it keeps its data. */
   restart(
-    { id, isDiscarded, options: { disk, peers } }: Instance,
+    { id, isDiscarded, options: { disk, peers, zone } }: Instance,
     address: Address,
     keepsDisk: boolean = this.#keepsDisk(),
   ): Instance {
-    if (!keepsDisk || isDiscarded) return this.start({ address });
-    return this.start({ id, disk, address, peers: this.profile.platform === 'peers' ? peers : undefined });
+    if (!keepsDisk || isDiscarded) return this.start({ address, zone });
+    return this.start({ id, disk, address, zone, peers: this.profile.platform === 'peers' ? peers : undefined });
   }
 
   #keepsDisk(): boolean {
