@@ -15,7 +15,7 @@ describe.each(isLong ? all : all.slice(0, 1))('with %j', (mode) => {
     const cluster = await joinCluster({ listen, discover: [listen], directory, logger, ...mode, ...options });
     onTestFinished(() => (cluster.kv.close(), cluster.close()));
     const logged = (event: string): string => logger.mock.calls.find((call) => call[2]?.event === event)?.[1] ?? '';
-    return { cluster, listen, logged };
+    return { cluster, logged };
   }
 
   it('warns about a certificate that expires soon, and about an empty zone', async () => {
@@ -26,9 +26,10 @@ describe.each(isLong ? all : all.slice(0, 1))('with %j', (mode) => {
 
   if (isLong) {
     it('shows the zone in the status', async () => {
-      const { cluster, listen } = await start({ zone: 'rack "1"', bootstrapExpect: 1 });
+      const { cluster } = await start({ zone: 'rack "1"', bootstrapExpect: 1 });
       await cluster.ready({ timeoutMs: 60_000 });
-      expect((await cluster.kv.status(listen)).autopilot?.members).toMatchObject([{ zone: 'rack "1"' }]);
+      const { voters } = await cluster.kv.members();
+      expect((await cluster.kv.status(voters[0]!)).autopilot?.members).toMatchObject([{ zone: 'rack "1"' }]);
     });
   }
 });
