@@ -4,7 +4,7 @@
  *
  * @internal
  */
-export { describeDuplicate, parsePeer, splitList, validateZone } from '@raft/net/internal';
+export { describeDuplicate, parsePeer, splitList } from '@raft/net/internal';
 export { checkName, parseAddress } from './flags/addresses.js';
 export { CommandLine, wantsJson } from './flags/command-line.js';
 export type { Environment } from './flags/command-line.js';

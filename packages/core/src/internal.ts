@@ -24,6 +24,8 @@ export {
   checkOptional,
   checkTimeout,
   checkType,
+  maxZoneLength,
+  validateZone,
   fromDecimal,
   MAX_TIMER_MS,
   wrongNumber,

@@ -1,6 +1,7 @@
 // Checks for the arguments of public functions, whose callers may not be type-checked. Each throws
 // InvalidArgumentError. Messages never contain a string that the caller passed, because it may be a secret.
 import { InvalidArgumentError } from '../errors.js';
+import { escapeControls } from './escape-controls.js';
 
 /** Timers fire immediately if their delay is larger. */
 export const MAX_TIMER_MS = 0x7fff_ffff;
@@ -76,4 +77,15 @@ function describeType(value: unknown): string {
   const tag = typeof value === 'object' ? Object.prototype.toString.call(value).slice(8, -1) : typeof value;
   if (tag === 'Object') return 'an object';
   return `${/^[AEIO]/.test(tag) ? 'an' : 'a'} ${tag}`;
+}
+
+/** Long enough for any host name. */
+export const maxZoneLength = 255;
+
+/** Returns the reason why this text cannot be the name of a zone, or undefined if it can. */
+export function validateZone(zone: string): string | undefined {
+  if (zone.length > maxZoneLength) return `must be at most ${maxZoneLength} characters, got ${zone.length}`;
+  // Otherwise, a line ending that was read from a file would make one zone count as two.
+  if (escapeControls(zone.trim()) === zone) return undefined;
+  return `must not have control characters or surrounding spaces, got "${escapeControls(zone)}"`;
 }

@@ -1,7 +1,6 @@
 import { InvalidArgumentError } from '@raft/core';
 import type { Address, CallOptions, Connector, Logger, NodeId, Random, SnapshotMeta } from '@raft/core';
-import { checkInteger, checkType } from '@raft/core/internal';
-import { validateZone } from '@raft/net/internal';
+import { checkInteger, checkType, validateZone } from '@raft/core/internal';
 import type { AbandonedLog } from '@raft/storage-common/internal';
 
 export interface AutopilotSettings {

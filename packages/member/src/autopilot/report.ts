@@ -1,5 +1,5 @@
 import type { Address, LogIndex, MemberStatus, NodeId, Term } from '@raft/core';
-import { maxZoneLength } from '@raft/net/internal';
+import { maxZoneLength } from '@raft/core/internal';
 import { DecodeError, decodeMessage, kvV1 } from '@raft/proto';
 import { encodeResponse, errorFrom, protoRequest } from '@raft/service/internal';
 
