@@ -341,7 +341,7 @@ describe('planOf with zones', () => {
       ...voters.split(' ').map((id, index) => (index === 0 ? leader(id) : voter(id))),
       ...learners.split(' ').map((id) => learner(id)),
     ];
-    return members.map((one) => ({ ...one, zone: one.id[0].replace('_', ''), ...traits[one.id] }));
+    return members.map((one) => ({ ...one, zone: one.id.charAt(0).replace('_', ''), ...traits[one.id] }));
   }
 
   it('promotes from the zones with the fewest voters', () => {
@@ -386,7 +386,7 @@ describe('planOf with zones', () => {
     for (let placement = 0; placement < 4 ** 5; placement++) {
       let members = [a, b, c, x, y].map((one, index) => ({
         ...one,
-        zone: ['', 'p', 'q', 'r'][(placement >> (2 * index)) & 3],
+        zone: ' pqr'.charAt((placement >> (2 * index)) & 3).trim(),
       }));
       for (let changes = 0; changes < 2; changes++) {
         const { promote, demote } = planOf(situation(members));
