@@ -67,7 +67,7 @@ function $writeUnknowns(writer, message) {
 }
 `;
 
-// Likewise for the checks at the start and end of each message.
+// Likewise for the checks at the start and end of each message, and for the code that is repeated for each field.
 const boundsChecks = `
 function $checkDepth(depth = 0, limits) {
     if (depth > limits.recursionLimit)
@@ -90,6 +90,14 @@ function $leaveMessage(reader, outerLength, end, endTag) {
     }
     if (endTag !== $undefined)
         throw $Error("missing end group");
+}
+
+function $isNonZero(value) {
+    return typeof value === "object" ? value.low || value.high : value !== 0;
+}
+
+function $defineOneOf(prototype, name, fields) {
+    $Object.defineProperty(prototype, name, { get: $util.oneOfGetter(fields), set: $util.oneOfSetter(fields) });
 }
 
 const $hasOwn = $Object.hasOwnProperty;
@@ -151,6 +159,12 @@ function withSharedChecks(code) {
       /if \(length !== \$undefined\) \{[^}]+\}\s+if \(_end !== \$undefined\)\s+throw .+/g,
       '$$leaveMessage(reader, length, end, _end);',
     )
+    .replaceAll(/\(typeof (message\.\w+) === "object" \? \1\.low \|\| \1\.high : \1 !== 0\)/g, '$$isNonZero($1)')
+    .replaceAll(
+      /\$Object\.defineProperty\((.+), \{\s+get: \$util\.oneOfGetter\(\$oneOfFields = (.+)\),[^}]+\}\)/g,
+      '$$defineOneOf($1, $2)',
+    )
+    .replaceAll(/ +let \$oneOfFields;\n\n?/g, '')
     .replaceAll('$Object.hasOwnProperty.call(', '$$hasOwn.call(');
   return replaceAll(text, '\nconst $root =', `${boundsChecks}\nconst $root =`);
 }

@@ -69,6 +69,14 @@ function $leaveMessage(reader, outerLength, end, endTag) {
         throw $Error("missing end group");
 }
 
+function $isNonZero(value) {
+    return typeof value === "object" ? value.low || value.high : value !== 0;
+}
+
+function $defineOneOf(prototype, name, fields) {
+    $Object.defineProperty(prototype, name, { get: $util.oneOfGetter(fields), set: $util.oneOfSetter(fields) });
+}
+
 const $hasOwn = $Object.hasOwnProperty;
 
 const $root = {};
@@ -194,18 +202,10 @@ export const raft = $root.raft = (() => {
             Message.prototype.proposeResponse = null;
             Message.prototype.clusterUuid = null;
 
-            let $oneOfFields;
-
-            $Object.defineProperty(Message.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["requestVote", "requestVoteResponse", "appendEntries", "appendEntriesResponse", "installSnapshot", "installSnapshotResponse", "timeoutNow", "readIndex", "readIndexResponse", "propose", "proposeResponse"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(Message.prototype, "body", ["requestVote", "requestVoteResponse", "appendEntries", "appendEntriesResponse", "installSnapshot", "installSnapshotResponse", "timeoutNow", "readIndex", "readIndexResponse", "propose", "proposeResponse"]);
 
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(Message.prototype, "_clusterUuid", {
-                get: $util.oneOfGetter($oneOfFields = ["clusterUuid"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(Message.prototype, "_clusterUuid", ["clusterUuid"]);
 
             Message.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -215,7 +215,7 @@ export const raft = $root.raft = (() => {
                     writer.uint32(10).string(message.from);
                 if (message.to != null && $hasOwn.call(message, "to") && message.to !== "")
                     writer.uint32(18).string(message.to);
-                if (message.term != null && $hasOwn.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                if (message.term != null && $hasOwn.call(message, "term") && $isNonZero(message.term))
                     writer.uint32(24).uint64(message.term);
                 if (message.requestVote != null && $hasOwn.call(message, "requestVote"))
                     $root.raft.v1.RequestVote.encode(message.requestVote, writer.uint32(34).fork(), _depth + 1).ldelim();
@@ -418,9 +418,9 @@ export const raft = $root.raft = (() => {
                     writer.uint32(8).bool(message.preVote);
                 if (message.transfer != null && $hasOwn.call(message, "transfer") && message.transfer !== false)
                     writer.uint32(16).bool(message.transfer);
-                if (message.lastLogIndex != null && $hasOwn.call(message, "lastLogIndex") && (typeof message.lastLogIndex === "object" ? message.lastLogIndex.low || message.lastLogIndex.high : message.lastLogIndex !== 0))
+                if (message.lastLogIndex != null && $hasOwn.call(message, "lastLogIndex") && $isNonZero(message.lastLogIndex))
                     writer.uint32(24).uint64(message.lastLogIndex);
-                if (message.lastLogTerm != null && $hasOwn.call(message, "lastLogTerm") && (typeof message.lastLogTerm === "object" ? message.lastLogTerm.low || message.lastLogTerm.high : message.lastLogTerm !== 0))
+                if (message.lastLogTerm != null && $hasOwn.call(message, "lastLogTerm") && $isNonZero(message.lastLogTerm))
                     writer.uint32(32).uint64(message.lastLogTerm);
                 if (message.storeId != null && $hasOwn.call(message, "storeId") && message.storeId !== "")
                     writer.uint32(42).string(message.storeId);
@@ -431,9 +431,9 @@ export const raft = $root.raft = (() => {
                     writer.uint32(56).bool(message.fromClock);
                 if (message.leaderQuery != null && $hasOwn.call(message, "leaderQuery") && message.leaderQuery !== false)
                     writer.uint32(64).bool(message.leaderQuery);
-                if (message.backupId != null && $hasOwn.call(message, "backupId") && (typeof message.backupId === "object" ? message.backupId.low || message.backupId.high : message.backupId !== 0))
+                if (message.backupId != null && $hasOwn.call(message, "backupId") && $isNonZero(message.backupId))
                     writer.uint32(72).uint64(message.backupId);
-                if (message.stateHash != null && $hasOwn.call(message, "stateHash") && (typeof message.stateHash === "object" ? message.stateHash.low || message.stateHash.high : message.stateHash !== 0))
+                if (message.stateHash != null && $hasOwn.call(message, "stateHash") && $isNonZero(message.stateHash))
                     writer.uint32(80).uint64(message.stateHash);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -579,7 +579,7 @@ export const raft = $root.raft = (() => {
                 _depth = $checkDepth(_depth, $util);
                 if (message.id != null && $hasOwn.call(message, "id") && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
+                if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && $isNonZero(message.commandVersion))
                     writer.uint32(16).uint64(message.commandVersion);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -664,7 +664,7 @@ export const raft = $root.raft = (() => {
                     writer.uint32(16).bool(message.granted);
                 if (message.storeId != null && $hasOwn.call(message, "storeId") && message.storeId !== "")
                     writer.uint32(26).string(message.storeId);
-                if (message.removedBy != null && $hasOwn.call(message, "removedBy") && (typeof message.removedBy === "object" ? message.removedBy.low || message.removedBy.high : message.removedBy !== 0))
+                if (message.removedBy != null && $hasOwn.call(message, "removedBy") && $isNonZero(message.removedBy))
                     writer.uint32(32).uint64(message.removedBy);
                 if (message.memberVersions != null && message.memberVersions.length)
                     for (let i = 0; i < message.memberVersions.length; ++i)
@@ -791,25 +791,20 @@ export const raft = $root.raft = (() => {
             AppendEntries.prototype.recordedStoreId = null;
             AppendEntries.prototype.memberVersions = $util.emptyArray;
 
-            let $oneOfFields;
-
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(AppendEntries.prototype, "_recordedStoreId", {
-                get: $util.oneOfGetter($oneOfFields = ["recordedStoreId"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(AppendEntries.prototype, "_recordedStoreId", ["recordedStoreId"]);
 
             AppendEntries.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.prevLogIndex != null && $hasOwn.call(message, "prevLogIndex") && (typeof message.prevLogIndex === "object" ? message.prevLogIndex.low || message.prevLogIndex.high : message.prevLogIndex !== 0))
+                if (message.prevLogIndex != null && $hasOwn.call(message, "prevLogIndex") && $isNonZero(message.prevLogIndex))
                     writer.uint32(8).uint64(message.prevLogIndex);
-                if (message.prevLogTerm != null && $hasOwn.call(message, "prevLogTerm") && (typeof message.prevLogTerm === "object" ? message.prevLogTerm.low || message.prevLogTerm.high : message.prevLogTerm !== 0))
+                if (message.prevLogTerm != null && $hasOwn.call(message, "prevLogTerm") && $isNonZero(message.prevLogTerm))
                     writer.uint32(16).uint64(message.prevLogTerm);
-                if (message.leaderCommit != null && $hasOwn.call(message, "leaderCommit") && (typeof message.leaderCommit === "object" ? message.leaderCommit.low || message.leaderCommit.high : message.leaderCommit !== 0))
+                if (message.leaderCommit != null && $hasOwn.call(message, "leaderCommit") && $isNonZero(message.leaderCommit))
                     writer.uint32(24).uint64(message.leaderCommit);
-                if (message.round != null && $hasOwn.call(message, "round") && (typeof message.round === "object" ? message.round.low || message.round.high : message.round !== 0))
+                if (message.round != null && $hasOwn.call(message, "round") && $isNonZero(message.round))
                     writer.uint32(32).uint64(message.round);
                 if (message.entries != null && $hasOwn.call(message, "entries") && message.entries.length)
                     writer.uint32(42).bytes(message.entries);
@@ -947,27 +942,19 @@ export const raft = $root.raft = (() => {
             AppendEntriesResponse.prototype.commandNames = null;
             AppendEntriesResponse.prototype.unverified = false;
 
-            let $oneOfFields;
+            // Virtual OneOf for proto3 optional field
+            $defineOneOf(AppendEntriesResponse.prototype, "_promiseMs", ["promiseMs"]);
 
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(AppendEntriesResponse.prototype, "_promiseMs", {
-                get: $util.oneOfGetter($oneOfFields = ["promiseMs"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
-
-            // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(AppendEntriesResponse.prototype, "_commandNames", {
-                get: $util.oneOfGetter($oneOfFields = ["commandNames"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(AppendEntriesResponse.prototype, "_commandNames", ["commandNames"]);
 
             AppendEntriesResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.round != null && $hasOwn.call(message, "round") && (typeof message.round === "object" ? message.round.low || message.round.high : message.round !== 0))
+                if (message.round != null && $hasOwn.call(message, "round") && $isNonZero(message.round))
                     writer.uint32(8).uint64(message.round);
-                if (message.matchIndex != null && $hasOwn.call(message, "matchIndex") && (typeof message.matchIndex === "object" ? message.matchIndex.low || message.matchIndex.high : message.matchIndex !== 0))
+                if (message.matchIndex != null && $hasOwn.call(message, "matchIndex") && $isNonZero(message.matchIndex))
                     writer.uint32(16).uint64(message.matchIndex);
                 if (message.rejection != null && $hasOwn.call(message, "rejection"))
                     $root.raft.v1.Rejection.encode(message.rejection, writer.uint32(26).fork(), _depth + 1).ldelim();
@@ -975,13 +962,13 @@ export const raft = $root.raft = (() => {
                     writer.uint32(34).string(message.storeId);
                 if (message.priority != null && $hasOwn.call(message, "priority") && message.priority !== 0)
                     writer.uint32(40).uint32(message.priority);
-                if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
+                if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && $isNonZero(message.commandVersion))
                     writer.uint32(48).uint64(message.commandVersion);
                 if (message.promiseMs != null && $hasOwn.call(message, "promiseMs"))
                     writer.uint32(56).uint64(message.promiseMs);
-                if (message.clockDriftPpm != null && $hasOwn.call(message, "clockDriftPpm") && (typeof message.clockDriftPpm === "object" ? message.clockDriftPpm.low || message.clockDriftPpm.high : message.clockDriftPpm !== 0))
+                if (message.clockDriftPpm != null && $hasOwn.call(message, "clockDriftPpm") && $isNonZero(message.clockDriftPpm))
                     writer.uint32(64).uint64(message.clockDriftPpm);
-                if (message.wantedVersion != null && $hasOwn.call(message, "wantedVersion") && (typeof message.wantedVersion === "object" ? message.wantedVersion.low || message.wantedVersion.high : message.wantedVersion !== 0))
+                if (message.wantedVersion != null && $hasOwn.call(message, "wantedVersion") && $isNonZero(message.wantedVersion))
                     writer.uint32(72).uint64(message.wantedVersion);
                 if (message.commandNames != null && $hasOwn.call(message, "commandNames"))
                     writer.uint32(82).string(message.commandNames);
@@ -1133,11 +1120,11 @@ export const raft = $root.raft = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.prevLogIndex != null && $hasOwn.call(message, "prevLogIndex") && (typeof message.prevLogIndex === "object" ? message.prevLogIndex.low || message.prevLogIndex.high : message.prevLogIndex !== 0))
+                if (message.prevLogIndex != null && $hasOwn.call(message, "prevLogIndex") && $isNonZero(message.prevLogIndex))
                     writer.uint32(8).uint64(message.prevLogIndex);
-                if (message.hintIndex != null && $hasOwn.call(message, "hintIndex") && (typeof message.hintIndex === "object" ? message.hintIndex.low || message.hintIndex.high : message.hintIndex !== 0))
+                if (message.hintIndex != null && $hasOwn.call(message, "hintIndex") && $isNonZero(message.hintIndex))
                     writer.uint32(16).uint64(message.hintIndex);
-                if (message.hintTerm != null && $hasOwn.call(message, "hintTerm") && (typeof message.hintTerm === "object" ? message.hintTerm.low || message.hintTerm.high : message.hintTerm !== 0))
+                if (message.hintTerm != null && $hasOwn.call(message, "hintTerm") && $isNonZero(message.hintTerm))
                     writer.uint32(24).uint64(message.hintTerm);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -1224,13 +1211,13 @@ export const raft = $root.raft = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.round != null && $hasOwn.call(message, "round") && (typeof message.round === "object" ? message.round.low || message.round.high : message.round !== 0))
+                if (message.round != null && $hasOwn.call(message, "round") && $isNonZero(message.round))
                     writer.uint32(8).uint64(message.round);
                 if (message.snapshot != null && $hasOwn.call(message, "snapshot"))
                     $root.raft.v1.SnapshotMeta.encode(message.snapshot, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.streamId != null && $hasOwn.call(message, "streamId") && (typeof message.streamId === "object" ? message.streamId.low || message.streamId.high : message.streamId !== 0))
+                if (message.streamId != null && $hasOwn.call(message, "streamId") && $isNonZero(message.streamId))
                     writer.uint32(24).uint64(message.streamId);
-                if (message.offset != null && $hasOwn.call(message, "offset") && (typeof message.offset === "object" ? message.offset.low || message.offset.high : message.offset !== 0))
+                if (message.offset != null && $hasOwn.call(message, "offset") && $isNonZero(message.offset))
                     writer.uint32(32).uint64(message.offset);
                 if (message.data != null && $hasOwn.call(message, "data") && message.data.length)
                     writer.uint32(42).bytes(message.data);
@@ -1355,13 +1342,13 @@ export const raft = $root.raft = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.round != null && $hasOwn.call(message, "round") && (typeof message.round === "object" ? message.round.low || message.round.high : message.round !== 0))
+                if (message.round != null && $hasOwn.call(message, "round") && $isNonZero(message.round))
                     writer.uint32(8).uint64(message.round);
-                if (message.streamId != null && $hasOwn.call(message, "streamId") && (typeof message.streamId === "object" ? message.streamId.low || message.streamId.high : message.streamId !== 0))
+                if (message.streamId != null && $hasOwn.call(message, "streamId") && $isNonZero(message.streamId))
                     writer.uint32(16).uint64(message.streamId);
-                if (message.index != null && $hasOwn.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && $hasOwn.call(message, "index") && $isNonZero(message.index))
                     writer.uint32(24).uint64(message.index);
-                if (message.offset != null && $hasOwn.call(message, "offset") && (typeof message.offset === "object" ? message.offset.low || message.offset.high : message.offset !== 0))
+                if (message.offset != null && $hasOwn.call(message, "offset") && $isNonZero(message.offset))
                     writer.uint32(32).uint64(message.offset);
                 if (message.outcome != null && $hasOwn.call(message, "outcome") && message.outcome !== 0)
                     writer.uint32(40).uint32(message.outcome);
@@ -1519,25 +1506,17 @@ export const raft = $root.raft = (() => {
             ReadIndex.prototype.admin = null;
             ReadIndex.prototype.storeId = null;
 
-            let $oneOfFields;
+            // Virtual OneOf for proto3 optional field
+            $defineOneOf(ReadIndex.prototype, "_admin", ["admin"]);
 
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(ReadIndex.prototype, "_admin", {
-                get: $util.oneOfGetter($oneOfFields = ["admin"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
-
-            // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(ReadIndex.prototype, "_storeId", {
-                get: $util.oneOfGetter($oneOfFields = ["storeId"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(ReadIndex.prototype, "_storeId", ["storeId"]);
 
             ReadIndex.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                if (message.id != null && $hasOwn.call(message, "id") && $isNonZero(message.id))
                     writer.uint32(8).uint64(message.id);
                 if (message.lease != null && $hasOwn.call(message, "lease") && message.lease !== false)
                     writer.uint32(16).bool(message.lease);
@@ -1627,25 +1606,17 @@ export const raft = $root.raft = (() => {
             ReadIndexResponse.prototype.index = null;
             ReadIndexResponse.prototype.admin = null;
 
-            let $oneOfFields;
+            // Virtual OneOf for proto3 optional field
+            $defineOneOf(ReadIndexResponse.prototype, "_index", ["index"]);
 
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(ReadIndexResponse.prototype, "_index", {
-                get: $util.oneOfGetter($oneOfFields = ["index"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
-
-            // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(ReadIndexResponse.prototype, "_admin", {
-                get: $util.oneOfGetter($oneOfFields = ["admin"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(ReadIndexResponse.prototype, "_admin", ["admin"]);
 
             ReadIndexResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                if (message.id != null && $hasOwn.call(message, "id") && $isNonZero(message.id))
                     writer.uint32(8).uint64(message.id);
                 if (message.index != null && $hasOwn.call(message, "index"))
                     writer.uint32(16).uint64(message.index);
@@ -1727,7 +1698,7 @@ export const raft = $root.raft = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                if (message.id != null && $hasOwn.call(message, "id") && $isNonZero(message.id))
                     writer.uint32(8).uint64(message.id);
                 if (message.commands != null && $hasOwn.call(message, "commands") && message.commands.length)
                     writer.uint32(18).bytes(message.commands);
@@ -1805,13 +1776,13 @@ export const raft = $root.raft = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                if (message.id != null && $hasOwn.call(message, "id") && $isNonZero(message.id))
                     writer.uint32(8).uint64(message.id);
-                if (message.index != null && $hasOwn.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && $hasOwn.call(message, "index") && $isNonZero(message.index))
                     writer.uint32(16).uint64(message.index);
-                if (message.accepted != null && $hasOwn.call(message, "accepted") && (typeof message.accepted === "object" ? message.accepted.low || message.accepted.high : message.accepted !== 0))
+                if (message.accepted != null && $hasOwn.call(message, "accepted") && $isNonZero(message.accepted))
                     writer.uint32(24).uint64(message.accepted);
-                if (message.count != null && $hasOwn.call(message, "count") && (typeof message.count === "object" ? message.count.low || message.count.high : message.count !== 0))
+                if (message.count != null && $hasOwn.call(message, "count") && $isNonZero(message.count))
                     writer.uint32(32).uint64(message.count);
                 if (message.refusal != null && $hasOwn.call(message, "refusal") && message.refusal !== 0)
                     writer.uint32(40).uint32(message.refusal);
@@ -1918,7 +1889,7 @@ export const raft = $root.raft = (() => {
                     $root.raft.v1.LogPosition.encode(message.last, writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message.configuration != null && $hasOwn.call(message, "configuration"))
                     $root.raft.v1.Configuration.encode(message.configuration, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.configurationIndex != null && $hasOwn.call(message, "configurationIndex") && (typeof message.configurationIndex === "object" ? message.configurationIndex.low || message.configurationIndex.high : message.configurationIndex !== 0))
+                if (message.configurationIndex != null && $hasOwn.call(message, "configurationIndex") && $isNonZero(message.configurationIndex))
                     writer.uint32(24).uint64(message.configurationIndex);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -2005,7 +1976,7 @@ export const raft = $root.raft = (() => {
                     writer.uint32(26).string(message.storeId);
                 if (message.hasLog != null && $hasOwn.call(message, "hasLog") && message.hasLog !== false)
                     writer.uint32(32).bool(message.hasLog);
-                if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
+                if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && $isNonZero(message.commandVersion))
                     writer.uint32(40).uint64(message.commandVersion);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -2492,7 +2463,7 @@ export const raft = $root.raft = (() => {
                 _depth = $checkDepth(_depth, $util);
                 if (message.address != null && $hasOwn.call(message, "address") && message.address !== "")
                     writer.uint32(10).string(message.address);
-                if (message.configurationIndex != null && $hasOwn.call(message, "configurationIndex") && (typeof message.configurationIndex === "object" ? message.configurationIndex.low || message.configurationIndex.high : message.configurationIndex !== 0))
+                if (message.configurationIndex != null && $hasOwn.call(message, "configurationIndex") && $isNonZero(message.configurationIndex))
                     writer.uint32(16).uint64(message.configurationIndex);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -2630,7 +2601,7 @@ export const raft = $root.raft = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                if (message.id != null && $hasOwn.call(message, "id") && $isNonZero(message.id))
                     writer.uint32(8).uint64(message.id);
                 if (message.payload != null && $hasOwn.call(message, "payload") && message.payload.length)
                     writer.uint32(18).bytes(message.payload);
@@ -2777,18 +2748,13 @@ export const raft = $root.raft = (() => {
             Reply.prototype.payload = null;
             Reply.prototype.error = null;
 
-            let $oneOfFields;
-
-            $Object.defineProperty(Reply.prototype, "outcome", {
-                get: $util.oneOfGetter($oneOfFields = ["payload", "error"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(Reply.prototype, "outcome", ["payload", "error"]);
 
             Reply.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                if (message.id != null && $hasOwn.call(message, "id") && $isNonZero(message.id))
                     writer.uint32(8).uint64(message.id);
                 if (message.payload != null && $hasOwn.call(message, "payload"))
                     writer.uint32(18).bytes(message.payload);
@@ -2872,13 +2838,13 @@ export const raft = $root.raft = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.term != null && $hasOwn.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                if (message.term != null && $hasOwn.call(message, "term") && $isNonZero(message.term))
                     writer.uint32(8).uint64(message.term);
                 if (message.votedFor != null && $hasOwn.call(message, "votedFor") && message.votedFor !== "")
                     writer.uint32(18).string(message.votedFor);
-                if (message.commitIndex != null && $hasOwn.call(message, "commitIndex") && (typeof message.commitIndex === "object" ? message.commitIndex.low || message.commitIndex.high : message.commitIndex !== 0))
+                if (message.commitIndex != null && $hasOwn.call(message, "commitIndex") && $isNonZero(message.commitIndex))
                     writer.uint32(24).uint64(message.commitIndex);
-                if (message.promiseMs != null && $hasOwn.call(message, "promiseMs") && (typeof message.promiseMs === "object" ? message.promiseMs.low || message.promiseMs.high : message.promiseMs !== 0))
+                if (message.promiseMs != null && $hasOwn.call(message, "promiseMs") && $isNonZero(message.promiseMs))
                     writer.uint32(32).uint64(message.promiseMs);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -2969,9 +2935,9 @@ export const raft = $root.raft = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.index != null && $hasOwn.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && $hasOwn.call(message, "index") && $isNonZero(message.index))
                     writer.uint32(8).uint64(message.index);
-                if (message.term != null && $hasOwn.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                if (message.term != null && $hasOwn.call(message, "term") && $isNonZero(message.term))
                     writer.uint32(16).uint64(message.term);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -3150,7 +3116,7 @@ export const raft = $root.raft = (() => {
                 _depth = $checkDepth(_depth, $util);
                 if (message.identity != null && $hasOwn.call(message, "identity"))
                     $root.raft.v1.StoreIdentity.encode(message.identity, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.generation != null && $hasOwn.call(message, "generation") && (typeof message.generation === "object" ? message.generation.low || message.generation.high : message.generation !== 0))
+                if (message.generation != null && $hasOwn.call(message, "generation") && $isNonZero(message.generation))
                     writer.uint32(16).uint64(message.generation);
                 if (message.durableSegment != null && $hasOwn.call(message, "durableSegment") && message.durableSegment !== 0)
                     writer.uint32(24).uint32(message.durableSegment);
@@ -3470,7 +3436,7 @@ export const raft = $root.raft = (() => {
                     $root.raft.v1.HardState.encode(message.hardState, writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message.resetTo != null && $hasOwn.call(message, "resetTo"))
                     $root.raft.v1.LogPosition.encode(message.resetTo, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.truncateFrom != null && $hasOwn.call(message, "truncateFrom") && (typeof message.truncateFrom === "object" ? message.truncateFrom.low || message.truncateFrom.high : message.truncateFrom !== 0))
+                if (message.truncateFrom != null && $hasOwn.call(message, "truncateFrom") && $isNonZero(message.truncateFrom))
                     writer.uint32(24).uint64(message.truncateFrom);
                 if (message.compactTo != null && $hasOwn.call(message, "compactTo"))
                     $root.raft.v1.LogPosition.encode(message.compactTo, writer.uint32(34).fork(), _depth + 1).ldelim();
@@ -3566,7 +3532,7 @@ export const raft = $root.raft = (() => {
                     $root.raft.v1.Configuration.encode(message.configuration, writer.uint32(26).fork(), _depth + 1).ldelim();
                 if (message.chunkBytes != null && $hasOwn.call(message, "chunkBytes") && message.chunkBytes !== 0)
                     writer.uint32(32).uint32(message.chunkBytes);
-                if (message.configurationIndex != null && $hasOwn.call(message, "configurationIndex") && (typeof message.configurationIndex === "object" ? message.configurationIndex.low || message.configurationIndex.high : message.configurationIndex !== 0))
+                if (message.configurationIndex != null && $hasOwn.call(message, "configurationIndex") && $isNonZero(message.configurationIndex))
                     writer.uint32(40).uint64(message.configurationIndex);
                 if (message.frameKey != null && $hasOwn.call(message, "frameKey") && message.frameKey !== "")
                     writer.uint32(50).string(message.frameKey);
@@ -3965,7 +3931,7 @@ export const raft = $root.raft = (() => {
                         writer.uint32(50).string(message.returning[i]);
                 if (message.clusterUuid != null && $hasOwn.call(message, "clusterUuid") && message.clusterUuid !== "")
                     writer.uint32(58).string(message.clusterUuid);
-                if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
+                if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && $isNonZero(message.commandVersion))
                     writer.uint32(64).uint64(message.commandVersion);
                 if (message.commandNames != null && message.commandNames.length)
                     for (let i = 0; i < message.commandNames.length; ++i)
@@ -4401,7 +4367,7 @@ export const kv = $root.kv = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                if (message.id != null && $hasOwn.call(message, "id") && $isNonZero(message.id))
                     writer.uint32(8).uint64(message.id);
                 if (message.payload != null && $hasOwn.call(message, "payload"))
                     $root.kv.v1.Request.encode(message.payload, writer.uint32(18).fork(), _depth + 1).ldelim();
@@ -4545,18 +4511,13 @@ export const kv = $root.kv = (() => {
             Reply.prototype.payload = null;
             Reply.prototype.error = null;
 
-            let $oneOfFields;
-
-            $Object.defineProperty(Reply.prototype, "outcome", {
-                get: $util.oneOfGetter($oneOfFields = ["payload", "error"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(Reply.prototype, "outcome", ["payload", "error"]);
 
             Reply.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                if (message.id != null && $hasOwn.call(message, "id") && $isNonZero(message.id))
                     writer.uint32(8).uint64(message.id);
                 if (message.payload != null && $hasOwn.call(message, "payload"))
                     $root.kv.v1.Response.encode(message.payload, writer.uint32(18).fork(), _depth + 1).ldelim();
@@ -4669,18 +4630,10 @@ export const kv = $root.kv = (() => {
             Request.prototype.forward = false;
             Request.prototype.historyId = null;
 
-            let $oneOfFields;
-
-            $Object.defineProperty(Request.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "backup", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "grantPermit", "listLocks", "setTtl", "autopilot", "subscribe"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(Request.prototype, "body", ["get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "backup", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "grantPermit", "listLocks", "setTtl", "autopilot", "subscribe"]);
 
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(Request.prototype, "_historyId", {
-                get: $util.oneOfGetter($oneOfFields = ["historyId"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(Request.prototype, "_historyId", ["historyId"]);
 
             Request.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -5102,12 +5055,7 @@ export const kv = $root.kv = (() => {
             Response.prototype.autopilot = null;
             Response.prototype.subscribe = null;
 
-            let $oneOfFields;
-
-            $Object.defineProperty(Response.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["error", "get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "backup", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "listLocks", "setTtl", "autopilot", "subscribe"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(Response.prototype, "body", ["error", "get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "backup", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "listLocks", "setTtl", "autopilot", "subscribe"]);
 
             Response.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -5531,7 +5479,7 @@ export const kv = $root.kv = (() => {
                 if (message.responses != null && message.responses.length)
                     for (let i = 0; i < message.responses.length; ++i)
                         writer.uint32(10).bytes(message.responses[i]);
-                if (message.firstRevision != null && $hasOwn.call(message, "firstRevision") && (typeof message.firstRevision === "object" ? message.firstRevision.low || message.firstRevision.high : message.firstRevision !== 0))
+                if (message.firstRevision != null && $hasOwn.call(message, "firstRevision") && $isNonZero(message.firstRevision))
                     writer.uint32(16).uint64(message.firstRevision);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -5605,11 +5553,11 @@ export const kv = $root.kv = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                if (message.id != null && $hasOwn.call(message, "id") && $isNonZero(message.id))
                     writer.uint32(8).uint64(message.id);
-                if (message.sequence != null && $hasOwn.call(message, "sequence") && (typeof message.sequence === "object" ? message.sequence.low || message.sequence.high : message.sequence !== 0))
+                if (message.sequence != null && $hasOwn.call(message, "sequence") && $isNonZero(message.sequence))
                     writer.uint32(16).uint64(message.sequence);
-                if (message.firstUnacknowledged != null && $hasOwn.call(message, "firstUnacknowledged") && (typeof message.firstUnacknowledged === "object" ? message.firstUnacknowledged.low || message.firstUnacknowledged.high : message.firstUnacknowledged !== 0))
+                if (message.firstUnacknowledged != null && $hasOwn.call(message, "firstUnacknowledged") && $isNonZero(message.firstUnacknowledged))
                     writer.uint32(24).uint64(message.firstUnacknowledged);
                 if (message.ordered != null && $hasOwn.call(message, "ordered") && message.ordered !== false)
                     writer.uint32(32).bool(message.ordered);
@@ -5708,19 +5656,11 @@ export const kv = $root.kv = (() => {
             Error.prototype.causeCodeString = null;
             Error.prototype.causeCodeNumber = null;
 
-            let $oneOfFields;
+            // Virtual OneOf for proto3 optional field
+            $defineOneOf(Error.prototype, "_causeCodeString", ["causeCodeString"]);
 
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(Error.prototype, "_causeCodeString", {
-                get: $util.oneOfGetter($oneOfFields = ["causeCodeString"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
-
-            // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(Error.prototype, "_causeCodeNumber", {
-                get: $util.oneOfGetter($oneOfFields = ["causeCodeNumber"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(Error.prototype, "_causeCodeNumber", ["causeCodeNumber"]);
 
             Error.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -5736,9 +5676,9 @@ export const kv = $root.kv = (() => {
                     writer.uint32(34).string(message.leaderAddress);
                 if (message.maybeDone != null && $hasOwn.call(message, "maybeDone") && message.maybeDone !== false)
                     writer.uint32(40).bool(message.maybeDone);
-                if (message.oldestRevision != null && $hasOwn.call(message, "oldestRevision") && (typeof message.oldestRevision === "object" ? message.oldestRevision.low || message.oldestRevision.high : message.oldestRevision !== 0))
+                if (message.oldestRevision != null && $hasOwn.call(message, "oldestRevision") && $isNonZero(message.oldestRevision))
                     writer.uint32(48).uint64(message.oldestRevision);
-                if (message.historyId != null && $hasOwn.call(message, "historyId") && (typeof message.historyId === "object" ? message.historyId.low || message.historyId.high : message.historyId !== 0))
+                if (message.historyId != null && $hasOwn.call(message, "historyId") && $isNonZero(message.historyId))
                     writer.uint32(56).uint64(message.historyId);
                 if (message.outOfOrder != null && $hasOwn.call(message, "outOfOrder") && message.outOfOrder !== false)
                     writer.uint32(64).bool(message.outOfOrder);
@@ -5914,12 +5854,7 @@ export const kv = $root.kv = (() => {
             Command.prototype.etcdCompact = null;
             Command.prototype.setTtl = null;
 
-            let $oneOfFields;
-
-            $Object.defineProperty(Command.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["set", "delete", "compareAndSet", "transaction", "grantLease", "renewLeases", "revokeLease", "expire", "tick", "grantPermit", "etcd", "etcdCompact", "setTtl"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(Command.prototype, "body", ["set", "delete", "compareAndSet", "transaction", "grantLease", "renewLeases", "revokeLease", "expire", "tick", "grantPermit", "etcd", "etcdCompact", "setTtl"]);
 
             Command.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -6093,12 +6028,7 @@ export const kv = $root.kv = (() => {
             EtcdOperation.prototype.deleteRange = null;
             EtcdOperation.prototype.txn = null;
 
-            let $oneOfFields;
-
-            $Object.defineProperty(EtcdOperation.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["range", "put", "deleteRange", "txn"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(EtcdOperation.prototype, "body", ["range", "put", "deleteRange", "txn"]);
 
             EtcdOperation.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -6810,7 +6740,7 @@ export const kv = $root.kv = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.revision != null && $hasOwn.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && $hasOwn.call(message, "revision") && $isNonZero(message.revision))
                     writer.uint32(8).uint64(message.revision);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -6948,9 +6878,9 @@ export const kv = $root.kv = (() => {
                     if (!writer)
                         writer = $Writer.create();
                     _depth = $checkDepth(_depth, $util);
-                    if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                    if (message.id != null && $hasOwn.call(message, "id") && $isNonZero(message.id))
                         writer.uint32(8).uint64(message.id);
-                    if (message.renewedIndex != null && $hasOwn.call(message, "renewedIndex") && (typeof message.renewedIndex === "object" ? message.renewedIndex.low || message.renewedIndex.high : message.renewedIndex !== 0))
+                    if (message.renewedIndex != null && $hasOwn.call(message, "renewedIndex") && $isNonZero(message.renewedIndex))
                         writer.uint32(16).uint64(message.renewedIndex);
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
@@ -7025,7 +6955,7 @@ export const kv = $root.kv = (() => {
                     _depth = $checkDepth(_depth, $util);
                     if (message.key != null && $hasOwn.call(message, "key") && message.key.length)
                         writer.uint32(10).bytes(message.key);
-                    if (message.ttlIndex != null && $hasOwn.call(message, "ttlIndex") && (typeof message.ttlIndex === "object" ? message.ttlIndex.low || message.ttlIndex.high : message.ttlIndex !== 0))
+                    if (message.ttlIndex != null && $hasOwn.call(message, "ttlIndex") && $isNonZero(message.ttlIndex))
                         writer.uint32(16).uint64(message.ttlIndex);
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
@@ -7101,9 +7031,9 @@ export const kv = $root.kv = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.previousIndex != null && $hasOwn.call(message, "previousIndex") && (typeof message.previousIndex === "object" ? message.previousIndex.low || message.previousIndex.high : message.previousIndex !== 0))
+                if (message.previousIndex != null && $hasOwn.call(message, "previousIndex") && $isNonZero(message.previousIndex))
                     writer.uint32(8).uint64(message.previousIndex);
-                if (message.elapsedMs != null && $hasOwn.call(message, "elapsedMs") && (typeof message.elapsedMs === "object" ? message.elapsedMs.low || message.elapsedMs.high : message.elapsedMs !== 0))
+                if (message.elapsedMs != null && $hasOwn.call(message, "elapsedMs") && $isNonZero(message.elapsedMs))
                     writer.uint32(16).uint64(message.elapsedMs);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -7177,7 +7107,7 @@ export const kv = $root.kv = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                if (message.id != null && $hasOwn.call(message, "id") && $isNonZero(message.id))
                     writer.uint32(8).uint64(message.id);
                 if (message.cancel != null && $hasOwn.call(message, "cancel") && message.cancel !== false)
                     writer.uint32(16).bool(message.cancel);
@@ -7265,13 +7195,13 @@ export const kv = $root.kv = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                if (message.id != null && $hasOwn.call(message, "id") && $isNonZero(message.id))
                     writer.uint32(8).uint64(message.id);
                 if (message.data != null && $hasOwn.call(message, "data") && message.data.length)
                     writer.uint32(18).bytes(message.data);
                 if (message.done != null && $hasOwn.call(message, "done") && message.done !== false)
                     writer.uint32(24).bool(message.done);
-                if (message.sequence != null && $hasOwn.call(message, "sequence") && (typeof message.sequence === "object" ? message.sequence.low || message.sequence.high : message.sequence !== 0))
+                if (message.sequence != null && $hasOwn.call(message, "sequence") && $isNonZero(message.sequence))
                     writer.uint32(32).uint64(message.sequence);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -7360,12 +7290,7 @@ export const kv = $root.kv = (() => {
             ReadLevel.prototype.atLeast = null;
             ReadLevel.prototype.boundedStalenessMs = null;
 
-            let $oneOfFields;
-
-            $Object.defineProperty(ReadLevel.prototype, "level", {
-                get: $util.oneOfGetter($oneOfFields = ["lease", "local", "atLeast", "boundedStalenessMs"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(ReadLevel.prototype, "level", ["lease", "local", "atLeast", "boundedStalenessMs"]);
 
             ReadLevel.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -7540,13 +7465,13 @@ export const kv = $root.kv = (() => {
                     writer.uint32(8).bool(message.found);
                 if (message.value != null && $hasOwn.call(message, "value") && message.value.length)
                     writer.uint32(18).bytes(message.value);
-                if (message.revision != null && $hasOwn.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && $hasOwn.call(message, "revision") && $isNonZero(message.revision))
                     writer.uint32(24).uint64(message.revision);
-                if (message.createRevision != null && $hasOwn.call(message, "createRevision") && (typeof message.createRevision === "object" ? message.createRevision.low || message.createRevision.high : message.createRevision !== 0))
+                if (message.createRevision != null && $hasOwn.call(message, "createRevision") && $isNonZero(message.createRevision))
                     writer.uint32(32).uint64(message.createRevision);
-                if (message.version != null && $hasOwn.call(message, "version") && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
+                if (message.version != null && $hasOwn.call(message, "version") && $isNonZero(message.version))
                     writer.uint32(40).uint64(message.version);
-                if (message.lease != null && $hasOwn.call(message, "lease") && (typeof message.lease === "object" ? message.lease.low || message.lease.high : message.lease !== 0))
+                if (message.lease != null && $hasOwn.call(message, "lease") && $isNonZero(message.lease))
                     writer.uint32(48).uint64(message.lease);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -7738,7 +7663,7 @@ export const kv = $root.kv = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.revision != null && $hasOwn.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && $hasOwn.call(message, "revision") && $isNonZero(message.revision))
                     writer.uint32(8).uint64(message.revision);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -7876,7 +7801,7 @@ export const kv = $root.kv = (() => {
                 _depth = $checkDepth(_depth, $util);
                 if (message.existed != null && $hasOwn.call(message, "existed") && message.existed !== false)
                     writer.uint32(8).bool(message.existed);
-                if (message.revision != null && $hasOwn.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && $hasOwn.call(message, "revision") && $isNonZero(message.revision))
                     writer.uint32(16).uint64(message.revision);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -7952,7 +7877,7 @@ export const kv = $root.kv = (() => {
                 _depth = $checkDepth(_depth, $util);
                 if (message.key != null && $hasOwn.call(message, "key") && message.key.length)
                     writer.uint32(10).bytes(message.key);
-                if (message.ttlMs != null && $hasOwn.call(message, "ttlMs") && (typeof message.ttlMs === "object" ? message.ttlMs.low || message.ttlMs.high : message.ttlMs !== 0))
+                if (message.ttlMs != null && $hasOwn.call(message, "ttlMs") && $isNonZero(message.ttlMs))
                     writer.uint32(16).uint64(message.ttlMs);
                 if (message.session != null && $hasOwn.call(message, "session"))
                     $root.kv.v1.Session.encode(message.session, writer.uint32(122).fork(), _depth + 1).ldelim();
@@ -8035,7 +7960,7 @@ export const kv = $root.kv = (() => {
                 _depth = $checkDepth(_depth, $util);
                 if (message.existed != null && $hasOwn.call(message, "existed") && message.existed !== false)
                     writer.uint32(8).bool(message.existed);
-                if (message.revision != null && $hasOwn.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && $hasOwn.call(message, "revision") && $isNonZero(message.revision))
                     writer.uint32(16).uint64(message.revision);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -8108,12 +8033,7 @@ export const kv = $root.kv = (() => {
             CompareAndSetRequest.prototype.value = $util.newBuffer([]);
             CompareAndSetRequest.prototype.session = null;
 
-            let $oneOfFields;
-
-            $Object.defineProperty(CompareAndSetRequest.prototype, "expected", {
-                get: $util.oneOfGetter($oneOfFields = ["absent", "expectedValue", "expectedRevision"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(CompareAndSetRequest.prototype, "expected", ["absent", "expectedValue", "expectedRevision"]);
 
             CompareAndSetRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -8408,13 +8328,8 @@ export const kv = $root.kv = (() => {
             ListResponse.prototype.revision = 0;
             ListResponse.prototype.remainingMs = null;
 
-            let $oneOfFields;
-
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(ListResponse.prototype, "_remainingMs", {
-                get: $util.oneOfGetter($oneOfFields = ["remainingMs"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(ListResponse.prototype, "_remainingMs", ["remainingMs"]);
 
             ListResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -8425,7 +8340,7 @@ export const kv = $root.kv = (() => {
                         $root.kv.v1.KeyValue.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message.more != null && $hasOwn.call(message, "more") && message.more !== false)
                     writer.uint32(16).bool(message.more);
-                if (message.revision != null && $hasOwn.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && $hasOwn.call(message, "revision") && $isNonZero(message.revision))
                     writer.uint32(24).uint64(message.revision);
                 if (message.remainingMs != null && $hasOwn.call(message, "remainingMs"))
                     writer.uint32(32).uint64(message.remainingMs);
@@ -8525,17 +8440,17 @@ export const kv = $root.kv = (() => {
                     writer.uint32(10).bytes(message.key);
                 if (message.value != null && $hasOwn.call(message, "value") && message.value.length)
                     writer.uint32(18).bytes(message.value);
-                if (message.revision != null && $hasOwn.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && $hasOwn.call(message, "revision") && $isNonZero(message.revision))
                     writer.uint32(24).uint64(message.revision);
-                if (message.createRevision != null && $hasOwn.call(message, "createRevision") && (typeof message.createRevision === "object" ? message.createRevision.low || message.createRevision.high : message.createRevision !== 0))
+                if (message.createRevision != null && $hasOwn.call(message, "createRevision") && $isNonZero(message.createRevision))
                     writer.uint32(32).uint64(message.createRevision);
-                if (message.version != null && $hasOwn.call(message, "version") && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
+                if (message.version != null && $hasOwn.call(message, "version") && $isNonZero(message.version))
                     writer.uint32(40).uint64(message.version);
-                if (message.lease != null && $hasOwn.call(message, "lease") && (typeof message.lease === "object" ? message.lease.low || message.lease.high : message.lease !== 0))
+                if (message.lease != null && $hasOwn.call(message, "lease") && $isNonZero(message.lease))
                     writer.uint32(48).uint64(message.lease);
                 if (message.ephemeral != null && $hasOwn.call(message, "ephemeral") && message.ephemeral !== false)
                     writer.uint32(56).bool(message.ephemeral);
-                if (message.ttlMs != null && $hasOwn.call(message, "ttlMs") && (typeof message.ttlMs === "object" ? message.ttlMs.low || message.ttlMs.high : message.ttlMs !== 0))
+                if (message.ttlMs != null && $hasOwn.call(message, "ttlMs") && $isNonZero(message.ttlMs))
                     writer.uint32(64).uint64(message.ttlMs);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -8739,7 +8654,7 @@ export const kv = $root.kv = (() => {
                 if (message.items != null && message.items.length)
                     for (let i = 0; i < message.items.length; ++i)
                         $root.kv.v1.GetResponse.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.revision != null && $hasOwn.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && $hasOwn.call(message, "revision") && $isNonZero(message.revision))
                     writer.uint32(16).uint64(message.revision);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -8911,12 +8826,7 @@ export const kv = $root.kv = (() => {
             Comparison.prototype.version = null;
             Comparison.prototype.token = null;
 
-            let $oneOfFields;
-
-            $Object.defineProperty(Comparison.prototype, "expected", {
-                get: $util.oneOfGetter($oneOfFields = ["absent", "value", "revision", "createRevision", "version", "token"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(Comparison.prototype, "expected", ["absent", "value", "revision", "createRevision", "version", "token"]);
 
             Comparison.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -9039,12 +8949,7 @@ export const kv = $root.kv = (() => {
             Operation.prototype.deletePrefix = null;
             Operation.prototype.increment = null;
 
-            let $oneOfFields;
-
-            $Object.defineProperty(Operation.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["get", "set", "delete", "deletePrefix", "increment"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(Operation.prototype, "body", ["get", "set", "delete", "deletePrefix", "increment"]);
 
             Operation.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -9151,9 +9056,9 @@ export const kv = $root.kv = (() => {
                         writer.uint32(10).bytes(message.key);
                     if (message.value != null && $hasOwn.call(message, "value") && message.value.length)
                         writer.uint32(18).bytes(message.value);
-                    if (message.ttlMs != null && $hasOwn.call(message, "ttlMs") && (typeof message.ttlMs === "object" ? message.ttlMs.low || message.ttlMs.high : message.ttlMs !== 0))
+                    if (message.ttlMs != null && $hasOwn.call(message, "ttlMs") && $isNonZero(message.ttlMs))
                         writer.uint32(24).uint64(message.ttlMs);
-                    if (message.lease != null && $hasOwn.call(message, "lease") && (typeof message.lease === "object" ? message.lease.low || message.lease.high : message.lease !== 0))
+                    if (message.lease != null && $hasOwn.call(message, "lease") && $isNonZero(message.lease))
                         writer.uint32(32).uint64(message.lease);
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
@@ -9322,13 +9227,8 @@ export const kv = $root.kv = (() => {
             TransactionResponse.prototype.remainingMs = null;
             TransactionResponse.prototype.permanent = false;
 
-            let $oneOfFields;
-
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(TransactionResponse.prototype, "_remainingMs", {
-                get: $util.oneOfGetter($oneOfFields = ["remainingMs"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(TransactionResponse.prototype, "_remainingMs", ["remainingMs"]);
 
             TransactionResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -9336,7 +9236,7 @@ export const kv = $root.kv = (() => {
                 _depth = $checkDepth(_depth, $util);
                 if (message.succeeded != null && $hasOwn.call(message, "succeeded") && message.succeeded !== false)
                     writer.uint32(8).bool(message.succeeded);
-                if (message.revision != null && $hasOwn.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && $hasOwn.call(message, "revision") && $isNonZero(message.revision))
                     writer.uint32(16).uint64(message.revision);
                 if (message.results != null && message.results.length)
                     for (let i = 0; i < message.results.length; ++i)
@@ -9439,12 +9339,7 @@ export const kv = $root.kv = (() => {
             OperationResult.prototype.deletePrefix = null;
             OperationResult.prototype.increment = null;
 
-            let $oneOfFields;
-
-            $Object.defineProperty(OperationResult.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["get", "set", "delete", "deletePrefix", "increment"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(OperationResult.prototype, "body", ["get", "set", "delete", "deletePrefix", "increment"]);
 
             OperationResult.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -9552,7 +9447,7 @@ export const kv = $root.kv = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.ttlMs != null && $hasOwn.call(message, "ttlMs") && (typeof message.ttlMs === "object" ? message.ttlMs.low || message.ttlMs.high : message.ttlMs !== 0))
+                if (message.ttlMs != null && $hasOwn.call(message, "ttlMs") && $isNonZero(message.ttlMs))
                     writer.uint32(8).uint64(message.ttlMs);
                 if (message.lock != null && $hasOwn.call(message, "lock") && message.lock.length)
                     writer.uint32(18).bytes(message.lock);
@@ -9672,7 +9567,7 @@ export const kv = $root.kv = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.ttlMs != null && $hasOwn.call(message, "ttlMs") && (typeof message.ttlMs === "object" ? message.ttlMs.low || message.ttlMs.high : message.ttlMs !== 0))
+                if (message.ttlMs != null && $hasOwn.call(message, "ttlMs") && $isNonZero(message.ttlMs))
                     writer.uint32(8).uint64(message.ttlMs);
                 if (message.lock != null && $hasOwn.call(message, "lock") && message.lock.length)
                     writer.uint32(18).bytes(message.lock);
@@ -9789,11 +9684,11 @@ export const kv = $root.kv = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                if (message.id != null && $hasOwn.call(message, "id") && $isNonZero(message.id))
                     writer.uint32(8).uint64(message.id);
                 if (message.holdsLock != null && $hasOwn.call(message, "holdsLock") && message.holdsLock !== false)
                     writer.uint32(16).bool(message.holdsLock);
-                if (message.delayMs != null && $hasOwn.call(message, "delayMs") && (typeof message.delayMs === "object" ? message.delayMs.low || message.delayMs.high : message.delayMs !== 0))
+                if (message.delayMs != null && $hasOwn.call(message, "delayMs") && $isNonZero(message.delayMs))
                     writer.uint32(24).uint64(message.delayMs);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -10079,7 +9974,7 @@ export const kv = $root.kv = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                if (message.id != null && $hasOwn.call(message, "id") && $isNonZero(message.id))
                     writer.uint32(8).uint64(message.id);
                 if (message.session != null && $hasOwn.call(message, "session"))
                     $root.kv.v1.Session.encode(message.session, writer.uint32(122).fork(), _depth + 1).ldelim();
@@ -10153,7 +10048,7 @@ export const kv = $root.kv = (() => {
                 _depth = $checkDepth(_depth, $util);
                 if (message.existed != null && $hasOwn.call(message, "existed") && message.existed !== false)
                     writer.uint32(8).bool(message.existed);
-                if (message.revision != null && $hasOwn.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && $hasOwn.call(message, "revision") && $isNonZero(message.revision))
                     writer.uint32(16).uint64(message.revision);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -10225,7 +10120,7 @@ export const kv = $root.kv = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.after != null && $hasOwn.call(message, "after") && (typeof message.after === "object" ? message.after.low || message.after.high : message.after !== 0))
+                if (message.after != null && $hasOwn.call(message, "after") && $isNonZero(message.after))
                     writer.uint32(8).uint64(message.after);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -10364,29 +10259,21 @@ export const kv = $root.kv = (() => {
                 Lease.prototype.ageMs = null;
                 Lease.prototype.heldMs = null;
 
-                let $oneOfFields;
+                // Virtual OneOf for proto3 optional field
+                $defineOneOf(Lease.prototype, "_ageMs", ["ageMs"]);
 
                 // Virtual OneOf for proto3 optional field
-                $Object.defineProperty(Lease.prototype, "_ageMs", {
-                    get: $util.oneOfGetter($oneOfFields = ["ageMs"]),
-                    set: $util.oneOfSetter($oneOfFields)
-                });
-
-                // Virtual OneOf for proto3 optional field
-                $Object.defineProperty(Lease.prototype, "_heldMs", {
-                    get: $util.oneOfGetter($oneOfFields = ["heldMs"]),
-                    set: $util.oneOfSetter($oneOfFields)
-                });
+                $defineOneOf(Lease.prototype, "_heldMs", ["heldMs"]);
 
                 Lease.encode = function (message, writer, _depth) {
                     if (!writer)
                         writer = $Writer.create();
                     _depth = $checkDepth(_depth, $util);
-                    if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                    if (message.id != null && $hasOwn.call(message, "id") && $isNonZero(message.id))
                         writer.uint32(8).uint64(message.id);
-                    if (message.ttlMs != null && $hasOwn.call(message, "ttlMs") && (typeof message.ttlMs === "object" ? message.ttlMs.low || message.ttlMs.high : message.ttlMs !== 0))
+                    if (message.ttlMs != null && $hasOwn.call(message, "ttlMs") && $isNonZero(message.ttlMs))
                         writer.uint32(16).uint64(message.ttlMs);
-                    if (message.keys != null && $hasOwn.call(message, "keys") && (typeof message.keys === "object" ? message.keys.low || message.keys.high : message.keys !== 0))
+                    if (message.keys != null && $hasOwn.call(message, "keys") && $isNonZero(message.keys))
                         writer.uint32(24).uint64(message.keys);
                     if (message.lock != null && $hasOwn.call(message, "lock") && message.lock.length)
                         writer.uint32(34).bytes(message.lock);
@@ -10671,11 +10558,11 @@ export const kv = $root.kv = (() => {
                     if (!writer)
                         writer = $Writer.create();
                     _depth = $checkDepth(_depth, $util);
-                    if (message.token != null && $hasOwn.call(message, "token") && (typeof message.token === "object" ? message.token.low || message.token.high : message.token !== 0))
+                    if (message.token != null && $hasOwn.call(message, "token") && $isNonZero(message.token))
                         writer.uint32(8).uint64(message.token);
                     if (message.owner != null && $hasOwn.call(message, "owner") && message.owner !== "")
                         writer.uint32(18).string(message.owner);
-                    if (message.heldMs != null && $hasOwn.call(message, "heldMs") && (typeof message.heldMs === "object" ? message.heldMs.low || message.heldMs.high : message.heldMs !== 0))
+                    if (message.heldMs != null && $hasOwn.call(message, "heldMs") && $isNonZero(message.heldMs))
                         writer.uint32(24).uint64(message.heldMs);
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
@@ -10764,7 +10651,7 @@ export const kv = $root.kv = (() => {
                     if (message.holders != null && message.holders.length)
                         for (let i = 0; i < message.holders.length; ++i)
                             $root.kv.v1.ListLocksResponse.Holder.encode(message.holders[i], writer.uint32(18).fork(), _depth + 1).ldelim();
-                    if (message.waiters != null && $hasOwn.call(message, "waiters") && (typeof message.waiters === "object" ? message.waiters.low || message.waiters.high : message.waiters !== 0))
+                    if (message.waiters != null && $hasOwn.call(message, "waiters") && $isNonZero(message.waiters))
                         writer.uint32(24).uint64(message.waiters);
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
@@ -10848,7 +10735,7 @@ export const kv = $root.kv = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.lease != null && $hasOwn.call(message, "lease") && (typeof message.lease === "object" ? message.lease.low || message.lease.high : message.lease !== 0))
+                if (message.lease != null && $hasOwn.call(message, "lease") && $isNonZero(message.lease))
                     writer.uint32(8).uint64(message.lease);
                 if (message.waitMs != null && $hasOwn.call(message, "waitMs") && message.waitMs !== 0)
                     writer.uint32(16).uint32(message.waitMs);
@@ -10981,13 +10868,8 @@ export const kv = $root.kv = (() => {
 
             ProposeRequest.prototype.command = null;
 
-            let $oneOfFields;
-
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(ProposeRequest.prototype, "_command", {
-                get: $util.oneOfGetter($oneOfFields = ["command"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(ProposeRequest.prototype, "_command", ["command"]);
 
             ProposeRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -11051,13 +10933,8 @@ export const kv = $root.kv = (() => {
             ProposeResponse.prototype.result = null;
             ProposeResponse.prototype.index = 0;
 
-            let $oneOfFields;
-
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(ProposeResponse.prototype, "_result", {
-                get: $util.oneOfGetter($oneOfFields = ["result"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(ProposeResponse.prototype, "_result", ["result"]);
 
             ProposeResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -11065,7 +10942,7 @@ export const kv = $root.kv = (() => {
                 _depth = $checkDepth(_depth, $util);
                 if (message.result != null && $hasOwn.call(message, "result"))
                     writer.uint32(10).bytes(message.result);
-                if (message.index != null && $hasOwn.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && $hasOwn.call(message, "index") && $isNonZero(message.index))
                     writer.uint32(16).uint64(message.index);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -11132,13 +11009,8 @@ export const kv = $root.kv = (() => {
             ReadRequest.prototype.query = null;
             ReadRequest.prototype.level = null;
 
-            let $oneOfFields;
-
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(ReadRequest.prototype, "_query", {
-                get: $util.oneOfGetter($oneOfFields = ["query"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(ReadRequest.prototype, "_query", ["query"]);
 
             ReadRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -11209,13 +11081,8 @@ export const kv = $root.kv = (() => {
 
             ReadResponse.prototype.answer = null;
 
-            let $oneOfFields;
-
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(ReadResponse.prototype, "_answer", {
-                get: $util.oneOfGetter($oneOfFields = ["answer"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(ReadResponse.prototype, "_answer", ["answer"]);
 
             ReadResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -11281,13 +11148,8 @@ export const kv = $root.kv = (() => {
             SubscribeRequest.prototype.waitMs = 0;
             SubscribeRequest.prototype.restart = false;
 
-            let $oneOfFields;
-
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(SubscribeRequest.prototype, "_query", {
-                get: $util.oneOfGetter($oneOfFields = ["query"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(SubscribeRequest.prototype, "_query", ["query"]);
 
             SubscribeRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -11385,13 +11247,8 @@ export const kv = $root.kv = (() => {
             SubscribeResponse.prototype.cursor = "";
             SubscribeResponse.prototype.unchanged = false;
 
-            let $oneOfFields;
-
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(SubscribeResponse.prototype, "_answer", {
-                get: $util.oneOfGetter($oneOfFields = ["answer"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(SubscribeResponse.prototype, "_answer", ["answer"]);
 
             SubscribeResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -11564,19 +11421,19 @@ export const kv = $root.kv = (() => {
                     writer.uint32(18).string(message.clusterId);
                 if (message.role != null && $hasOwn.call(message, "role") && message.role !== "")
                     writer.uint32(26).string(message.role);
-                if (message.term != null && $hasOwn.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                if (message.term != null && $hasOwn.call(message, "term") && $isNonZero(message.term))
                     writer.uint32(32).uint64(message.term);
                 if (message.leaderId != null && $hasOwn.call(message, "leaderId") && message.leaderId !== "")
                     writer.uint32(42).string(message.leaderId);
-                if (message.commitIndex != null && $hasOwn.call(message, "commitIndex") && (typeof message.commitIndex === "object" ? message.commitIndex.low || message.commitIndex.high : message.commitIndex !== 0))
+                if (message.commitIndex != null && $hasOwn.call(message, "commitIndex") && $isNonZero(message.commitIndex))
                     writer.uint32(48).uint64(message.commitIndex);
-                if (message.appliedIndex != null && $hasOwn.call(message, "appliedIndex") && (typeof message.appliedIndex === "object" ? message.appliedIndex.low || message.appliedIndex.high : message.appliedIndex !== 0))
+                if (message.appliedIndex != null && $hasOwn.call(message, "appliedIndex") && $isNonZero(message.appliedIndex))
                     writer.uint32(56).uint64(message.appliedIndex);
-                if (message.firstIndex != null && $hasOwn.call(message, "firstIndex") && (typeof message.firstIndex === "object" ? message.firstIndex.low || message.firstIndex.high : message.firstIndex !== 0))
+                if (message.firstIndex != null && $hasOwn.call(message, "firstIndex") && $isNonZero(message.firstIndex))
                     writer.uint32(64).uint64(message.firstIndex);
-                if (message.lastIndex != null && $hasOwn.call(message, "lastIndex") && (typeof message.lastIndex === "object" ? message.lastIndex.low || message.lastIndex.high : message.lastIndex !== 0))
+                if (message.lastIndex != null && $hasOwn.call(message, "lastIndex") && $isNonZero(message.lastIndex))
                     writer.uint32(72).uint64(message.lastIndex);
-                if (message.snapshotIndex != null && $hasOwn.call(message, "snapshotIndex") && (typeof message.snapshotIndex === "object" ? message.snapshotIndex.low || message.snapshotIndex.high : message.snapshotIndex !== 0))
+                if (message.snapshotIndex != null && $hasOwn.call(message, "snapshotIndex") && $isNonZero(message.snapshotIndex))
                     writer.uint32(80).uint64(message.snapshotIndex);
                 if (message.membership != null && $hasOwn.call(message, "membership"))
                     $root.kv.v1.Membership.encode(message.membership, writer.uint32(90).fork(), _depth + 1).ldelim();
@@ -11593,7 +11450,7 @@ export const kv = $root.kv = (() => {
                     writer.uint32(128).bool(message.healthy);
                 if (message.removed != null && $hasOwn.call(message, "removed") && message.removed !== false)
                     writer.uint32(136).bool(message.removed);
-                if (message.memoryLimitBytes != null && $hasOwn.call(message, "memoryLimitBytes") && (typeof message.memoryLimitBytes === "object" ? message.memoryLimitBytes.low || message.memoryLimitBytes.high : message.memoryLimitBytes !== 0))
+                if (message.memoryLimitBytes != null && $hasOwn.call(message, "memoryLimitBytes") && $isNonZero(message.memoryLimitBytes))
                     writer.uint32(144).uint64(message.memoryLimitBytes);
                 if (message.writeMs != null && $hasOwn.call(message, "writeMs") && !$Object.is(message.writeMs, 0))
                     writer.uint32(153).double(message.writeMs);
@@ -11918,13 +11775,8 @@ export const kv = $root.kv = (() => {
             StateMachineVersion.prototype.isHeld = false;
             StateMachineVersion.prototype.error = null;
 
-            let $oneOfFields;
-
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(StateMachineVersion.prototype, "_error", {
-                get: $util.oneOfGetter($oneOfFields = ["error"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(StateMachineVersion.prototype, "_error", ["error"]);
 
             StateMachineVersion.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -12037,7 +11889,7 @@ export const kv = $root.kv = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.index != null && $hasOwn.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && $hasOwn.call(message, "index") && $isNonZero(message.index))
                     writer.uint32(8).uint64(message.index);
                 if (message.differing != null && message.differing.length)
                     for (let i = 0; i < message.differing.length; ++i)
@@ -12236,13 +12088,8 @@ export const kv = $root.kv = (() => {
             MemberStatus.prototype.label = "";
             MemberStatus.prototype.zone = "";
 
-            let $oneOfFields;
-
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(MemberStatus.prototype, "_lastContactMs", {
-                get: $util.oneOfGetter($oneOfFields = ["lastContactMs"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(MemberStatus.prototype, "_lastContactMs", ["lastContactMs"]);
 
             MemberStatus.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -12365,9 +12212,9 @@ export const kv = $root.kv = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.index != null && $hasOwn.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && $hasOwn.call(message, "index") && $isNonZero(message.index))
                     writer.uint32(8).uint64(message.index);
-                if (message.term != null && $hasOwn.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                if (message.term != null && $hasOwn.call(message, "term") && $isNonZero(message.term))
                     writer.uint32(16).uint64(message.term);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -12445,7 +12292,7 @@ export const kv = $root.kv = (() => {
                     writer.uint32(10).string(message.to);
                 if (message.kind != null && $hasOwn.call(message, "kind") && message.kind !== "")
                     writer.uint32(18).string(message.kind);
-                if (message.count != null && $hasOwn.call(message, "count") && (typeof message.count === "object" ? message.count.low || message.count.high : message.count !== 0))
+                if (message.count != null && $hasOwn.call(message, "count") && $isNonZero(message.count))
                     writer.uint32(24).uint64(message.count);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -12525,12 +12372,7 @@ export const kv = $root.kv = (() => {
             WatchRequest.prototype.fromRevision = 0;
             WatchRequest.prototype.waitMs = 0;
 
-            let $oneOfFields;
-
-            $Object.defineProperty(WatchRequest.prototype, "select", {
-                get: $util.oneOfGetter($oneOfFields = ["key", "prefix"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(WatchRequest.prototype, "select", ["key", "prefix"]);
 
             WatchRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -12540,7 +12382,7 @@ export const kv = $root.kv = (() => {
                     writer.uint32(10).bytes(message.key);
                 if (message.prefix != null && $hasOwn.call(message, "prefix"))
                     writer.uint32(18).bytes(message.prefix);
-                if (message.fromRevision != null && $hasOwn.call(message, "fromRevision") && (typeof message.fromRevision === "object" ? message.fromRevision.low || message.fromRevision.high : message.fromRevision !== 0))
+                if (message.fromRevision != null && $hasOwn.call(message, "fromRevision") && $isNonZero(message.fromRevision))
                     writer.uint32(24).uint64(message.fromRevision);
                 if (message.waitMs != null && $hasOwn.call(message, "waitMs") && message.waitMs !== 0)
                     writer.uint32(32).uint32(message.waitMs);
@@ -12633,7 +12475,7 @@ export const kv = $root.kv = (() => {
                 if (message.changes != null && message.changes.length)
                     for (let i = 0; i < message.changes.length; ++i)
                         $root.kv.v1.Change.encode(message.changes[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.nextRevision != null && $hasOwn.call(message, "nextRevision") && (typeof message.nextRevision === "object" ? message.nextRevision.low || message.nextRevision.high : message.nextRevision !== 0))
+                if (message.nextRevision != null && $hasOwn.call(message, "nextRevision") && $isNonZero(message.nextRevision))
                     writer.uint32(16).uint64(message.nextRevision);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -12712,7 +12554,7 @@ export const kv = $root.kv = (() => {
                     writer.uint32(10).bytes(message.key);
                 if (message.value != null && $hasOwn.call(message, "value") && message.value.length)
                     writer.uint32(18).bytes(message.value);
-                if (message.revision != null && $hasOwn.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && $hasOwn.call(message, "revision") && $isNonZero(message.revision))
                     writer.uint32(24).uint64(message.revision);
                 if (message.deleted != null && $hasOwn.call(message, "deleted") && message.deleted !== false)
                     writer.uint32(32).bool(message.deleted);
@@ -12862,7 +12704,7 @@ export const kv = $root.kv = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                if (message.id != null && $hasOwn.call(message, "id") && $isNonZero(message.id))
                     writer.uint32(8).uint64(message.id);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -12925,7 +12767,7 @@ export const kv = $root.kv = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                if (message.id != null && $hasOwn.call(message, "id") && $isNonZero(message.id))
                     writer.uint32(8).uint64(message.id);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -13035,7 +12877,7 @@ export const kv = $root.kv = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.id != null && $hasOwn.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                if (message.id != null && $hasOwn.call(message, "id") && $isNonZero(message.id))
                     writer.uint32(8).uint64(message.id);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -13380,13 +13222,8 @@ export const kv = $root.kv = (() => {
             PreviewMembersRequest.prototype.change = null;
             PreviewMembersRequest.prototype.expectedIndex = null;
 
-            let $oneOfFields;
-
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(PreviewMembersRequest.prototype, "_expectedIndex", {
-                get: $util.oneOfGetter($oneOfFields = ["expectedIndex"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(PreviewMembersRequest.prototype, "_expectedIndex", ["expectedIndex"]);
 
             PreviewMembersRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -13638,13 +13475,8 @@ export const kv = $root.kv = (() => {
                 Behind.prototype.id = "";
                 Behind.prototype.lag = null;
 
-                let $oneOfFields;
-
                 // Virtual OneOf for proto3 optional field
-                $Object.defineProperty(Behind.prototype, "_lag", {
-                    get: $util.oneOfGetter($oneOfFields = ["lag"]),
-                    set: $util.oneOfSetter($oneOfFields)
-                });
+                $defineOneOf(Behind.prototype, "_lag", ["lag"]);
 
                 Behind.encode = function (message, writer, _depth) {
                     if (!writer)
@@ -13724,13 +13556,8 @@ export const kv = $root.kv = (() => {
             ChangeMembersRequest.prototype.failIfBehind = false;
             ChangeMembersRequest.prototype.allowUnreachable = false;
 
-            let $oneOfFields;
-
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(ChangeMembersRequest.prototype, "_expectedIndex", {
-                get: $util.oneOfGetter($oneOfFields = ["expectedIndex"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(ChangeMembersRequest.prototype, "_expectedIndex", ["expectedIndex"]);
 
             ChangeMembersRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -14045,9 +13872,9 @@ export const kv = $root.kv = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.index != null && $hasOwn.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && $hasOwn.call(message, "index") && $isNonZero(message.index))
                     writer.uint32(8).uint64(message.index);
-                if (message.term != null && $hasOwn.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                if (message.term != null && $hasOwn.call(message, "term") && $isNonZero(message.term))
                     writer.uint32(16).uint64(message.term);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -14188,7 +14015,7 @@ export const kv = $root.kv = (() => {
                 _depth = $checkDepth(_depth, $util);
                 if (message.ok != null && $hasOwn.call(message, "ok") && message.ok !== false)
                     writer.uint32(8).bool(message.ok);
-                if (message.index != null && $hasOwn.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && $hasOwn.call(message, "index") && $isNonZero(message.index))
                     writer.uint32(16).uint64(message.index);
                 if (message.members != null && message.members.length)
                     for (let i = 0; i < message.members.length; ++i)
@@ -14565,49 +14392,26 @@ export const kv = $root.kv = (() => {
             Settings.prototype.snapshotThresholdBytes = null;
             Settings.prototype.retainedEntries = null;
 
-            let $oneOfFields;
+            // Virtual OneOf for proto3 optional field
+            $defineOneOf(Settings.prototype, "_heartbeatIntervalMs", ["heartbeatIntervalMs"]);
 
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(Settings.prototype, "_heartbeatIntervalMs", {
-                get: $util.oneOfGetter($oneOfFields = ["heartbeatIntervalMs"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(Settings.prototype, "_maxEntryBytes", ["maxEntryBytes"]);
 
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(Settings.prototype, "_maxEntryBytes", {
-                get: $util.oneOfGetter($oneOfFields = ["maxEntryBytes"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(Settings.prototype, "_maxPending", ["maxPending"]);
 
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(Settings.prototype, "_maxPending", {
-                get: $util.oneOfGetter($oneOfFields = ["maxPending"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(Settings.prototype, "_maxUncommittedBytes", ["maxUncommittedBytes"]);
 
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(Settings.prototype, "_maxUncommittedBytes", {
-                get: $util.oneOfGetter($oneOfFields = ["maxUncommittedBytes"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(Settings.prototype, "_snapshotThresholdEntries", ["snapshotThresholdEntries"]);
 
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(Settings.prototype, "_snapshotThresholdEntries", {
-                get: $util.oneOfGetter($oneOfFields = ["snapshotThresholdEntries"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(Settings.prototype, "_snapshotThresholdBytes", ["snapshotThresholdBytes"]);
 
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(Settings.prototype, "_snapshotThresholdBytes", {
-                get: $util.oneOfGetter($oneOfFields = ["snapshotThresholdBytes"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
-
-            // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(Settings.prototype, "_retainedEntries", {
-                get: $util.oneOfGetter($oneOfFields = ["retainedEntries"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(Settings.prototype, "_retainedEntries", ["retainedEntries"]);
 
             Settings.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -14831,7 +14635,7 @@ export const kv = $root.kv = (() => {
                 if (message.addresses != null && $hasOwn.call(message, "addresses"))
                     for (let keys = $Object.keys(message.addresses), i = 0; i < keys.length; ++i)
                         writer.uint32(34).fork().uint32(10).string(keys[i]).uint32(18).string(message.addresses[keys[i]]).ldelim();
-                if (message.index != null && $hasOwn.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && $hasOwn.call(message, "index") && $isNonZero(message.index))
                     writer.uint32(40).uint64(message.index);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
@@ -14954,13 +14758,8 @@ export const kv = $root.kv = (() => {
             PeerStatus.prototype.state = "";
             PeerStatus.prototype.lastContactMs = null;
 
-            let $oneOfFields;
-
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(PeerStatus.prototype, "_lastContactMs", {
-                get: $util.oneOfGetter($oneOfFields = ["lastContactMs"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(PeerStatus.prototype, "_lastContactMs", ["lastContactMs"]);
 
             PeerStatus.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -14968,9 +14767,9 @@ export const kv = $root.kv = (() => {
                 _depth = $checkDepth(_depth, $util);
                 if (message.id != null && $hasOwn.call(message, "id") && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.matchIndex != null && $hasOwn.call(message, "matchIndex") && (typeof message.matchIndex === "object" ? message.matchIndex.low || message.matchIndex.high : message.matchIndex !== 0))
+                if (message.matchIndex != null && $hasOwn.call(message, "matchIndex") && $isNonZero(message.matchIndex))
                     writer.uint32(16).uint64(message.matchIndex);
-                if (message.nextIndex != null && $hasOwn.call(message, "nextIndex") && (typeof message.nextIndex === "object" ? message.nextIndex.low || message.nextIndex.high : message.nextIndex !== 0))
+                if (message.nextIndex != null && $hasOwn.call(message, "nextIndex") && $isNonZero(message.nextIndex))
                     writer.uint32(24).uint64(message.nextIndex);
                 if (message.state != null && $hasOwn.call(message, "state") && message.state !== "")
                     writer.uint32(34).string(message.state);
@@ -15113,17 +14912,17 @@ export const kv = $root.kv = (() => {
                     writer.uint32(18).string(message.address);
                 if (message.storeId != null && $hasOwn.call(message, "storeId") && message.storeId !== "")
                     writer.uint32(26).string(message.storeId);
-                if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
+                if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && $isNonZero(message.commandVersion))
                     writer.uint32(32).uint64(message.commandVersion);
-                if (message.incarnation != null && $hasOwn.call(message, "incarnation") && (typeof message.incarnation === "object" ? message.incarnation.low || message.incarnation.high : message.incarnation !== 0))
+                if (message.incarnation != null && $hasOwn.call(message, "incarnation") && $isNonZero(message.incarnation))
                     writer.uint32(40).uint64(message.incarnation);
-                if (message.sequence != null && $hasOwn.call(message, "sequence") && (typeof message.sequence === "object" ? message.sequence.low || message.sequence.high : message.sequence !== 0))
+                if (message.sequence != null && $hasOwn.call(message, "sequence") && $isNonZero(message.sequence))
                     writer.uint32(48).uint64(message.sequence);
                 if (message.clusterUuid != null && $hasOwn.call(message, "clusterUuid") && message.clusterUuid !== "")
                     writer.uint32(58).string(message.clusterUuid);
                 if (message.hasLog != null && $hasOwn.call(message, "hasLog") && message.hasLog !== false)
                     writer.uint32(64).bool(message.hasLog);
-                if (message.term != null && $hasOwn.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                if (message.term != null && $hasOwn.call(message, "term") && $isNonZero(message.term))
                     writer.uint32(72).uint64(message.term);
                 if (message.leaderAddress != null && $hasOwn.call(message, "leaderAddress") && message.leaderAddress !== "")
                     writer.uint32(82).string(message.leaderAddress);
@@ -15136,7 +14935,7 @@ export const kv = $root.kv = (() => {
                 if (message.view != null && message.view.length)
                     for (let i = 0; i < message.view.length; ++i)
                         writer.uint32(114).string(message.view[i]);
-                if (message.viewId != null && $hasOwn.call(message, "viewId") && (typeof message.viewId === "object" ? message.viewId.low || message.viewId.high : message.viewId !== 0))
+                if (message.viewId != null && $hasOwn.call(message, "viewId") && $isNonZero(message.viewId))
                     writer.uint32(120).uint64(message.viewId);
                 if (message.formation != null && $hasOwn.call(message, "formation"))
                     $root.kv.v1.Formation.encode(message.formation, writer.uint32(130).fork(), _depth + 1).ldelim();
@@ -15154,9 +14953,9 @@ export const kv = $root.kv = (() => {
                 if (message.discovered != null && message.discovered.length)
                     for (let i = 0; i < message.discovered.length; ++i)
                         writer.uint32(178).string(message.discovered[i]);
-                if (message.lastIndex != null && $hasOwn.call(message, "lastIndex") && (typeof message.lastIndex === "object" ? message.lastIndex.low || message.lastIndex.high : message.lastIndex !== 0))
+                if (message.lastIndex != null && $hasOwn.call(message, "lastIndex") && $isNonZero(message.lastIndex))
                     writer.uint32(184).uint64(message.lastIndex);
-                if (message.lastTerm != null && $hasOwn.call(message, "lastTerm") && (typeof message.lastTerm === "object" ? message.lastTerm.low || message.lastTerm.high : message.lastTerm !== 0))
+                if (message.lastTerm != null && $hasOwn.call(message, "lastTerm") && $isNonZero(message.lastTerm))
                     writer.uint32(192).uint64(message.lastTerm);
                 if (message.predecessor != null && $hasOwn.call(message, "predecessor") && message.predecessor !== "")
                     writer.uint32(202).string(message.predecessor);
@@ -15172,7 +14971,7 @@ export const kv = $root.kv = (() => {
                     writer.uint32(232).bool(message.stopsFirst);
                 if (message.mayReturn != null && $hasOwn.call(message, "mayReturn") && message.mayReturn !== false)
                     writer.uint32(240).bool(message.mayReturn);
-                if (message.backupId != null && $hasOwn.call(message, "backupId") && (typeof message.backupId === "object" ? message.backupId.low || message.backupId.high : message.backupId !== 0))
+                if (message.backupId != null && $hasOwn.call(message, "backupId") && $isNonZero(message.backupId))
                     writer.uint32(248).uint64(message.backupId);
                 if (message.zone != null && $hasOwn.call(message, "zone") && message.zone !== "")
                     writer.uint32(258).string(message.zone);
@@ -15513,9 +15312,9 @@ export const kv = $root.kv = (() => {
                 _depth = $checkDepth(_depth, $util);
                 if (message.clusterUuid != null && $hasOwn.call(message, "clusterUuid") && message.clusterUuid !== "")
                     writer.uint32(10).string(message.clusterUuid);
-                if (message.index != null && $hasOwn.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && $hasOwn.call(message, "index") && $isNonZero(message.index))
                     writer.uint32(16).uint64(message.index);
-                if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
+                if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && $isNonZero(message.commandVersion))
                     writer.uint32(24).uint64(message.commandVersion);
                 if (message.founders != null && message.founders.length)
                     for (let i = 0; i < message.founders.length; ++i)
@@ -15636,7 +15435,7 @@ export const kv = $root.kv = (() => {
                     writer.uint32(10).string(message.id);
                 if (message.address != null && $hasOwn.call(message, "address") && message.address !== "")
                     writer.uint32(18).string(message.address);
-                if (message.viewId != null && $hasOwn.call(message, "viewId") && (typeof message.viewId === "object" ? message.viewId.low || message.viewId.high : message.viewId !== 0))
+                if (message.viewId != null && $hasOwn.call(message, "viewId") && $isNonZero(message.viewId))
                     writer.uint32(24).uint64(message.viewId);
                 if (message.isVoter != null && $hasOwn.call(message, "isVoter") && message.isVoter !== false)
                     writer.uint32(32).bool(message.isVoter);
@@ -15734,7 +15533,7 @@ export const kv = $root.kv = (() => {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
-                if (message.index != null && $hasOwn.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && $hasOwn.call(message, "index") && $isNonZero(message.index))
                     writer.uint32(8).uint64(message.index);
                 if (message.members != null && message.members.length)
                     for (let i = 0; i < message.members.length; ++i)
@@ -15857,13 +15656,8 @@ export const kv = $root.kv = (() => {
             RosterEntry.prototype.stopsFirst = false;
             RosterEntry.prototype.zone = "";
 
-            let $oneOfFields;
-
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(RosterEntry.prototype, "_lastContactMs", {
-                get: $util.oneOfGetter($oneOfFields = ["lastContactMs"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            $defineOneOf(RosterEntry.prototype, "_lastContactMs", ["lastContactMs"]);
 
             RosterEntry.encode = function (message, writer, _depth) {
                 if (!writer)
