@@ -149,6 +149,9 @@ const kvStoreOnly: ReadonlySet<string> = new Set([
   'swaps',
   'swapsRefused',
   'deletions',
+  'handoversUnderLoad',
+  'slowLeadersReplaced',
+  'slowLeadersKept',
   ...coordinationSituations,
   ...replicaSituations,
 ]);
