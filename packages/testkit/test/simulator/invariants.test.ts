@@ -402,3 +402,17 @@ describe('the invariants', () => {
     expect(() => nodes.step('2', { term: 2, commitIndex: 3 })).not.toThrow();
   });
 });
+
+it('accepts a truncation that a full disk has delayed until after the entry was committed', () => {
+  const nodes = new ScriptedNodes();
+  nodes.elect('1', 1);
+  nodes.replicate([entry(1, 1)]);
+  nodes.hard('3', 2, undefined);
+  nodes.refuse('3', { truncateFrom: 1 });
+  nodes.step('1', { role: 'follower' });
+  nodes.elect('2', 3);
+  nodes.replicate([entry(2, 3)], ['2', '1']);
+  nodes.step('2', { commitIndex: 2 });
+  expect(() => nodes.write('3', { truncateFrom: 1 })).not.toThrow();
+  expect(() => nodes.write('1', { truncateFrom: 1 })).toThrow('1 drops the committed entry 1:1 in term 3');
+});

@@ -38,6 +38,8 @@ interface ObservedNode {
   machineIndex: LogIndex;
   /** The disk was full or has failed, so the written log is older than the one in the node's memory. */
   isLagging: boolean;
+  /** The node's term at its last write before the log began to lag. */
+  logTerm: number;
   /** The disk accepted one write since it was full; the next one brings its log up to date. */
   isTrying: boolean;
   // Events of the current step.
@@ -90,6 +92,7 @@ export class Invariants {
       appliedIndex: 0,
       machineIndex: 0,
       isLagging: false,
+      logTerm: 0,
       isTrying: false,
       cutBack: [],
       sent: [],
@@ -101,16 +104,19 @@ export class Invariants {
     const { written } = this.#disk(id);
     const before = written.hardState;
     if (hardState !== undefined) checkTermAndVote(id, before, hardState);
-    const term = (hardState ?? before).term;
+    // A full disk can delay a truncation until a later leader has committed the same entries without this node. The core
+    // level checks each truncation when it happens in memory.
+    const seen = this.#node(id);
+    if (!seen.isLagging) seen.logTerm = (hardState ?? before).term;
     const cutFrom = resetTo === undefined ? truncateFrom : resetTo.index + 1;
     if (cutFrom !== undefined) {
       const cutBack = written.entries.slice(Math.max(0, cutFrom - written.base.index - 1));
-      for (const entry of cutBack) this.ledger.checkDropped(id, term, entry);
-      this.#node(id).cutBack = cutBack;
+      for (const entry of cutBack) this.ledger.checkDropped(id, seen.logTerm, entry);
+      seen.cutBack = cutBack;
     }
     // A full disk may have rejected the entries before these, and the node may not know yet. The storage then rejects
     // these too.
-    const isLagging = resetTo === undefined && truncateFrom === undefined && this.#node(id).isLagging;
+    const isLagging = resetTo === undefined && truncateFrom === undefined && seen.isLagging;
     const first = isLagging ? undefined : entries[0];
     let previous = first && this.#termBefore(written, first.index, resetTo?.index, resetTo?.term);
     for (const entry of entries) {
