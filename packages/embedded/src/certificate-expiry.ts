@@ -30,7 +30,10 @@ export function watchExpiry(tls: TlsConfig, isInThread: boolean, logger: Logger,
       }
     } catch (error) {
       // The connections may still work. For example, OpenSSL tolerates a corrupt certificate at the end of `ca`.
-      logger('warn', `cannot check when the TLS certificates expire: ${describeThrown(error)}`, { event: 'tls_risk' });
+      logger('warn', `cannot check when the TLS certificates expire: ${describeThrown(error)}`, {
+        event: 'tls_risk',
+        error,
+      });
     }
     warning.check(link, realTime.wallNow(), logger);
   }
