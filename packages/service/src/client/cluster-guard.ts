@@ -10,6 +10,8 @@ import { SharedTasks } from './shared-tasks.js';
 
 /** Maximum number of skipped addresses to remember. */
 const maxSkipped = 256;
+/** A restore or recovery moves the log index to the Unix time in microseconds. */
+const minRecoveredIndex = 1e15;
 
 /** Sends one request, and resolves with the response, which may be an error. */
 type Send = (address: Address, request: PreparedRequest, limits: SendLimits, historyId?: number) => Promise<Answer>;
@@ -106,7 +108,7 @@ export class ClusterGuard {
     this.#servers.setUntried(address);
     this.#skipped.set(address, { historyId, hasCoexisted });
     if (this.#skipped.size > maxSkipped) this.#skipped.delete(this.#skipped.keys().next().value!);
-    const message = `skipped ${address}: the address leads to another cluster (cluster id ${JSON.stringify(status.clusterId)})`;
+    const message = `skipped ${address}: the address leads to another cluster (cluster id ${JSON.stringify(status.clusterId)}); if that cluster has replaced yours, add the address to the peers`;
     if (!isRepeat) this.#logger('warn', message, { event: 'address_skipped', address });
     throw new ChannelError('RAFT_CHANNEL_REFUSED', message, 'no');
   }
@@ -139,9 +141,11 @@ export class ClusterGuard {
    * The failure that began a new history may also have taken all configured servers. A known member then speaks for the
    * cluster. Matching ids are not enough behind a tunnel, where a local cluster often has the same configuration.
    */
-  #isSuccessor(address: Address, { id, clusterId, autopilot }: ServerStatus): boolean {
-    const isKnownMember = clusterId === this.#clusterId && this.#servers.resolve(id) === address;
-    return isKnownMember && (this.#isDirect || (autopilot?.dataLosses ?? 0) > 0);
+  #isSuccessor(address: Address, { id, clusterId, lastIndex, autopilot }: ServerStatus): boolean {
+    const isSameNode = this.#servers.resolve(id) === address;
+    // A recovery changes the cluster id, and an empty restart changes generated node ids.
+    if (clusterId !== this.#clusterId) return this.#isDirect && isSameNode && lastIndex >= minRecoveredIndex;
+    return this.#isDirect || (isSameNode && (autopilot?.dataLosses ?? 0) > 0);
   }
 
   #observe(address: Address, { id, clusterId, membership }: ServerStatus): void {

@@ -10,6 +10,7 @@ interface FakeCluster {
   /** 0 for a release without history ids. */
   readonly historyId: number;
   readonly clusterId?: string;
+  readonly lastIndex?: number;
   readonly dataLosses?: number;
   readonly isLeaderless?: boolean;
 }
@@ -34,7 +35,7 @@ function setUp(options: Partial<ClientOptions> = {}) {
     (id: string, cluster: FakeCluster): Script =>
     (asked) => {
       const { request, answer, error } = asked;
-      const { historyId, clusterId = 'raft', dataLosses = 0, isLeaderless = false } = cluster;
+      const { historyId, clusterId = 'raft', dataLosses = 0, lastIndex = 5, isLeaderless = false } = cluster;
       const noLeader = new NotLeaderError(undefined, undefined);
       if (historyId !== 0 && (request.historyId ?? historyId) !== historyId)
         return error(isLeaderless && request.historyId !== 0 ? noLeader : new HistoryChangedError(historyId));
@@ -42,7 +43,9 @@ function setUp(options: Partial<ClientOptions> = {}) {
         const membership = { index: 1, addresses, voters: Object.keys(addresses) };
         const role = id === '1' ? 'leader' : 'follower';
         const autopilot = { phase: 'member', dataLosses };
-        return answer({ status: { id, clusterId, role, leaderId: isLeaderless ? '' : '1', membership, autopilot } });
+        return answer({
+          status: { id, clusterId, lastIndex, role, leaderId: isLeaderless ? '' : '1', membership, autopilot },
+        });
       }
       if (isLeaderless) return error(noLeader);
       if (id !== '1' && !request.forward && (request.propose || request.members))
@@ -131,6 +134,18 @@ it('follows a healing to a survivor that it has never contacted', async () => {
   servers.on('entry', down);
   servers.on('a', node('1', { ...other, dataLosses: 1 }));
   expect(await run(client.propose('k'))).toBe('done');
+});
+
+it.each([
+  ['an empty restart with generated node ids', 'new', {}, true],
+  ['a recovery under a new cluster id', '1', { clusterId: 'second', lastIndex: 1.7e15 }, true],
+  ['a new cluster with another cluster id', '1', { clusterId: 'second' }, false],
+  ['a recovery of another node and cluster', 'new', { clusterId: 'second', lastIndex: 1.7e15 }, false],
+])('decides without its configured server whether to follow %s', async (_title, id, cluster, follows) => {
+  const { client, servers, node, run } = await connected();
+  servers.on('entry', down);
+  servers.on('a', node(id, { ...other, ...cluster }));
+  expect(await run(client.status('a'))).toBe(follows ? 'done' : 'RAFT_CHANNEL_REFUSED');
 });
 
 it('never takes a cluster that ran next to its own for a successor', async () => {
