@@ -332,7 +332,9 @@ function checkShape(options: JoinOptions): void {
   checkStorage(options);
   // `discover: undefined` is accepted, so that the same call starts a single node where its variable is not set.
   if (options.discover === undefined && (!('discover' in options) || options.peers !== undefined)) {
-    const unused = discoveryOptionNames.find((name) => options[name] !== undefined);
+    const unused = discoveryOptionNames.find(
+      (name) => options[name] !== undefined && (name !== 'zone' || options.zone !== ''),
+    );
     if (unused !== undefined) throw new InvalidArgumentError(`${unused} requires discover`);
   }
   resolveAutopilotSettings(options);

@@ -90,3 +90,7 @@ it('the default logger escapes control characters in the message and the error',
   expect(first).toBe(String.raw`raft warn: a\n\u001b[31m Error: b\u001b[2J`);
   expect(second).toBe('  raft error: forged');
 });
+
+it('accepts an empty zone without discover, as from an empty environment variable', () => {
+  expect(() => resolveOptions({ directory: 'data', id: '1', peers: { 1: '127.0.0.1:7001' }, zone: '' })).not.toThrow();
+});

@@ -103,7 +103,7 @@ function describeRecovery(plan: RecoverPlan, configuration: Configuration, optio
   lines.push(
     `anything that other nodes acknowledged after entry ${lastIndex} IS LOST, and the amount is unknown: ` +
       'compare the surviving directories (`storage diff`) and recover the one whose last entry has the highest term, ' +
-      'or the longest log if the terms are equal',
+      'or the longest log if the terms are equal; if members ran on older copies of their data, only the others have the earlier writes, whatever their terms',
     'at the first start, all sessions end and revisions jump ahead, based on the system clock: make sure that it is correct',
   );
   // This is the address of an application's node without peers, which has no flags and no other nodes.

@@ -65,8 +65,11 @@ export class Alarms {
     const leaderlessMs = now - this.#leaderlessSince;
     const isLost = leaderlessMs >= timing.alarmMs;
     if (isLost && !this.#hasLoggedNoLeader) {
-      const { voters, addresses } = control.raft.configuration;
-      const listed = voters.map((id) => `${id} (${addresses[id]})`).join(', ');
+      const { voters, outgoing, addresses } = control.raft.configuration;
+      const list = (ids: readonly string[]): string => ids.map((id) => `${id} (${addresses[id]})`).join(', ');
+      // An unfinished membership change needs both majorities.
+      const listed =
+        outgoing.length === 0 ? list(voters) : `${list(voters)} or of the previous voters ${list(outgoing)}`;
       const what = `no leader for ${Math.round(leaderlessMs / 1000)} s: a majority of the voters ${listed} may be down, unreachable or unable to write`;
       const advice = `${what}; bring the voters back, or if their data is gone, recover a remaining data directory with`;
       const suggestion: Suggestion = { advice, program: 'raft-server', args: ['storage', 'recover'] };

@@ -139,5 +139,7 @@ function reasonOf({ intent, isDead, zone }: Member, promoted: readonly Member[])
   if (intent === 'leave' || intent === 'retire') return 'it is leaving';
   if (intent === 'stop') return isDead ? 'it has stopped' : 'it is stopping';
   if (isDead) return 'it is not responding';
-  return promoted.length > 0 ? `zone ${JSON.stringify(zone)} has too many voters` : 'there are more voters than needed';
+  return promoted.length > 0 && zone !== ''
+    ? `zone ${JSON.stringify(zone)} has too many voters`
+    : 'there are more voters than needed';
 }
