@@ -16,7 +16,7 @@ const MAX_LAG = 3;
 const PAUSE = 60;
 const MAX_DOUBLINGS = 6;
 
-/** Tracks how far this node's disk lags behind those of a quorum. Measures one write at a time. */
+/** Tracks how far this node's disk lags behind the disks of a quorum. Measures one write at a time. */
 export class DiskLag {
   readonly #options: Pick<RaftOptions, 'electionTimeoutMs' | 'heartbeatIntervalMs'>;
   /** The write that is being measured. `commitMs` is Infinity until its last entry commits. */
