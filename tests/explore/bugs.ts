@@ -78,8 +78,8 @@ export const bugs = {
   'an installed snapshot acknowledges the whole log': {
     violates: 'leader completeness',
     file: 'snapshot.ts',
-    replace: 'updateMatchIndex(state, progress, message.index)',
-    with: 'updateMatchIndex(state, progress, state.log.lastIndex)',
+    replace: 'updateMatchIndex(state, message.from, progress, message.index)',
+    with: 'updateMatchIndex(state, message.from, progress, state.log.lastIndex)',
   },
   'a learner that blocks the election never campaigns': {
     violates: 'recovery',
