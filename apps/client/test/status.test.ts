@@ -203,7 +203,7 @@ describe('the version of the state machine', () => {
   });
 });
 
-test('shows the zones, including that of an unreachable member', () => {
+test('shows the zones, including the zone of an unreachable member', () => {
   const members = ['1', '2'].map((id) => ({ id, zone: `rack-${id}`, role: 'voter' as const, stopping: false }));
   const autopilot = { phase: 'member', targetVoters: 3, otherClusters: 0, members } as const;
   const both = { ...membership, voters: ['1', '2'], addresses: { 1: 'a:1', 2: 'b:1' } };
