@@ -18,6 +18,7 @@ import { describeMachine, formatReport } from './harness/report.mjs';
 
 const benchmarks = {
   table: 'throughput and latency by number of callers, compared with another commit, TLS or etcd',
+  library: 'writes and reads of defineStateMachine, defineObjects and raw bytes, compared with hashicorp/raft',
   deploy: 'waiting times during a deploy, the cost of a lock, and idle CPU time',
   overload: 'load shedding at ten times the sustainable load',
   recovery: 'time until writes, locks and cron work again after a network fault or a crash',

@@ -135,7 +135,7 @@ async function* sweep(target, { oneClient, separateClients = [], cold }, sizes) 
 }
 
 /**
- * @param {Target} target
+ * @param {Pick<Target, 'processes' | 'load'>} target
  * @param {Load} load
  * @returns {Promise<Measurement>}
  */
