@@ -39,8 +39,8 @@ function fieldToBlame(error: unknown, missingField: () => string | undefined): s
 
 export function runQuery<State>(format: Format, name: string, state: State, query: (state: State) => unknown): unknown {
   try {
-    const result = format.runQuery(state, (view) => requireSync(query(view), name));
-    return format.copy(result, `the result of ${name}`);
+    const { result, originals } = format.runQuery(state, (view) => requireSync(query(view), name));
+    return format.copy(result, `the result of ${name}`, originals);
   } catch (error) {
     // Rethrow a flat error unchanged, because a copy would lose its identity and its private fields.
     throw isFlatError(error) ? error : copyThrown(error);
@@ -131,7 +131,7 @@ export function dispatchCalls<Commands, Queries>(
 
 /** Bytes are copied, because they may be part of the state, which changes while they are hashed. */
 export function digestOf<State>(format: Format, state: State, digest: (state: State) => unknown): string | Uint8Array {
-  const result = format.runQuery(state, (view) => {
+  const { result } = format.runQuery(state, (view) => {
     const value = requireSync(digest(view), 'digest');
     if (value instanceof Uint8Array) return Uint8Array.from(value);
     if (typeof value === 'string') return value;

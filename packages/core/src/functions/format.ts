@@ -4,10 +4,11 @@ import type { Codec } from '../state-machine.js';
 import { describeThrown } from '../util/thrown.js';
 import { findDifference } from '../serializer/difference.js';
 import { copyJson, decodeJson, encodeJson } from '../serializer/json.js';
-import type { Meter } from '../serializer/marks.js';
+import type { Meter, Originals } from '../serializer/marks.js';
 import { encodeInSlices } from '../serializer/slices.js';
 import type { Slices } from '../serializer/slices.js';
 import { runReadOnly } from './read-only.js';
+import type { QueryOutcome } from './read-only.js';
 import { structuredCodec } from '../serializer/structured-codec.js';
 
 /** How a state machine from plain functions encodes and copies values. `what` names the value in errors. */
@@ -21,8 +22,8 @@ export interface Format {
   /** Returns bytes that are equal for equal states. Absent if `encodeState` already does. */
   canonical?(state: unknown): Uint8Array;
   decode(bytes: Uint8Array): unknown;
-  copy(value: unknown, what: string): unknown;
-  runQuery<State>(state: State, query: (state: State) => unknown): unknown;
+  copy(value: unknown, what: string, originals?: Originals): unknown;
+  runQuery<State>(state: State, query: (state: State) => unknown): QueryOutcome;
 }
 
 export function formatOf(codec: Codec<unknown> | undefined): Format {
@@ -37,7 +38,7 @@ function jsonFormat(structured: boolean): Format {
     encodeState: (state, what = 'state', meter) => encodeJson(state, what, 'state', structured, meter),
     sliceState: (state) => encodeInSlices(state, structured),
     decode: decodeJson,
-    copy: (value, what) => copyJson(value, what, callExtent, structured),
+    copy: (value, what, originals) => copyJson(value, what, callExtent, structured, originals),
     runQuery: runReadOnly,
   };
 }
@@ -82,7 +83,7 @@ function codecFormat(codec: Codec<unknown>): Format {
     decode,
     copy: (value, what) => (value === undefined ? value : decode(encode(value, what))),
     // The state may contain instances with private fields, which can be neither proxied nor copied.
-    runQuery: (state, query) => query(state),
+    runQuery: (state, query) => ({ result: query(state) }),
   };
 }
 

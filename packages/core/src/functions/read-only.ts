@@ -1,7 +1,13 @@
 import { InvalidArgumentError } from '../errors.js';
 import { deepCopy } from '../serializer/deep-copy.js';
 import { findDifference } from '../serializer/difference.js';
+import type { Originals } from '../serializer/marks.js';
 import { isBinary, isObject, lockOf } from '../serializer/objects.js';
+
+export interface QueryOutcome {
+  readonly result: unknown;
+  readonly originals?: Originals;
+}
 
 /**
  * Runs a query so that it cannot change the state. Throws {@link InvalidArgumentError} if it tries. The result, or the
@@ -11,10 +17,10 @@ import { isBinary, isObject, lockOf } from '../serializer/objects.js';
  * target everywhere: `structuredClone` rejects it, for example. Queries have no side effects, so such a query is run
  * again with real copies of the innermost objects that it reached, and as a last resort with a copy of the whole state.
  */
-export function runReadOnly<State>(state: State, query: (state: State) => unknown): unknown {
+export function runReadOnly<State>(state: State, query: (state: State) => unknown): QueryOutcome {
   const first = new Attempt([]);
   const outcome = first.run(state, query) ?? new Attempt(first.toCopy()).run(state, query);
-  return (outcome ?? new Attempt([state]).run(state, query)!).result;
+  return outcome ?? new Attempt([state]).run(state, query)!;
 }
 
 function rejectChange(): never {
@@ -56,7 +62,7 @@ class Attempt implements ProxyHandler<object> {
   }
 
   /** Returns undefined if the query has to run again with more copies. */
-  run<State>(state: State, query: (state: State) => unknown): { result: unknown } | undefined {
+  run<State>(state: State, query: (state: State) => unknown): QueryOutcome | undefined {
     const hasProxies = !this.#views.has(state as object) && isObject(state);
     let result: unknown;
     try {
@@ -72,8 +78,7 @@ class Attempt implements ProxyHandler<object> {
     // Changing a copy does no harm, but the query should fail in the same way as with a proxy.
     const copies = this.#copied.map((original) => this.#views.get(original));
     if (copies.length > 0 && findDifference(this.#copied, copies, 'state') !== undefined) rejectChange();
-    // Copying a part of the state through its proxies would take several times as long.
-    return { result: this.#originalOf(result) };
+    return { result: this.#originalOf(result), originals: this.#originals };
   }
 
   toCopy(): object[] {

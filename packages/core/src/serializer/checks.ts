@@ -78,6 +78,7 @@ export class ValueChecks {
 
   /** Called after the last value. */
   end(): void {
+    if (this.#byteArrays.length < 2) return;
     for (const [first, second] of overlapping(this.#byteArrays)) {
       throw this.unsupported(second.path, `a view of the same memory as ${formatPath(this.#what, first.path)}`);
     }

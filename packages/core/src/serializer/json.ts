@@ -1,7 +1,8 @@
 import { InvalidArgumentError } from '../errors.js';
 import type { Extent } from './checks.js';
 import { Marker } from './marks.js';
-import type { Meter } from './marks.js';
+import type { Meter, Originals } from './marks.js';
+import { copyPlain } from './plain.js';
 import { unmark } from './unmark.js';
 
 const encoder = new TextEncoder();
@@ -9,9 +10,9 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 const CHUNK_BYTES = 1024 * 1024;
 
-function textOf(value: unknown, what: string, extent: Extent, structured: boolean, meter?: Meter): string {
+function textOf(value: unknown, what: string, marker: Marker): string {
   try {
-    return new Marker(what, extent, structured, meter).stringify(value);
+    return marker.stringify(value);
   } catch (error) {
     throw explainLimit(error, what);
   }
@@ -35,7 +36,9 @@ export function encodeJson(
   structured = false,
   meter?: Meter,
 ): Uint8Array {
-  return encoder.encode(textOf(value, what, extent, structured, meter));
+  const plain = extent === 'call' ? copyPlain(value) : undefined;
+  if (plain !== undefined) return encoder.encode(JSON.stringify(plain));
+  return encoder.encode(textOf(value, what, new Marker(what, extent, structured, meter)));
 }
 
 /**
@@ -55,8 +58,16 @@ export function decodeJson(bytes: Uint8Array): unknown {
 }
 
 /** Returns a deep copy of `value`. Throws the same errors as {@link encodeJson}. */
-export function copyJson(value: unknown, what: string, extent: Extent, structured: boolean): unknown {
+export function copyJson(value: unknown, what: string, extent: Extent, structured: boolean, originals?: Originals): unknown {
   if (value === undefined || value === null || typeof value === 'string' || typeof value === 'boolean') return value;
   if (typeof value === 'number' && Number.isFinite(value)) return value;
-  return unmark(textOf(value, what, extent, structured));
+  const plain = extent === 'call' ? copyPlain(value, originals) : undefined;
+  if (plain !== undefined) return plain;
+  try {
+    return unmark(textOf(value, what, new Marker(what, extent, structured, undefined, originals)));
+  } catch (error) {
+    if (originals === undefined) throw error;
+    // The views decide whether a result is valid. The view of a frozen object omits its hidden properties.
+    return copyJson(value, what, extent, structured);
+  }
 }

@@ -1,6 +1,6 @@
 import { ValueChecks } from './checks.js';
 import type { Extent } from './checks.js';
-import { lockOf } from './objects.js';
+import { lockOf, ownKeys } from './objects.js';
 import type { Lock } from './objects.js';
 import type { Path } from './paths.js';
 
@@ -29,6 +29,9 @@ export function word(value: unknown): string {
 /** Called before a value is encoded, with its cost in characters. It can throw to end an encoding that takes too long. */
 export type Meter = (characters: number) => void;
 
+/** Maps the read-only views in a query's result to the objects behind them, which are much faster to read. */
+export type Originals = ReadonlyMap<unknown, object>;
+
 /** Listing the keys of an array cannot be interrupted, and costs as much as this many characters per element. */
 const CHARACTERS_PER_ELEMENT = 30;
 
@@ -45,8 +48,10 @@ export class Marker {
   /** The objects visited so far and their numbers. For a `call`, only the ancestors of the current value. */
   readonly #seen = new Map<object, number>();
   readonly #meter: Meter | undefined;
+  readonly #originals: Originals | undefined;
 
-  constructor(what: string, extent: Extent, allowsStructured: boolean, meter?: Meter) {
+  constructor(what: string, extent: Extent, allowsStructured: boolean, meter?: Meter, originals?: Originals) {
+    this.#originals = originals;
     this.#meter = meter;
     this.checks = new ValueChecks(what, extent, allowsStructured);
     this.#extent = extent;
@@ -76,7 +81,7 @@ export class Marker {
         this.checks.needStructured(path, 'a bigint');
         return `${BIGINT}${value}`;
       case 'object':
-        return value === null ? null : this.#markObject(value, path);
+        return value === null ? null : this.#markObject(this.#originals?.get(value) ?? value, path);
       default:
         throw this.checks.unsupported(path, `a ${typeof value}`);
     }
@@ -128,7 +133,7 @@ export class Marker {
 
   #markProperties(value: object, lock: Lock | undefined, path: Path): unknown {
     let marked = value as Record<PropertyKey, unknown>;
-    for (const key of Reflect.ownKeys(value)) {
+    for (const key of ownKeys(value)) {
       const at = this.checks.property(value, key, lock, path);
       const property = (value as Record<PropertyKey, unknown>)[key];
       if (this.#extent === 'call' && property === undefined) continue;

@@ -1,5 +1,12 @@
 export const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
+/** Like `Reflect.ownKeys`, which is slower for a small object, because it does not use V8's cache of property names. */
+export function ownKeys(value: object): (string | symbol)[] {
+  const names = Object.getOwnPropertyNames(value);
+  const symbols = Object.getOwnPropertySymbols(value);
+  return symbols.length === 0 ? names : [...names, ...symbols];
+}
+
 export type Lock = 'frozen' | 'sealed' | 'non-extensible';
 
 export const applyLock: Readonly<Record<Lock, (value: object) => unknown>> = {

@@ -1,6 +1,6 @@
 import { HOLE, MARK, MARKED, Marker, STRUCTURED, toBase64 } from './marks.js';
 import type { Tag } from './marks.js';
-import { isObject, lockOf } from './objects.js';
+import { isObject, lockOf, ownKeys } from './objects.js';
 import type { Lock } from './objects.js';
 import type { Path } from './paths.js';
 
@@ -59,7 +59,7 @@ export class StateParts {
 
   #primitive(value: unknown, path: Path): string {
     const marked = this.#marker.mark(value, path);
-    return marked === value ? JSON.stringify(value) : this.#mark(marked);
+    return marked === value ? stringify(value) : this.#mark(marked);
   }
 
   #mark(mark: unknown): string {
@@ -112,9 +112,9 @@ export class StateParts {
   *#properties(value: object, lock: Lock | undefined, path: Path): PartGenerator {
     let separator = '';
     yield '{';
-    for (const key of Reflect.ownKeys(value)) {
+    for (const key of ownKeys(value)) {
       const at = this.#marker.checks.property(value, key, lock, path);
-      yield `${separator}${JSON.stringify(key)}:`;
+      yield `${separator}${stringify(key)}:`;
       yield this.#partOf(Reflect.get(value, key), at);
       separator = ',';
     }
@@ -145,6 +145,14 @@ export class StateParts {
     }
     yield '"';
   }
+}
+
+const needsEscape = /[^ !#-[\]-\ud7ff]/;
+
+/** Like `JSON.stringify` for a primitive value that needs no mark, but without its high cost per call. */
+function stringify(value: unknown): string {
+  if (typeof value !== 'string') return String(value);
+  return needsEscape.test(value) ? JSON.stringify(value) : `"${value}"`;
 }
 
 function* base64Parts(bytes: Uint8Array): Generator<string> {

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { seed } from '../../../../tests/support/seed.js';
 import { decodeJson, encodeJson } from '../../src/serializer/json.js';
 import { describeValues, encodeInSlices, finish } from '../../src/serializer/slices.js';
+import { edited, edits, trees } from './random-values.js';
 
 const sliced = (state: unknown, structured = true, length?: number) =>
   Buffer.concat(finish(encodeInSlices(state, structured, length)));
@@ -15,66 +16,15 @@ function outcome(encode: () => Uint8Array): string {
   }
 }
 
-function objectsOf(value: unknown, found = new Set<object>()): Set<object> {
-  if (typeof value !== 'object' || value === null || found.has(value)) return found;
-  found.add(value);
-  const children = value instanceof Map ? [...value].flat() : value instanceof Set ? [...value] : Object.values(value);
-  for (const child of children) objectsOf(child, found);
-  return found;
-}
-
-const ordinary = { configurable: true, enumerable: true, writable: true, value: 1 };
-const put = (target: object, value: unknown, key: PropertyKey = 0) =>
-  Reflect.defineProperty(target, key, { ...ordinary, value });
-const memory = new Uint8Array(8);
-
-/** Each gives an object a detail that needs a mark, or that cannot be encoded. */
-const twists: ((target: object, other: object) => unknown)[] = [
-  (target, other) => put(target, other),
-  (target, other) => put(target, other),
-  Object.freeze,
-  Object.seal,
-  Object.preventExtensions,
-  ...['\0#0', -0, Symbol.iterator, Date, /a/, Buffer.alloc(1), [memory, memory.subarray(1)], new Uint8Array(2)].map(
-    (value) => (target: object) => put(target, value),
-  ),
-  ...['__proto__', 'toJSON', Symbol.species].map((key) => (target: object) => put(target, undefined, key)),
-  ...['configurable', 'enumerable', 'writable'].map(
-    (name) => (target: object) => Reflect.defineProperty(target, 0, { ...ordinary, [name]: false }),
-  ),
-  ...['get', 'set'].map(
-    (name) => (target: object) => Reflect.defineProperty(target, 0, { enumerable: true, [name]() {} }),
-  ),
-  (target) => Reflect.defineProperty(target, 'length', { writable: false }),
-  (target) => Reflect.setPrototypeOf(target, {}),
-];
-
-const trees = fc.boolean().chain((more) =>
-  fc.anything({
-    maxDepth: 4,
-    maxKeys: 4,
-    stringUnit: more ? 'binary' : 'binary-ascii',
-    withNullPrototype: true,
-    withSparseArray: true,
-    withMap: more,
-    withSet: more,
-    withDate: more,
-    withBigInt: more,
-  }),
-);
-
 test(`sliced and whole encodings have the same bytes and the same errors (seed ${seed})`, () => {
   const kinds = new Set<string>();
-  const changes = fc.array(fc.tuple(fc.constantFrom(...twists), fc.nat(), fc.nat()), { maxLength: 3 });
   const property = fc.property(
     trees,
-    changes,
+    edits,
     fc.boolean(),
     fc.integer({ min: 1, max: 40 }),
-    (tree, edits, structured, length) => {
-      const state = decodeJson(encodeJson([tree], 'tree', 'state', true));
-      const objects = [...objectsOf(state)];
-      for (const [twist, at, other] of edits) twist(objects[at % objects.length]!, objects[other % objects.length]!);
+    (tree, changes, structured, length) => {
+      const state = edited(tree, changes);
       const whole = outcome(() => encodeJson(state, 'state', 'state', structured));
       expect(outcome(() => sliced(state, structured, length))).toBe(whole);
       kinds.add(whole[0]!);

@@ -13,10 +13,10 @@ interface Scripted {
 type Functions = { run: (state: State, ...args: unknown[]) => unknown };
 
 /** A state machine that runs any function as a command or as a query. */
-export function scripted(codec?: Codec<unknown>): Scripted {
+export function scripted(codec?: Codec<unknown>, define: typeof defineStateMachine = defineStateMachine): Scripted {
   let code: Code;
   const run = (state: State, ...args: unknown[]): unknown => code(state, ...(args as never[]));
-  const machine = defineStateMachine({
+  const machine = define({
     ...(codec && { codec }),
     initial: {},
     commands: { run },
