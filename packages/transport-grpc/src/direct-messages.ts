@@ -4,8 +4,13 @@
 // and every message that is compressed, too large, split across chunks, or has to wait.
 import type { Readable, Writable } from 'node:stream';
 import { realTime } from '@raft/core/internal';
+import { SerialWriter } from '@raft/net/internal';
+import type { NextMessage, PeerWriter } from '@raft/net/internal';
 import type { CallInternals } from './internals.js';
 import { prefixBytes } from './request-progress.js';
+
+/** A write takes no more envelopes once it has this size, so that one group's backlog does not delay the others. */
+const targetWriteBytes = 256 * 1024;
 
 /** Passes the messages of `call` to `receive`, in order. Pausing `call` stops them. */
 export function readMessages(call: Readable, internals: CallInternals, receive: (message: Uint8Array) => void): void {
@@ -36,10 +41,42 @@ export function writeMessage(call: Writable, internals: CallInternals, message: 
   const { stream, maxSendBytes } = internals;
   // grpc-js ends the call with the appropriate status.
   if (message.length > maxSendBytes || !stream.writable) return void call.write(message, sent);
-  const framed = Buffer.allocUnsafe(prefixBytes + message.length);
-  framed[0] = 0;
-  framed.writeUInt32BE(message.length, 1);
-  framed.set(message, prefixBytes);
+  writeFramed(stream, frame([message]), sent);
+}
+
+/**
+ * Returns a writer for a peer's envelopes, whose size the queue has already checked. An envelope holds the messages of
+ * one group, and a write takes an event-loop iteration, so each write carries many envelopes.
+ */
+export function envelopeWriter(stream: Writable, next: NextMessage): PeerWriter {
+  const nextWrite = (): Uint8Array | undefined => {
+    const envelopes: Uint8Array[] = [];
+    for (let bytes = 0; bytes < targetWriteBytes;) {
+      const envelope = next();
+      if (envelope === undefined) break;
+      envelopes.push(envelope);
+      bytes += envelope.length;
+    }
+    return envelopes.length === 0 ? undefined : frame(envelopes);
+  };
+  return new SerialWriter((framed, sent) => {
+    if (stream.writable) writeFramed(stream, framed, sent);
+  }, nextWrite);
+}
+
+function frame(messages: readonly Uint8Array[]): Uint8Array {
+  const framed = Buffer.allocUnsafe(messages.reduce((bytes, { length }) => bytes + prefixBytes + length, 0));
+  let at = 0;
+  for (const message of messages) {
+    framed[at] = 0;
+    framed.writeUInt32BE(message.length, at + 1);
+    framed.set(message, at + prefixBytes);
+    at += prefixBytes + message.length;
+  }
+  return framed;
+}
+
+function writeFramed(stream: Writable, framed: Uint8Array, sent: () => void): void {
   stream.write(framed, (error) => {
     // Node.js can run this callback from inside its HTTP/2 session, where it is not safe to end the stream.
     if (!error) realTime.nextTick(sent);

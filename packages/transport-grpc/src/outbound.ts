@@ -4,12 +4,12 @@ import { Client, status as Status } from '@grpc/grpc-js';
 import type { ChannelOptions, ClientDuplexStream, Metadata, StatusObject } from '@grpc/grpc-js';
 import { parseAddress } from '@raft/net';
 import { checksPerTimeout, lookupHost, Outbound, SerialWriter, socketEnd, validateReply } from '@raft/net/internal';
-import type { DialOptions, LinkEnd, NextMessage, PeerWriter } from '@raft/net/internal';
+import type { DialOptions, EnvelopeSource, LinkEnd, NextMessage, PeerWriter } from '@raft/net/internal';
 import { DecodeError, decodeReplies } from '@raft/proto';
 import type { EncodedReply } from '@raft/proto';
 import { acceptedBytes, isWriteBlocked, minActiveBytes, neverMs } from './activity.js';
 import { asBuffer } from './bytes.js';
-import { readMessages, writeMessage } from './direct-messages.js';
+import { envelopeWriter, readMessages, writeMessage } from './direct-messages.js';
 import { windowBytes } from './flow-control.js';
 import { helloMetadata, replyFrom } from './handshake.js';
 import { clientInternals } from './internals.js';
@@ -75,6 +75,10 @@ export class GrpcOutbound extends Outbound {
 
   writer(next: NextMessage): PeerWriter {
     return new SerialWriter((message, sent) => writeMessage(this.#stream!, this.#internals!, message, sent), next);
+  }
+
+  override envelopeWriter(source: EnvelopeSource): PeerWriter {
+    return envelopeWriter(this.#internals!.stream, () => source.next());
   }
 
   /**

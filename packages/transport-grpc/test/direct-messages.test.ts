@@ -3,11 +3,13 @@ import { connect } from 'node:http2';
 import type { ClientHttp2Stream } from 'node:http2';
 import { Duplex } from 'node:stream';
 import { gzipSync } from 'node:zlib';
-import { encodeCalls } from '@raft/proto';
+import { decodeEnvelope, encodeCalls } from '@raft/proto';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { until } from '../../../tests/support/until.js';
-import { defaultCallPath } from '../src/method.js';
-import { openChannel, startNode } from './support/nodes.js';
+import { defaultCallPath, peerPath } from '../src/method.js';
+import { numbered, openChannel, startNode, withData } from './support/nodes.js';
+import type { Node } from './support/nodes.js';
+import { accept, startRawServer } from './support/raw-server.js';
 
 function call(id: number, isCompressed = false): Buffer {
   const batch = encodeCalls([{ id, payload: Uint8Array.of(id) }]);
@@ -23,6 +25,50 @@ async function openStream(address: string): Promise<ClientHttp2Stream> {
   await once(stream, 'response');
   return stream.resume();
 }
+
+const groups = Array.from({ length: 1000 }, (_, i) => `g${i}`);
+
+async function connectTo(node: Node, address: string): Promise<void> {
+  for (const group of groups) node.transport.setPeers(group, new Map([['2', address]]));
+  await until(() => node.transport.stats().peers['2']?.connected === true, 'the peer is connected');
+}
+
+/** A write starts in the next tick, and cannot complete before the event loop continues. */
+function envelopesInFirstWrite({ transport }: Node): Promise<number> {
+  return new Promise((resolve) => {
+    process.nextTick(() => resolve(transport.stats().peers['2']!.sentEnvelopes));
+  });
+}
+
+test.each([
+  ['urgent', numbered('1', '2', 1)],
+  ['bulk', withData('1', '2', 1, 100)],
+])('sends the %s messages of many groups in one write, which may exceed maxMessageBytes', async (_, message) => {
+  const limits = { maxMessageBytes: 10_000 };
+  const [a, b] = [await startNode({ limits }), await startNode({ nodeId: '2', limits })];
+  const seen: string[] = [];
+  for (const group of groups) b.transport.attach(group, { receive: () => void seen.push(group) });
+  await connectTo(a, b.address);
+  for (const group of groups) a.transport.send(group, [message]);
+  expect(await envelopesInFirstWrite(a)).toBe(groups.length);
+  await until(() => seen.length === groups.length, 'all messages arrive');
+  expect(seen).toEqual(groups);
+});
+
+test('splits a backlog into writes of 256 KiB, which a plain gRPC server reads in order', async () => {
+  const { address, streams } = await startRawServer(peerPath);
+  const node = await startNode({ limits: {} });
+  const connected = connectTo(node, address);
+  await until(() => streams.length === 1, 'the server gets a stream');
+  accept(streams[0]!, '2');
+  await connected;
+  const seen: string[] = [];
+  streams[0]!.on('data', (bytes: Uint8Array) => void seen.push(decodeEnvelope(bytes).groupId));
+  for (const group of groups) node.transport.send(group, [withData('1', '2', 1, 8192)]);
+  expect(await envelopesInFirstWrite(node)).toBe(32);
+  await until(() => seen.length === groups.length, 'all messages arrive');
+  expect(seen).toEqual(groups);
+});
 
 test('small requests and responses bypass the object streams of grpc-js', async () => {
   const node = await startNode({ onCall: (each) => each.respond(each.payload) });
