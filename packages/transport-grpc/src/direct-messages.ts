@@ -1,7 +1,7 @@
 // grpc-js passes every message through an object stream, several promises and two copies, which for a small message
 // costs more than HTTP/2 and the system calls together. The long-lived streams of peers and pipelining clients
 // therefore read and write plain messages on the HTTP/2 stream itself. grpc-js still handles the headers, the status,
-// and every message that is compressed, too large, split across chunks, or has to wait.
+// and every message that is compressed, too large, or has to wait.
 import type { Readable, Writable } from 'node:stream';
 import { realTime } from '@raft/core/internal';
 import { SerialWriter } from '@raft/net/internal';
@@ -16,19 +16,38 @@ const targetWriteBytes = 256 * 1024;
 export function readMessages(call: Readable, internals: CallInternals, receive: (message: Uint8Array) => void): void {
   const { stream } = internals;
   const [decode] = stream.listeners('data') as [(chunk: Buffer) => void];
-  call.on('data', receive);
-  stream.on('data', (chunk: Buffer) => {
-    let at = 0;
-    while (chunk.length - at >= prefixBytes && chunk[at] === 0) {
-      const length = chunk.readUInt32BE(at + 1);
-      const end = at + prefixBytes + length;
-      if (end > chunk.length || length > internals.maxReceiveBytes) break;
+  // A message that spans chunks is reassembled here. If grpc-js held its start, it would also get all later messages,
+  // until one happened to end with a chunk.
+  const parts: Buffer[] = [];
+  /** The bytes that `parts` lacks to complete the prefix, or after that, the message. */
+  let missingBytes = 0;
+  const read = (chunk: Buffer, from: number): void => {
+    for (let at = from; at < chunk.length;) {
+      const length = chunk.length - at < prefixBytes ? 0 : chunk.readUInt32BE(at + 1);
       // A message must not overtake one that grpc-js still holds.
-      if (call.readableFlowing !== true || call.readableLength > 0 || !internals.awaitsMessage()) break;
+      const mustWait = call.readableFlowing !== true || call.readableLength > 0 || !internals.awaitsMessage();
+      if (mustWait || chunk[at] !== 0 || length > internals.maxReceiveBytes) return decode(chunk.subarray(at));
+      const end = at + prefixBytes + length;
+      if (end > chunk.length) {
+        parts.push(chunk.subarray(at));
+        missingBytes = end - chunk.length;
+        return;
+      }
       receive(new Uint8Array(chunk.buffer, chunk.byteOffset + at + prefixBytes, length));
       at = end;
     }
-    if (at < chunk.length) decode(at === 0 ? chunk : chunk.subarray(at));
+  };
+  call.on('data', receive);
+  stream.on('data', (chunk: Buffer) => {
+    let at = 0;
+    while (missingBytes > 0 && at < chunk.length) {
+      const part = chunk.subarray(at, at + missingBytes);
+      parts.push(part);
+      at += part.length;
+      missingBytes -= part.length;
+      if (missingBytes === 0) read(Buffer.concat(parts.splice(0)), 0);
+    }
+    read(chunk, at);
   });
   stream.off('data', decode);
 }

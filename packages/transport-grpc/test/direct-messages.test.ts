@@ -3,6 +3,7 @@ import { connect } from 'node:http2';
 import type { ClientHttp2Stream } from 'node:http2';
 import { Duplex } from 'node:stream';
 import { gzipSync } from 'node:zlib';
+import { status } from '@grpc/grpc-js';
 import { decodeEnvelope, encodeCalls } from '@raft/proto';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { until } from '../../../tests/support/until.js';
@@ -70,13 +71,16 @@ test('splits a backlog into writes of 256 KiB, which a plain gRPC server reads i
   expect(seen).toEqual(groups);
 });
 
-test('small requests and responses bypass the object streams of grpc-js', async () => {
+test.each([1, 40_000])('requests and responses of %i bytes bypass the object streams of grpc-js', async (bytes) => {
   const node = await startNode({ onCall: (each) => each.respond(each.payload) });
   const channel = openChannel(node.address);
   await channel.request(Uint8Array.of(0));
   const spies = [vi.spyOn(Duplex.prototype, 'push'), vi.spyOn(Duplex.prototype, 'write')];
   onTestFinished(() => void vi.restoreAllMocks());
-  for (let i = 1; i <= 10; i++) expect([...(await channel.request(Uint8Array.of(i)))]).toEqual([i]);
+  for (let i = 1; i <= 10; i++) {
+    const payload = Buffer.alloc(bytes, `${i}abcde`);
+    expect(payload.equals(await channel.request(payload))).toBe(true);
+  }
   const used = spies.flatMap((spy) => spy.mock.contexts as Duplex[]);
   expect(used.length).toBeGreaterThan(0);
   expect(used.filter((stream) => stream.readableObjectMode)).toHaveLength(0);
@@ -92,6 +96,34 @@ test('keeps the order of plain, compressed and split messages', async () => {
   stream.write(Buffer.concat([call(4).subarray(1), call(5), Buffer.alloc(5000)]));
   await until(() => seen.length === 5, 'all calls arrive');
   expect(seen).toEqual([1, 2, 3, 4, 5]);
+});
+
+test('reassembles a message that is split at any byte, without passing later ones to grpc-js', async () => {
+  const seen: number[] = [];
+  const node = await startNode({ onCall: ({ payload }) => void seen.push(payload[0]!) });
+  const stream = await openStream(node.address);
+  const push = vi.spyOn(Duplex.prototype, 'push');
+  onTestFinished(() => push.mockRestore());
+  for (let at = 1; at < call(1).length; at++) {
+    const id = seen.length + 1;
+    stream.write(Buffer.concat([call(id), call(id + 1).subarray(0, at)]));
+    await until(() => seen.length === id, 'the first chunk arrives');
+    stream.write(Buffer.concat([call(id + 1).subarray(at), call(id + 2)]));
+    await until(() => seen.length === id + 2, 'the second chunk arrives');
+  }
+  expect(seen).toEqual(seen.map((_, i) => i + 1));
+  expect((push.mock.contexts as Duplex[]).filter((each) => each.readableObjectMode).length).toBe(0);
+});
+
+test('rejects an oversized message as soon as its split prefix is complete', async () => {
+  const onCall = vi.fn<() => void>();
+  const node = await startNode({ limits: { maxMessageBytes: 10_000 }, onCall });
+  const stream = await openStream(node.address);
+  stream.write(Buffer.concat([call(1), Uint8Array.of(0, 0, 1)]));
+  await until(() => onCall.mock.calls.length === 1, 'the first chunk arrives');
+  stream.write(Buffer.alloc(100));
+  const [trailers] = (await once(stream, 'trailers')) as unknown[];
+  expect(trailers).toMatchObject({ 'grpc-status': String(status.RESOURCE_EXHAUSTED) });
 });
 
 test('stops within a chunk when the client has too many requests in flight', async () => {
