@@ -181,13 +181,18 @@ export function ownVoteDurable(state: RaftState): void {
   recordOwnVote(state);
 }
 
+/** Whether this node is empty and has seen no sign of an existing cluster. Otherwise, its polls only look for a leader. */
+export const mayFound = ({ founding }: RaftState): boolean =>
+  founding !== undefined && founding.established === undefined;
+
 export function requestVotes(state: RaftState, preVote: boolean): void {
+  const leaderQuery = !mayFound(state) && !state.isCandidate();
   for (const to of new Set([...state.configuration.voters, ...state.configuration.outgoing])) {
-    if (to !== state.id) requestVote(state, to, preVote);
+    if (to !== state.id) requestVote(state, to, preVote, leaderQuery);
   }
 }
 
-export function requestVote(state: RaftState, to: NodeId, preVote: boolean): void {
+export function requestVote(state: RaftState, to: NodeId, preVote: boolean, leaderQuery: boolean = false): void {
   state.messagesAfterHardState.push({
     type: 'requestVote',
     from: state.id,
@@ -202,7 +207,7 @@ export function requestVote(state: RaftState, to: NodeId, preVote: boolean): voi
     ...(state.founding?.fromClock !== undefined && { fromClock: true }),
     ...(state.founding?.backupId !== undefined && { backupId: state.founding.backupId }),
     ...(state.founding?.stateHash !== undefined && { stateHash: state.founding.stateHash }),
-    ...(state.founding === undefined && !state.isCandidate() && { leaderQuery: true }),
+    ...(leaderQuery && { leaderQuery }),
   });
 }
 

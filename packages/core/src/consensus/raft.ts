@@ -30,13 +30,26 @@ import { announcesRestart, forgetStatedTimeout } from './extensions/idle-heartbe
 import { isHandingOver, jobLeaseMs, recordJobs } from './extensions/leader-jobs.js';
 import { appendTime } from './extensions/log-time.js';
 import { isResponsePassive, isWritePassive } from './extensions/passive-events.js';
-import { memberConnected, memberDisconnected, memberReturned, probeSoon, wakeGroup } from './extensions/quiescence.js';
+import {
+  memberConnected,
+  memberDisconnected,
+  memberReturned,
+  probeSoon,
+  wakeForWrite,
+  wakeGroup,
+} from './extensions/quiescence.js';
 import { campaignIfSoleVoter } from './extensions/sole-voter.js';
 import type { JobActivity } from './extensions/state.js';
 import { recordVerification, verifyOwnStore } from './extensions/unverified-stores.js';
 import { appendSwitch } from './extensions/version-switch.js';
 import type { SwitchKind } from './extensions/version-switch.js';
-import { finalHeartbeats, wakeForMessage } from './extensions/wake-up.js';
+import {
+  finalHeartbeats,
+  isEarlyPoll,
+  isLateProbeResponse,
+  receiveEarlyPoll,
+  wakeForMessage,
+} from './extensions/wake-up.js';
 import { flush } from './flush.js';
 import { appendEntry, validateProposal } from './leader.js';
 import { changeMembership, previewMembership } from './membership.js';
@@ -119,6 +132,8 @@ export class Raft extends RaftStatus {
   receive(message: Message, now: number): void {
     const state = this.#at(now);
     if (message.to !== state.id || message.from === state.id || isFromOtherCluster(state, message)) return;
+    if (message.type === 'requestVote' && isEarlyPoll(state, message)) return receiveEarlyPoll(state, message);
+    if (isLateProbeResponse(state, message)) return;
     memberReturned(state, message.from);
     if (state.founding !== undefined) detectCluster(state.founding, message);
     if (message.type === 'requestVoteResponse') {
@@ -220,7 +235,11 @@ export class Raft extends RaftStatus {
    * it according to the current records. Call this again in each step while it returns true.
    */
   awaitsCommandNames(isBlocked: boolean, now: number): boolean {
-    return awaitsCommandNames(this.#atBusy(now), isBlocked);
+    const state = this.#at(now);
+    wakeForWrite(state);
+    const mustWait = awaitsCommandNames(state, isBlocked);
+    if (mustWait) wakeGroup(state);
+    return mustWait;
   }
 
   /** Lets a leader accept commands although `switchVersion` is set, or makes it hold them again. */

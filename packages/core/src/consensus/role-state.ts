@@ -49,6 +49,8 @@ export interface LeaderState {
   resumedRound: number;
   /** When the leader became idle; Infinity while it is busy. */
   idleSince: number;
+  /** A write has woken the group, and the first heartbeat round waits for that write to finish. */
+  isRoundDeferred: boolean;
 
   // `extensions/store-identity.ts`
   /** The configuration needs an update to record newly learned store IDs or a cluster UUID. */
@@ -111,6 +113,7 @@ export function newLeaderState(emptyEntryIndex: LogIndex, now: number): LeaderSt
     isLeaseRevoked: false,
     announcedRound: undefined,
     resumedRound: 1,
+    isRoundDeferred: false,
     idleSince: Number.POSITIVE_INFINITY,
     mustRecord: false,
     newClusterUuid: '',

@@ -1,9 +1,9 @@
 import { releaseStuckFollowers } from './compaction.js';
-import { stepDown, campaign, canCampaign, quorumLostAt } from './election.js';
+import { stepDown, campaign, canCampaign, mayFound, quorumLostAt } from './election.js';
 import { diskRetryAt } from './extensions/disk-health.js';
 import { continueFounding } from './extensions/founding.js';
 import { leavesCampaignToOthers } from './extensions/priority.js';
-import { announceIfIdle, isQuiescent, nextProbeAt } from './extensions/quiescence.js';
+import { announceIfIdle, isQuiescent, nextProbeAt, periodicRoundAt } from './extensions/quiescence.js';
 import { isIrreplaceable } from './extensions/sole-voter.js';
 import { detectStalledReplication } from './extensions/stalled-replication.js';
 import { continueAlone } from './extensions/two-voters.js';
@@ -18,11 +18,11 @@ import { diskTimeoutAt, stepDownForDisk, transferByPriority, transferIfStalled }
 export function nextDeadline(state: RaftState): number {
   const { electionDeadline, transfer } = state;
   const always = Math.min(diskRetryAt(state), transfer?.deadline ?? Number.POSITIVE_INFINITY);
-  if (state.founding !== undefined) return Math.min(always, electionDeadline);
+  if (mayFound(state)) return Math.min(always, electionDeadline);
   if (state.isLeader() && !isQuiescent(state))
     return Math.min(
       always,
-      state.leader.heartbeatAt,
+      periodicRoundAt(state),
       state.leader.sendCommitAt,
       quorumLostAt(state),
       diskTimeoutAt(state),
@@ -32,6 +32,7 @@ export function nextDeadline(state: RaftState): number {
 
 export function nextWakeAt(state: RaftState): number {
   if (state.isLeader()) return nextProbeAt(state);
+  if (state.founding !== undefined) return mayFound(state) ? Number.POSITIVE_INFINITY : state.electionDeadline;
   return shouldCampaign(state) || needsLeader(state) ? electionAt(state) : Number.POSITIVE_INFINITY;
 }
 
@@ -71,7 +72,7 @@ function tickLeader(state: Leader): void {
   if (now >= quorumLostAt(state) && !continueAlone(state))
     stepDown(state, 'no response from a quorum within the election timeout', 'noQuorum');
   else if (now >= diskTimeoutAt(state)) stepDownForDisk(state);
-  else if (now >= state.leader.heartbeatAt) {
+  else if (now >= periodicRoundAt(state)) {
     releaseStuckFollowers(state);
     detectStalledReplication(state);
     transferIfStalled(state);

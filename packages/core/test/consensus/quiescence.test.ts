@@ -40,11 +40,12 @@ describe('an idle group', () => {
     const cluster = quiescent();
     cluster.pass(100 * ELECTION_MS.max);
     const index = cluster.propose('1');
+    cluster.deliver('1', '2');
+    expect(cluster.raft('2').deadline).toBeLessThan(Infinity);
     cluster.settle();
     cluster.beat('1', HEARTBEAT_MS);
     expect(cluster.ids.map((id) => cluster.raft(id).commitIndex)).toEqual([index, index, index]);
     expect(cluster.raft('1').role).toBe('leader');
-    expect(cluster.raft('2').deadline).toBeLessThan(Infinity);
   });
 
   it('wakes up for a read, and needs a heartbeat round before it serves lease reads', () => {
@@ -203,6 +204,89 @@ describe('an idle group', () => {
   });
 });
 
+describe('a write to a quiescent group', () => {
+  it('defers the heartbeat by at most one interval, even while more writes arrive', () => {
+    const cluster = quiescent();
+    const index = cluster.propose('1');
+    cluster.pass(HEARTBEAT_MS / 2);
+    cluster.propose('1');
+    cluster.dropAll();
+    expect(cluster.raft('1').deadline).toBe(cluster.now + HEARTBEAT_MS / 2);
+    cluster.beat('1', 2 * HEARTBEAT_MS);
+    expect(cluster.raft('1').commitIndex).toBe(index + 1);
+  });
+
+  it('keeps the group awake if it follows another write within a heartbeat interval', () => {
+    const cluster = quiescent();
+    const quiesces = (): boolean => {
+      cluster.propose('1');
+      cluster.settle();
+      cluster.beat('1', HEARTBEAT_MS / 2);
+      return cluster.raft('1').isQuiescent;
+    };
+    expect(Array.from({ length: 4 }, quiesces)).toEqual([true, false, false, false]);
+  });
+
+  it('needs a step for its last acknowledgment, which makes the deferred round due', () => {
+    const cluster = quiescent({ commitNoticeDelayMs: 1 });
+    cluster.propose('1');
+    cluster.exchange('1', '2');
+    cluster.deliver('1', '3');
+    expect(cluster.raft('1').tryReceive(cluster.take('3', '1')[0]!, cluster.now)).toBe(false);
+  });
+
+  it('makes a leader without a quorum step down (thesis, section 6.2)', () => {
+    const cluster = quiescent();
+    cluster.isolate('1');
+    cluster.propose('1');
+    cluster.beat('1', ELECTION_MS.max);
+    expect(cluster.raft('1').role).toBe('follower');
+  });
+
+  it('lets the leader hand over to a voter that now reports a higher priority', () => {
+    const own = { 3: { priority: 1 } };
+    const cluster = quiescent({ own });
+    cluster.pass(10 * ELECTION_MS.max);
+    own[3].priority = 2;
+    cluster.crash('3');
+    cluster.restart('3');
+    cluster.propose('1');
+    cluster.settle();
+    cluster.beat('1', 3 * HEARTBEAT_MS);
+    expect(cluster.raft('3').role).toBe('leader');
+  });
+});
+
+describe('a poll from an empty member', () => {
+  const poll = {
+    type: 'requestVote',
+    from: '3',
+    term: 1,
+    preVote: true,
+    transfer: false,
+    storeId: '',
+    lastLogIndex: 0,
+    lastLogTerm: 0,
+  } as const;
+
+  it('wakes no member, but the leader probes the sender within an election timeout', () => {
+    const cluster = quiescent();
+    const probeAt = cluster.now + ELECTION_MS.max;
+    for (const to of ['1', '2', '1']) {
+      expect(cluster.inject({ ...poll, to }).effects.messages).toMatchObject([{ to: '3', granted: false }]);
+      expect(cluster.raft(to).isQuiescent).toBe(true);
+      cluster.pass(HEARTBEAT_MS);
+    }
+    expect(cluster.raft('1').wakesAt).toBe(probeAt);
+  });
+
+  it('wakes a follower if the sender was its leader', () => {
+    const cluster = quiescent();
+    cluster.inject({ ...poll, from: '1', to: '2' });
+    expect(cluster.raft('2').isQuiescent).toBe(false);
+  });
+});
+
 describe('a group with an unreachable member', () => {
   /** Returns a group that became quiescent without node 3, which is missing an entry. */
   function quiescentWithout3(): Cluster {
@@ -303,6 +387,20 @@ describe('a group with an unreachable member', () => {
     expect(cluster.raft('1').role).toBe('leader');
     expect(cluster.ids.map((id) => cluster.raft(id).commitIndex)).toEqual([3, 3, 3]);
     expect(cluster.ids.map((id) => cluster.raft(id).isQuiescent)).toEqual([true, true, true]);
+  });
+
+  it('is not woken by a late response while the host holds its next probe', () => {
+    const cluster = quiescentWithout3();
+    cluster.heal();
+    cluster.call('1', (raft, now) => raft.peerUp('3', now));
+    cluster.timeout('1');
+    cluster.pass(ELECTION_MS.max);
+    cluster.raft('1').hold(true);
+    cluster.settle();
+    expect(cluster.raft('1').isQuiescent).toBe(true);
+    cluster.raft('1').hold(false);
+    cluster.beat('1', 8 * HEARTBEAT_MS);
+    expect(cluster.raft('3').commitIndex).toBe(3);
   });
 
   it('is woken by any message from the member', () => {

@@ -73,6 +73,17 @@ test.each([
   ]);
 });
 
+test('a leader with a slow disk hands over although its group quiesces after every write', async () => {
+  await start(() => ({ quiesce: true }));
+  // The write is durable before the deferred heartbeat round is due.
+  writeMs = (id) => (id === '1' ? 90 : 5);
+  for (let writes = 0; writes < 40; writes++) {
+    await cluster.clock.advance(500);
+    await Promise.all([leader()!.node.propose('a'), cluster.clock.advance(200)]);
+  }
+  expect(successors).toEqual(['2']);
+});
+
 test('the successor is not another voter with a slow disk', async () => {
   await start(undefined, ['1', '2', '3', '4', '5']);
   writeMs = (id) => ({ 1: 300, 2: 80 })[id] ?? 5;

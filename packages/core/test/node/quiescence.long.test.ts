@@ -1,97 +1,6 @@
-import { memoryStorage } from '@raft/storage-memory';
-import { memoryNetwork } from '@raft/transport-memory';
-import type { MemoryNetwork } from '@raft/transport-memory';
-import { afterEach, expect, test } from 'vitest';
-import { type VirtualClock, virtualClock } from '../../../../tests/support/virtual-clock.js';
-import { createNode } from '../../src/index.js';
-import type { Storage, Transport } from '../../src/index.js';
-import type { TestNode } from './support/cluster.js';
+import { expect, test } from 'vitest';
+import { ids, leaderOf, make, pass, start } from './support/groups.js';
 import { watch } from './support/outcome.js';
-import { recorder } from './support/recorder.js';
-
-const ids = ['1', '2', '3'] as const;
-
-interface Groups {
-  readonly clock: VirtualClock;
-  readonly network: MemoryNetwork;
-  readonly transports: ReadonlyMap<string, Transport>;
-  /** The nodes of each group, in the order 1, 2, 3. */
-  readonly nodes: readonly TestNode[][];
-  /** Restarts the transport of `id` after it was closed. */
-  readonly reconnect: (id: string) => Promise<void>;
-  /** Restarts the transport of `id` and all of its nodes, and returns the new nodes. */
-  readonly restart: (id: string) => Promise<TestNode[]>;
-}
-
-let groups: Groups;
-afterEach(async () => {
-  await Promise.all(groups.nodes.flat().map((node) => node.stop()));
-  for (const transport of groups.transports.values()) await transport.close();
-  await groups.clock.settle();
-  if (groups.clock.timers > 0) throw new Error(`${groups.clock.timers} timers leaked`);
-});
-
-/** Advances time in 20 ms steps and fires all due timers together, which is much faster for thousands of timers. */
-async function pass(clock: VirtualClock, ms: number): Promise<void> {
-  for (let passed = 0; passed < ms; passed += 20) {
-    clock.stall(20);
-    await clock.settle();
-  }
-}
-
-/** Simulates three processes with one shared transport each. Waits until every group has a leader and is quiescent. */
-async function start(count: number): Promise<Groups> {
-  const made = make(count);
-  await Promise.all(made.nodes.flat().map((node) => node.start()));
-  await pass(made.clock, 2000);
-  return made;
-}
-
-function make(count: number): Groups {
-  const clock = virtualClock({ startMs: 1000, holdDeferred: true });
-  const network = memoryNetwork({ clock });
-  const transports = new Map<string, Transport>();
-  const storages = new Map<string, Storage>();
-  const makeNode = (id: string, group: number): TestNode => {
-    const storage = storages.get(`${id}/${group}`) ?? memoryStorage();
-    storages.set(`${id}/${group}`, storage);
-    return createNode({
-      id,
-      groupId: `g${group}`,
-      storage,
-      transport: transports.get(id) as Transport,
-      stateMachine: recorder(),
-      clock,
-      quiesce: true,
-      bootstrap: { '1': 'a', '2': 'b', '3': 'c' },
-      heartbeatIntervalMs: 50,
-      electionTimeoutMs: { min: 200, max: 400 },
-      // The leaders are spread over the processes.
-      random: () => ((Number(id) - 1 + group) % 3) / 3,
-    });
-  };
-  const reconnect = async (id: string): Promise<void> => {
-    transports.set(id, network.transport({ nodeId: id }));
-    await transports.get(id)?.start();
-  };
-  for (const id of ids) void reconnect(id);
-  const nodes = Array.from({ length: count }, (_, group) => ids.map((id) => makeNode(id, group)));
-  const restart = async (id: string): Promise<TestNode[]> => {
-    await reconnect(id);
-    for (const [group, members] of nodes.entries()) members[ids.indexOf(id as '1')] = makeNode(id, group);
-    const own = nodes.map((members) => members[ids.indexOf(id as '1')]!);
-    await Promise.all(own.map((node) => node.start()));
-    return own;
-  };
-  groups = { clock, network, transports, nodes, reconnect, restart };
-  return groups;
-}
-
-const leaderOf = (nodes: readonly TestNode[]): TestNode => {
-  const found = nodes.find((node) => node.status().role === 'leader');
-  if (found === undefined) throw new Error('no leader');
-  return found;
-};
 
 test('a thousand idle groups of three send no messages and set no timers', async () => {
   const { clock, network, nodes } = await start(1000);
@@ -250,7 +159,7 @@ test('a group with pending calls gets an election slot ahead of hundreds of idle
   expect(call.end).not.toBe('done');
 });
 
-test('quiescent leaders probe a reconnected process at most 64 at a time per process', async () => {
+test('quiescent leaders probe a reconnected process at most 32 at a time per process', async () => {
   const { clock, transports, nodes, reconnect } = await start(200);
   await transports.get('2')?.close();
   await Promise.all(nodes.map((members) => members[1]!.stop()));
@@ -260,7 +169,7 @@ test('quiescent leaders probe a reconnected process at most 64 at a time per pro
   for (const group of nodes.keys()) transports.get('2')?.attach(`g${group}`, { receive: () => void looks.add(group) });
   await pass(clock, 300);
   // With no responses, each group holds its slot for a full election timeout.
-  expect(looks.size).toBe(128);
+  expect(looks.size).toBe(64);
   await pass(clock, 2000);
   expect(looks.size).toBe(200);
 });

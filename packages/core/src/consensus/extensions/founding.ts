@@ -70,7 +70,7 @@ export function startFounding(state: RaftState, configuration: Configuration, in
 
 /** Polls the other members once per election timeout. */
 export function continueFounding(state: RaftState, founding: Founding): void {
-  if (state.now < state.electionDeadline) return;
+  if (state.now < state.electionDeadline || state.quiescence.isHeld) return;
   const { established, majorityFoundsAt, mismatches } = founding;
   if (isStoring(founding) || foundsFromClock(state, founding)) return state.drawElectionTimeout();
   if (isMajorityNew(state, founding) && !forbidsFirstEntry(founding) && state.now >= majorityFoundsAt)

@@ -38,6 +38,8 @@ export function isResponsePassive(state: RaftState, message: AppendEntriesRespon
 function isSteady(state: Leader, now: number): boolean {
   const { isHardStateDurable, leader, transfer } = state;
   if (transfer !== undefined || leader.announcedRound !== undefined || !isHardStateDurable) return false;
+  // Any event may be the last one that a deferred round is waiting for.
+  if (leader.isRoundDeferred) return false;
   // With a new configuration, earlier acknowledgments may already form a quorum, which the next event would discover.
   if (state.configurationIndex > state.log.commitIndex) return false;
   // A passed deadline needs a step, which also detects whether this node was paused (`startStep`).

@@ -23,6 +23,7 @@ export function wakeGroup(state: RaftState): void {
   if (leader !== undefined) {
     leader.announcedRound = undefined;
     leader.idleSince = Number.POSITIVE_INFINITY;
+    leader.isRoundDeferred = false;
   }
   if (!quiescence.isQuiescent) return;
   quiescence.isQuiescent = false;
@@ -30,6 +31,28 @@ export function wakeGroup(state: RaftState): void {
   for (const progress of leader.progress.values()) progress.contactAt = state.now;
   leader.resumedRound = leader.round + 1;
   leader.heartbeatAt = state.now;
+}
+
+/**
+ * Wakes the group for a write. If the group has skipped a heartbeat, its writes are rare, and staying awake for the next
+ * one would cost more than the write itself. The entries wake the followers, so the leader defers its heartbeat round
+ * until the write is done. That one round then delivers the commit index and announces quiescence again.
+ */
+export function wakeForWrite(state: RaftState): void {
+  const { leader, now } = state;
+  if (leader === undefined) return wakeGroup(state);
+  const isRare = leader.isRoundDeferred || (isQuiescent(state) && now >= leader.heartbeatAt);
+  wakeGroup(state);
+  leader.isRoundDeferred = isRare;
+}
+
+/**
+ * When the next periodic round is due. A deferred round waits for at most one interval, and the group cannot quiesce
+ * without it, so no pattern of writes starves the leader's periodic duties.
+ */
+export function periodicRoundAt(state: Leader): number {
+  const { heartbeatAt, isRoundDeferred } = state.leader;
+  return isRoundDeferred && !hasNothingToDo(state) ? heartbeatAt + state.options.heartbeatIntervalMs : heartbeatAt;
 }
 
 // Becoming quiescent
@@ -41,8 +64,9 @@ export function announceIfIdle(state: Leader): void {
   findSilentMembers(state);
   if (!hasNothingToDo(state)) return wakeGroup(state);
   leader.idleSince = Math.min(leader.idleSince, now);
-  if (now - leader.idleSince >= IDLE_HEARTBEATS * options.heartbeatIntervalMs)
+  if (leader.isRoundDeferred || now - leader.idleSince >= IDLE_HEARTBEATS * options.heartbeatIntervalMs)
     leader.announcedRound ??= state.leader.round;
+  leader.isRoundDeferred = false;
 }
 
 function hasNothingToDo(state: Leader): boolean {
@@ -57,7 +81,9 @@ function hasNothingToDo(state: Leader): boolean {
     if (follower.removedBy !== undefined) return false;
     if (quiescence.unreachable.has(id)) continue;
     if (follower.state !== 'replicate' || follower.hasOtherStorage) return false;
-    if (follower.matchIndex !== log.lastIndex || follower.sentCommit !== log.commitIndex) return false;
+    if (follower.matchIndex !== log.lastIndex) return false;
+    // A deferred round delivers the commit index itself.
+    if (follower.sentCommit !== log.commitIndex && !leader.isRoundDeferred) return false;
     if (follower.priority > state.options.priority) return false;
   }
   return isQuorumReachable(state);
@@ -113,8 +139,13 @@ function forgetCluster({ leader }: RaftState, peer: NodeId): void {
 }
 
 export function probeSoon(state: RaftState, peer: NodeId): void {
-  if (!memberConnected(state, peer)) return;
-  state.quiescence.unreachable.set(peer, { probeAt: state.now, pauseMs: state.options.electionTimeoutMs.max });
+  if (memberConnected(state, peer)) probeBy(state, peer, state.now);
+}
+
+/** Treats the member as unreachable, and schedules a probe no later than `at`. */
+export function probeBy({ options, quiescence: { unreachable } }: RaftState, peer: NodeId, at: number): void {
+  const probeAt = Math.min(at, unreachable.get(peer)?.probeAt ?? at);
+  unreachable.set(peer, { probeAt, pauseMs: options.electionTimeoutMs.max });
 }
 
 /** Handles a message from a member. If it was unreachable, wakes the leader, which may have quiesced without it. */

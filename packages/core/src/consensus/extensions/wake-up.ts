@@ -1,6 +1,6 @@
-import type { Message } from '../../messages.js';
+import type { Message, RequestVote } from '../../messages.js';
 import { membersOf } from '../configuration.js';
-import { stepDown, canCampaign, requestVotes } from '../election.js';
+import { stepDown, canCampaign, receiveRequestVote, requestVotes } from '../election.js';
 import { sendHeartbeats } from '../heartbeats.js';
 import { startHeartbeatRound } from '../leader.js';
 import { replyWithTerm, sendAppends } from '../replication.js';
@@ -8,14 +8,53 @@ import type { Leader, RaftState } from '../state.js';
 import { stamp } from './cluster-uuid.js';
 import { forgetStatedTimeout } from './idle-heartbeats.js';
 import { leavesCampaignToOthers } from './priority.js';
-import { isQuiescent, isQuorumReachable, quiesceIfAcknowledged, wakeGroup } from './quiescence.js';
+import {
+  isQuiescent,
+  isQuorumReachable,
+  probeBy,
+  quiesceIfAcknowledged,
+  wakeForWrite,
+  wakeGroup,
+} from './quiescence.js';
 
 // Handles the events that wake a quiescent group, and keeps members in contact while there are no heartbeats.
 
 /** The maximum interval between probes of an unreachable member, in election timeouts. It doubles up to this limit. */
 const LONGEST_PAUSE = 16;
 
-/** Called after the Raft core has handled a message. */
+/**
+ * Whether the request is a poll (`founding.ts`) that must not wake this quiescent node. A process that has lost its disk
+ * polls for all of its groups together, and readmitting it to all of them at the same time would overload every member.
+ * An empty node cannot depose the leader, so it can wait. The response tells it that the group exists, and from then on
+ * its host throttles its periodic polls. Those are leader queries, and do wake the group.
+ */
+export function isEarlyPoll(state: RaftState, request: RequestVote): boolean {
+  if (!request.preVote || request.lastLogIndex > 0 || request.leaderQuery === true) return false;
+  return isQuiescent(state) && request.from !== state.leaderId;
+}
+
+/**
+ * Responds to an early poll. The leader also schedules a probe, because earlier releases never follow up with a leader
+ * query. It does not probe immediately: another probe may be in flight, and would lose its wake-up slot.
+ */
+export function receiveEarlyPoll(state: RaftState, poll: RequestVote): void {
+  receiveRequestVote(state, poll);
+  if (state.leader?.progress.has(poll.from) === true)
+    probeBy(state, poll.from, state.now + state.options.electionTimeoutMs.max);
+}
+
+/**
+ * Whether the message responds to a probe so late that this leader is already queued for the next one. A process that
+ * was busy sends such responses for many groups together, so they are dropped instead of waking those groups. The pause
+ * between probes doubles, which gives a member that stays slow more time.
+ */
+export function isLateProbeResponse({ currentTerm, quiescence }: RaftState, message: Message): boolean {
+  if (!quiescence.isHeld || !quiescence.isQuiescent || message.type !== 'appendEntriesResponse') return false;
+  // Round 0 is a request for heartbeats.
+  return message.term === currentTerm && message.round > 0;
+}
+
+/** Called after the Raft core has handled a request. */
 export function wakeForMessage(state: RaftState, message: Message): void {
   switch (message.type) {
     case 'appendEntriesResponse':
@@ -34,8 +73,9 @@ export function wakeForMessage(state: RaftState, message: Message): void {
         replyWithTerm(state, state.leaderId);
       return wakeGroup(state);
     case 'readIndex':
-    case 'propose':
       return wakeGroup(state);
+    case 'propose':
+      return wakeForWrite(state);
     default:
   }
 }

@@ -10,7 +10,9 @@ const MAX_CAMPAIGNS = 64;
 /** Maximum groups per process that woke for an election and are not yet quiescent again. */
 const MAX_AWAKE = 256;
 /** Maximum quiescent groups that concurrently probe for lost members or the leader. Separate from election slots. */
-const MAX_PROBES = 64;
+const MAX_PROBES = 32;
+/** How often a group may renew its slot. Readmitting a member takes fewer configuration entries than this. */
+const MAX_RENEWALS = 8;
 
 /** A pool of wake-up slots and the groups queued for them. */
 class SlotPool {
@@ -78,7 +80,8 @@ type State = 'idle' | 'waiting' | 'granted' | 'campaigning' | 'awake';
 
 /**
  * Holds a group (`Raft.hold`) until it gets a wake-up slot. The group then campaigns or probes until there is a leader,
- * and counts as awake until it is quiescent again. It always releases the slot after an election timeout.
+ * and counts as awake until it is quiescent again. It releases the slot after an election timeout at the latest, unless
+ * its configuration keeps changing.
  */
 export class WakeThrottle {
   readonly #process: ProcessPools;
@@ -87,6 +90,8 @@ export class WakeThrottle {
   readonly #scheduleStep: () => void;
   #state: State = 'idle';
   #until = Number.POSITIVE_INFINITY;
+  #configurationIndex = 0;
+  #renewals = 0;
 
   constructor(transport: Transport, maxMs: number, scheduleStep: () => void) {
     this.#process = poolsOf(transport);
@@ -105,6 +110,7 @@ export class WakeThrottle {
     const isDue = now >= raft.wakesAt;
     const isLed = raft.role === 'leader' ? !raft.isQuiescent : raft.leaderId !== undefined;
     if (this.#state === 'campaigning' && isLed) this.#setState('awake');
+    this.#renewSlot(raft, now);
     // Release the slot before campaigning again, so that the retry queues behind other groups.
     if (isDue || now >= this.#until) this.#releaseSlot();
     if (this.#state === 'awake' && raft.isQuiescent) this.#setState('idle');
@@ -128,6 +134,17 @@ export class WakeThrottle {
 
   stop(): void {
     this.#setState('idle');
+  }
+
+  /**
+   * Readmitting a member takes several commits, which together can outlast the slot in a busy process. Waking another
+   * group at that point would slow them down further, until the leaders miss their heartbeats.
+   */
+  #renewSlot({ configurationIndex }: Raft, now: number): void {
+    if (this.#state !== 'awake') this.#renewals = 0;
+    else if (configurationIndex !== this.#configurationIndex && this.#renewals++ < MAX_RENEWALS)
+      this.#until = now + this.#maxMs;
+    this.#configurationIndex = configurationIndex;
   }
 
   #releaseSlot(): void {
