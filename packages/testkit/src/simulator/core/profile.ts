@@ -47,7 +47,7 @@ export function drawProfile(rng: Rng, nodes: number | undefined): CoreProfile {
   const { heartbeatIntervalMs, electionTimeoutMs, shortestTimeoutMs, stormMs } = timing;
   const { min } = shortestTimeoutMs;
   const clockDrift = rng.pick([0, 0.01, 0.1]);
-  return {
+  const profile: CoreProfile = {
     ids,
     configuration: drawConfiguration(rng, ids),
     hasStores: rng.chance(0.7),
@@ -86,6 +86,9 @@ export function drawProfile(rng: Rng, nodes: number | undefined): CoreProfile {
     faults: drawFaults(rng, Object.keys(faultTable), timing),
     stormMs,
   };
+  if (!profile.raft.quiesce || rng.chance(0.5)) return profile;
+  // Calls are so rare that the group quiesces between them, so faults also hit it while it wakes up and quiesces.
+  return { ...profile, proposalGapMs: 4 * heartbeatIntervalMs, readGapMs: 20 * heartbeatIntervalMs };
 }
 
 function drawConfiguration(rng: Rng, ids: readonly NodeId[]): Configuration {
