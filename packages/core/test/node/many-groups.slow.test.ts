@@ -26,7 +26,7 @@ test.each([
 );
 
 test('a process that returns empty is readmitted in batches, and a group with a pending call goes first', async () => {
-  const { clock, network, transports, nodes, crash, restart } = await start(200);
+  const { clock, network, transports, nodes, crash, restart } = await start(160);
   await crash('3');
   await pass(clock, 2000);
   const leaders = nodes.map(leaderOf);
@@ -37,17 +37,17 @@ test('a process that returns empty is readmitted in batches, and a group with a 
   const attach = vi.spyOn(transports.get('3')!, 'attach');
   const returned = await restarted;
   // This group has the longest election timeout, so it is at the back of the queue.
-  const wanted = returned[198]!;
+  const wanted = returned[159]!;
   const written = watch(wanted.propose('a'));
   const reached = () => returned.filter((node) => node.status().leaderId !== undefined);
   await pass(clock, 200);
   // Each new connection makes all groups poll again.
   for (const [, receiver] of attach.mock.calls) receiver.peerUp?.('1');
   await pass(clock, 600);
-  // Each of the three processes has 32 slots.
-  expect(reached().length).toBeLessThanOrEqual(96);
+  // Each of the three processes has 24 slots.
+  expect(reached().length).toBeLessThanOrEqual(72);
   while (wanted.status().leaderId === undefined && written.end === 'hanging') await pass(clock, 20);
-  expect(reached().length).toBeLessThanOrEqual(2 * 96);
+  expect(reached().length).toBeLessThanOrEqual(2 * 72);
 
   network.setFaults(undefined);
   await pass(clock, 3000);

@@ -159,7 +159,7 @@ test('a group with pending calls gets an election slot ahead of hundreds of idle
   expect(call.end).not.toBe('done');
 });
 
-test('quiescent leaders probe a reconnected process at most 32 at a time per process', async () => {
+test('quiescent leaders probe a reconnected process at most 24 at a time per process', async () => {
   const { clock, transports, nodes, reconnect } = await start(200);
   await transports.get('2')?.close();
   await Promise.all(nodes.map((members) => members[1]!.stop()));
@@ -169,7 +169,7 @@ test('quiescent leaders probe a reconnected process at most 32 at a time per pro
   for (const group of nodes.keys()) transports.get('2')?.attach(`g${group}`, { receive: () => void looks.add(group) });
   await pass(clock, 300);
   // With no responses, each group holds its slot for a full election timeout.
-  expect(looks.size).toBe(64);
+  expect(looks.size).toBe(48);
   await pass(clock, 2000);
   expect(looks.size).toBe(200);
 });

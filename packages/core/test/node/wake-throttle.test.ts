@@ -16,7 +16,7 @@ test('groups that are probing for a leader do not delay elections of other group
   };
   const waiting = (count: number, wouldCampaign: boolean): number =>
     Array.from({ length: count }, () => hasToWait(wouldCampaign)).filter(Boolean).length;
-  expect(waiting(100, false)).toBe(68);
+  expect(waiting(100, false)).toBe(76);
   expect(waiting(100, true)).toBe(36);
 });
 

@@ -10,7 +10,7 @@ const MAX_CAMPAIGNS = 64;
 /** Maximum groups per process that woke for an election and are not yet quiescent again. */
 const MAX_AWAKE = 256;
 /** Maximum quiescent groups that concurrently probe for lost members or the leader. Separate from election slots. */
-const MAX_PROBES = 32;
+const MAX_PROBES = 24;
 /** How often a group may renew its slot. Readmitting a member takes fewer configuration entries than this. */
 const MAX_RENEWALS = 8;
 
