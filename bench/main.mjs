@@ -43,6 +43,7 @@ const benchmarks = {
   transfers: 'a snapshot, a backup and an export over a link with a long round trip',
   connections: 'write latency next to thousands of idle and stalled connections',
   'idle-groups': 'CPU time, memory and messages of thousands of idle Raft groups',
+  'active-groups': 'throughput, CPU time and messages of writes to up to 1,000 Raft groups, on both transports',
 };
 
 const commonFlags = {
