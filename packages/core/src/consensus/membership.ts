@@ -189,12 +189,17 @@ function apply(state: Leader, { add = [], remove = [], learners = [], addresses 
   // Record the current store ID of each new member or voter. A demoted voter keeps the ID that it voted with.
   // The leader's own ID may be missing too, and a sole founder must not add members without it (`mayHaveLostStorage`).
   const joining = [...add, ...learners].filter((id) => !configuration.voters.includes(id));
-  return successorOf(configuration, {
-    voters: merged(without(configuration.voters, [...remove, ...learners]), add),
-    learners: merged(without(configuration.learners, [...remove, ...add]), learners),
-    addresses: { ...configuration.addresses, ...addresses },
-    stores: withStores(state, configuration.stores, [state.id, ...joining]),
-  });
+  // Mark wiped voters now, because the leader that ends the joint phase may not have heard of their new stores.
+  const wiped = configuration.voters.filter((id) => hasOtherStorage(configuration, id, storeOf(state, id)));
+  return successorOf(
+    { ...configuration, returning: [...configuration.returning, ...wiped] },
+    {
+      voters: merged(without(configuration.voters, [...remove, ...learners]), add),
+      learners: merged(without(configuration.learners, [...remove, ...add]), learners),
+      addresses: { ...configuration.addresses, ...addresses },
+      stores: withStores(state, configuration.stores, [state.id, ...joining]),
+    },
+  );
 }
 
 const successorOf = (before: Configuration, changed: Partial<Configuration>): Configuration =>

@@ -310,6 +310,23 @@ describe('a member that returns with a different store ID', () => {
     expect(cluster.raft('2').readmission).toEqual({ add: ['3'] });
   });
 
+  it('is readmitted by a leader that ends the joint phase before it hears of the new store', () => {
+    const cluster = recorded();
+    cluster.wipe('3', 'new');
+    cluster.beat('1', 3 * HEARTBEAT_MS);
+    cluster.isolate('3');
+    cluster.change('1', cluster.raft('1').readmission!);
+    cluster.deliver('1', '2');
+    cluster.restart('1');
+    cluster.pass(2 * ELECTION_MS.max);
+    cluster.elect('2');
+    cluster.settle();
+    expect(cluster.raft('2').configuration).toMatchObject({ learners: ['3'], outgoing: [], stores });
+    cluster.heal();
+    cluster.beat('2', 3 * HEARTBEAT_MS);
+    expect(cluster.raft('2').readmission).toEqual({ add: ['3'] });
+  });
+
   it('is readmitted by a leader that restarted from a snapshot midway', () => {
     const cluster = recorded({ retainedEntries: 0 });
     cluster.wipe('3', 'new');
