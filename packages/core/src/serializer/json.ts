@@ -58,7 +58,13 @@ export function decodeJson(bytes: Uint8Array): unknown {
 }
 
 /** Returns a deep copy of `value`. Throws the same errors as {@link encodeJson}. */
-export function copyJson(value: unknown, what: string, extent: Extent, structured: boolean, originals?: Originals): unknown {
+export function copyJson(
+  value: unknown,
+  what: string,
+  extent: Extent,
+  structured: boolean,
+  originals?: Originals,
+): unknown {
   if (value === undefined || value === null || typeof value === 'string' || typeof value === 'boolean') return value;
   if (typeof value === 'number' && Number.isFinite(value)) return value;
   const plain = extent === 'call' ? copyPlain(value, originals) : undefined;

@@ -114,8 +114,10 @@ export class StateParts {
     yield '{';
     for (const key of ownKeys(value)) {
       const at = this.#marker.checks.property(value, key, lock, path);
-      yield `${separator}${stringify(key)}:`;
-      yield this.#partOf(Reflect.get(value, key), at);
+      const name = `${separator}${stringify(key)}:`;
+      const part = this.#partOf((value as Record<PropertyKey, unknown>)[key], at);
+      if (typeof part !== 'string') yield name;
+      yield typeof part === 'string' ? name + part : part;
       separator = ',';
     }
     yield '}';
@@ -147,6 +149,7 @@ export class StateParts {
   }
 }
 
+/** Matches control characters, quotes, backslashes, and everything from the first surrogate on. */
 const needsEscape = /[^ !#-[\]-\ud7ff]/;
 
 /** Like `JSON.stringify` for a primitive value that needs no mark, but without its high cost per call. */

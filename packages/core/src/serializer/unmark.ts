@@ -3,6 +3,8 @@ import { BIGINT, HOLE, MARK, MARKED, STRUCTURED, word } from './marks.js';
 import type { Tag } from './marks.js';
 import { applyLock, isObject } from './objects.js';
 
+const ESCAPED_MARK = '\\u0000';
+
 const words = new Map<unknown, unknown>(
   [-0, Number.NaN, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY, undefined].map((value) => [word(value), value]),
 );
@@ -10,7 +12,14 @@ const words = new Map<unknown, unknown>(
 /** Parses a text that `Marker` wrote, and replaces its marks with the values that they stand for. */
 export function unmark(text: string): unknown {
   if (!text.startsWith(MARKED) && !text.startsWith(STRUCTURED)) return JSON.parse(text);
-  return new Unmarker().restore(JSON.parse(text.slice(1)));
+  return new Unmarker(maxMarksIn(text)).restore(JSON.parse(text.slice(1)));
+}
+
+/** An upper bound, because a key or the middle of a string may contain the same character. */
+function maxMarksIn(text: string): number {
+  let count = 0;
+  for (let at = text.indexOf(ESCAPED_MARK); at >= 0; at = text.indexOf(ESCAPED_MARK, at + 1)) count++;
+  return count;
 }
 
 /**
@@ -23,10 +32,16 @@ class Unmarker {
   readonly #stack: { readonly holder: Record<string, unknown>; readonly keys: string[]; next: number }[] = [];
   /** Steps that need the restored contents of an object: filling a collection, and locking. */
   readonly #deferred: (() => unknown)[] = [];
+  /** Often the only marks are on dictionaries from `Object.create(null)`. The walk then ends at the last of them. */
+  #marksLeft: number;
+
+  constructor(maxMarks: number) {
+    this.#marksLeft = maxMarks;
+  }
 
   restore(parsed: unknown): unknown {
     const root = this.#open(parsed);
-    for (let top = this.#stack.at(-1); top !== undefined; top = this.#stack.at(-1)) {
+    for (let top = this.#stack.at(-1); top !== undefined && this.#marksLeft > 0; top = this.#stack.at(-1)) {
       const key = top.keys[top.next++];
       if (key === undefined) this.#stack.pop();
       else if (top.holder[key] === HOLE) delete top.holder[key];
@@ -52,6 +67,7 @@ class Unmarker {
         return value;
       }
       case 'without prototype':
+        this.#marksLeft--;
         return this.#open(Object.setPrototypeOf(inner(), null));
       case 'Date':
         return this.#add(new Date((inner() as number | null) ?? Number.NaN));

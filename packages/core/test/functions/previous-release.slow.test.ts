@@ -9,6 +9,7 @@ import { builtRelease, releases } from '../../../../tests/support/releases.js';
 import { seed } from '../../../../tests/support/seed.js';
 import { isLong } from '../../../../tests/support/tier.js';
 import * as current from '../../src/index.js';
+import { encodeCommands } from '../../src/node/commands/encode-command.js';
 import { edited, edits, objectsOf, trees } from './random-values.js';
 import { scripted } from './support.js';
 import type { Code } from './support.js';
@@ -43,6 +44,7 @@ async function outcomesOf(core: typeof current, structured: boolean, value: unkn
   };
   const steps = [
     () => hex(codec.encode(['run', value, 1])),
+    () => hex(encodeCommands([['run', value, 1]], codec, undefined, Infinity).data[0]!),
     () => hex(queryCodec.encode(['run', value])),
     () => hex(resultCodec.encode(value)),
     () => hex(answerCodec.encode(value)),
@@ -95,6 +97,7 @@ describe.for([false, true])(`compared with ${commit}, with structuredCodec: %s`,
     ['a getter', Object.defineProperty({}, 'a', { enumerable: true, get: () => ({ b: 1 }) })],
     ['a getter that throws', Object.defineProperty({}, 'a', { enumerable: true, get: fail })],
     ['a function before such a getter', Object.defineProperty({ fail }, 'a', { enumerable: true, get: fail })],
+    ['a frozen object with a hidden property', Object.freeze(Object.defineProperty({}, 'a', {}))],
     ['a proxy', new Proxy({ a: new Proxy([1], {}) }, {})],
   ])('%s has the same outcomes', async ([, value], { skip }) => {
     skip(previous === undefined, missing);

@@ -35,7 +35,9 @@ const twists: Twist[] = [
   ),
   (target) => Reflect.defineProperty(target, 'length', { writable: false }),
   (target) => Reflect.setPrototypeOf(target, {}),
-  ...['__proto__', 'constructor', '\udc00"\\', Symbol.species].map((key) => (target: object) => put(target, { a: '\ud800' }, key)),
+  ...['__proto__', 'constructor', '\udc00"\\', Symbol.species].map(
+    (key) => (target: object) => put(target, { a: '\ud800' }, key),
+  ),
   (target) => Reflect.defineProperty(target, 'hidden', { value: 1 }),
   (target) => Reflect.setPrototypeOf(target, Object.create(Array.prototype, { toJSON: { value: () => 1 } })),
 ];
@@ -56,7 +58,9 @@ export const trees: fc.Arbitrary<unknown> = fc.boolean().chain((more) =>
 
 type Edit = [twist: Twist, at: number, other: number];
 
-export const edits: fc.Arbitrary<Edit[]> = fc.array(fc.tuple(fc.constantFrom(...twists), fc.nat(), fc.nat()), { maxLength: 3 });
+export const edits: fc.Arbitrary<Edit[]> = fc.array(fc.tuple(fc.constantFrom(...twists), fc.nat(), fc.nat()), {
+  maxLength: 3,
+});
 
 /** Returns a new array that contains an edited copy of the tree. */
 export function edited(tree: unknown, changes: readonly Edit[]): unknown[] {
