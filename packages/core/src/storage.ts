@@ -8,8 +8,7 @@ import type { Entry, GroupId, HardState, LogIndex, NodeId, SnapshotMeta, TermRun
  * - **Durability.** Once `append` resolves, its batch survives a process or machine crash, unless the backend is
  *   documented as volatile. Batches are atomic: after a crash, a batch is either complete or absent, and is present
  *   only if all earlier batches are.
- * - **Buffers.** Neither side modifies `Entry.data`, so both may keep references to it. It may be a view of a
- *   larger buffer.
+ * - **Buffers.** Neither side modifies `Entry.data`, so both may keep references to it.
  * - **Disk full.** An `append` that rejects with `RAFT_STORAGE_FULL` has no effect. Appends issued after it but before
  *   its rejection also reject, and the next one continues from the previous state. A batch that contains only a hard
  *   state should still succeed.

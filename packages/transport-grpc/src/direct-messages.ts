@@ -19,7 +19,7 @@ export function readMessages(call: Readable, internals: CallInternals, receive: 
   // A message that spans chunks is reassembled here. If grpc-js held its start, it would also get all later messages,
   // until one happened to end with a chunk.
   const parts: Buffer[] = [];
-  /** The bytes that `parts` lacks to complete the prefix, or after that, the message. */
+  /** Bytes still needed to complete the prefix or the message. */
   let missingBytes = 0;
   const read = (chunk: Buffer, from: number): void => {
     for (let at = from; at < chunk.length;) {

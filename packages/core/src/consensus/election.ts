@@ -181,7 +181,7 @@ export function ownVoteDurable(state: RaftState): void {
   recordOwnVote(state);
 }
 
-/** Whether this node is empty and has seen no sign of an existing cluster. Otherwise, its polls only look for a leader. */
+/** Whether this node is empty and has seen no sign of an existing cluster. */
 export const mayFound = ({ founding }: RaftState): boolean =>
   founding !== undefined && founding.established === undefined;
 

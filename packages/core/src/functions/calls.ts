@@ -2,10 +2,8 @@ import { requireSync } from '../util/callbacks.js';
 import { CommandRejectedError, CommandVersionError, InvalidArgumentError } from '../errors.js';
 import { missingCommandMessage } from '../node/commands/command-names.js';
 import type { CommandVersions } from '../node/commands/command-versions.js';
-import { logEncoders } from '../node/commands/encode-command.js';
 import { definitionCalls } from '../node/machine/warnings.js';
 import type { LogIndex } from '../types.js';
-import { CallWriter } from '../serializer/call-writer.js';
 import { copyThrown, isFlatError } from '../serializer/deep-copy.js';
 import { keptCodeOf, withKeptCode } from '../util/kept-code.js';
 import type { KeptCode } from '../util/kept-code.js';
@@ -68,22 +66,16 @@ export function dispatchCalls<Commands, Queries>(
   calls: CallTarget<Commands>,
 ): Omit<FunctionsStateMachine<Commands, Queries>, 'snapshot' | 'restore'> {
   const { commands, queries, commandVersions } = calls;
-  const encoderWith =
-    (writer?: CallWriter) =>
-    (command: unknown): Uint8Array => {
-      const call = [...asCall(command)];
-      const name = call[0];
-      checkName(commands, name);
-      definitionCalls.count++;
-      calls.checkCall('commands', String(name), call.slice(1));
-      return writer?.encode(call) ?? format.encode(call, `the command ${String(name)}`);
-    };
-  const encode = encoderWith();
-  if (format.hasPlainCalls) logEncoders.set(encode, encoderWith(new CallWriter()));
   return {
     ...(commandVersions !== undefined && { commandVersions }),
     codec: {
-      encode,
+      encode(command) {
+        const [name, ...args] = asCall(command);
+        checkName(commands, name);
+        definitionCalls.count++;
+        calls.checkCall('commands', String(name), args);
+        return format.encode([name, ...args], `the command ${String(name)}`);
+      },
       decode: (bytes) => format.decode(bytes) as FunctionCall<Commands>,
     },
     resultCodec: {

@@ -14,8 +14,6 @@ import { structuredCodec } from '../serializer/structured-codec.js';
 /** How a state machine from plain functions encodes and copies values. `what` names the value in errors. */
 export interface Format {
   encode(value: unknown, what: string): Uint8Array;
-  /** Whether calls are JSON trees, which a `CallWriter` can encode too. */
-  readonly hasPlainCalls: boolean;
   encodeInitial(initial: unknown): Uint8Array;
   /** Throws unless decoding the result gives a state that behaves like this one. A custom codec ignores `meter`. */
   encodeState(state: unknown, what?: string, meter?: Meter): Uint8Array;
@@ -36,7 +34,6 @@ function jsonFormat(structured: boolean): Format {
   const callExtent = structured ? 'initial' : 'call';
   return {
     encode: (value, what) => encodeJson(value, what, callExtent, structured),
-    hasPlainCalls: !structured,
     encodeInitial: (initial) => encodeJson(initial, 'initial', 'initial', structured),
     encodeState: (state, what = 'state', meter) => encodeJson(state, what, 'state', structured, meter),
     sliceState: (state) => encodeInSlices(state, structured),
@@ -59,7 +56,6 @@ function codecFormat(codec: Codec<unknown>): Format {
   const decode = (bytes: Uint8Array): unknown => codec.decode(new Uint8Array(bytes));
   return {
     encode,
-    hasPlainCalls: false,
     encodeInitial: (initial) => encode(initial, 'initial'),
     // The only way to learn what an arbitrary codec loses is to decode its output and compare.
     encodeState(state, what = 'state') {

@@ -73,7 +73,7 @@ export function copyJson(
     return unmark(textOf(value, what, new Marker(what, extent, structured, undefined, originals)));
   } catch (error) {
     if (originals === undefined) throw error;
-    // The views decide whether a result is valid. The view of a frozen object omits its hidden properties.
+    // Retry through the views, because the view of a frozen object omits its hidden properties.
     return copyJson(value, what, extent, structured);
   }
 }

@@ -12,13 +12,8 @@ const CHARACTERS_PER_VALUE = 16;
 
 /** Returns what encoding `value` as a `call` and decoding it would return, or undefined if that needs `Marker`. */
 export function copyPlain(value: unknown, originals?: Originals): unknown {
-  return copyPlainElements([value], originals)?.[0];
-}
-
-/** For an array that the caller has built, which saves the costly search for other properties. */
-export function copyPlainElements(values: readonly unknown[], originals?: Originals): unknown[] | undefined {
   try {
-    return new PlainCopier().copyElements(values, 0, originals);
+    return new PlainCopier().copy(value, 0, originals);
   } catch {
     // A getter or a proxy threw. `Marker` reports that, unless it finds another error first.
     return undefined;
@@ -37,13 +32,11 @@ class PlainCopier {
     if (typeof value !== 'object' || depth > MAX_DEPTH) return undefined;
     const original = originals?.get(value);
     if (original !== undefined) return this.copy(original, depth, undefined);
-    if (!Array.isArray(value)) return this.#copyProperties(value, depth + 1, originals);
-    const copy = this.copyElements(value, depth + 1, originals);
-    // The length is a property too.
-    return copy !== undefined && Reflect.ownKeys(value).length === copy.length + 1 ? copy : undefined;
+    if (Array.isArray(value)) return this.#copyElements(value, depth + 1, originals);
+    return this.#copyProperties(value, depth + 1, originals);
   }
 
-  copyElements(value: readonly unknown[], depth: number, originals: Originals | undefined): unknown[] | undefined {
+  #copyElements(value: readonly unknown[], depth: number, originals: Originals | undefined): unknown {
     if (Object.getPrototypeOf(value) !== Array.prototype) return undefined;
     const copy: unknown[] = [];
     for (let i = 0; i < value.length; i++) {
@@ -51,7 +44,8 @@ class PlainCopier {
       if (element === undefined) return undefined;
       copy.push(element);
     }
-    return copy;
+    // The length is a property too.
+    return Reflect.ownKeys(value).length === copy.length + 1 ? copy : undefined;
   }
 
   #copyProperties(value: object, depth: number, originals: Originals | undefined): unknown {

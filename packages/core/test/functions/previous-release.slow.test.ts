@@ -9,7 +9,6 @@ import { builtRelease, releases } from '../../../../tests/support/releases.js';
 import { seed } from '../../../../tests/support/seed.js';
 import { isLong } from '../../../../tests/support/tier.js';
 import * as current from '../../src/index.js';
-import { encodeCommands } from '../../src/node/commands/encode-command.js';
 import { edited, edits, objectsOf, trees } from './random-values.js';
 import { scripted } from './support.js';
 import type { Code } from './support.js';
@@ -44,10 +43,9 @@ async function outcomesOf(core: typeof current, structured: boolean, value: unkn
   };
   const steps = [
     () => hex(codec.encode(['run', value, 1])),
-    () => hex(encodeCommands([['run', value, 1]], codec, undefined, Infinity).data[0]!),
-    () => hex(queryCodec.encode(['run', value])),
-    () => hex(resultCodec.encode(value)),
-    () => hex(answerCodec.encode(value)),
+    () => hex(queryCodec!.encode(['run', value])),
+    () => hex(resultCodec!.encode(value)),
+    () => hex(answerCodec!.encode(value)),
     () => describeCopy(live.command((state) => (state['it'] = value))),
     ...queries.map((query) => () => describeCopy(live.query(query))),
     async () => hex(await buffer(live.machine.snapshot())),
@@ -67,6 +65,10 @@ async function outcomesOf(core: typeof current, structured: boolean, value: unkn
   return outcomes;
 }
 
+/** The view of a frozen array lacks a non-enumerable element, so 3c7cd8d6 wrongly copied a hole. */
+const losesElement = (value: object) =>
+  Array.isArray(value) && Object.isFrozen(value) && Object.getOwnPropertyDescriptor(value, 0)?.enumerable === false;
+
 function fail(): never {
   throw new Error('from the getter');
 }
@@ -84,7 +86,9 @@ describe.for([false, true])(`compared with ${commit}, with structuredCodec: %s`,
     let rejected = 0;
     const values = fc.oneof(trees, fc.jsonValue({ maxDepth: 4 }));
     const property = fc.asyncProperty(values, edits, async (tree, changes) => {
-      const [command] = await compare(edited(tree, changes));
+      const value = edited(tree, changes);
+      fc.pre(![...objectsOf(value)].some(losesElement));
+      const [command] = await compare(value);
       if (command!.startsWith('threw')) rejected++;
     });
     await fc.assert(property, { seed, numRuns });

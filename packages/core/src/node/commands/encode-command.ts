@@ -9,12 +9,6 @@ import type { Payload } from '../calls/payload.js';
 const placeholder = new Uint8Array(0);
 
 /**
- * Maps a codec's `encode` to a faster equivalent whose results share memory. Only the log gets those, because a wrapper
- * that calls `encode` may use or transfer the result's whole `buffer`.
- */
-export const logEncoders: WeakMap<object, (command: unknown) => Uint8Array> = new WeakMap();
-
-/**
  * Encodes commands for the log. An invalid command does not fail the others, because a batch may combine the commands
  * of unrelated callers. If it is the only command, its error is thrown.
  */
@@ -52,8 +46,7 @@ function encodeCommand<Command>(
   codec: Codec<Command> | undefined,
   maxEntryBytes: number,
 ): Uint8Array {
-  const data: unknown =
-    codec === undefined ? command : (logEncoders.get(codec.encode)?.(command) ?? codec.encode(command));
+  const data: unknown = codec === undefined ? command : codec.encode(command);
   if (!(data instanceof Uint8Array)) {
     throw new InvalidArgumentError(
       `a command must be a Uint8Array, not ${typeof data}; encode it, or give the state machine a codec`,
