@@ -47,6 +47,7 @@ import {
   finalHeartbeats,
   isEarlyPoll,
   isLateProbeResponse,
+  queryLeaderSoon,
   receiveEarlyPoll,
   wakeForMessage,
 } from './extensions/wake-up.js';
@@ -468,6 +469,11 @@ export class Raft extends RaftStatus {
   /** Ends or postpones quiescence, because a caller is waiting for a member. */
   wakeGroup(now: number): void {
     this.#atBusy(now);
+  }
+
+  /** Reports that a call is pending, which can move `wakesAt` up to `now`. */
+  callPending(now: number): void {
+    queryLeaderSoon(this.state, now);
   }
 
   /** While `isHeld`, `tick` defers the work due at `wakesAt`, so a host with many groups can stagger their wake-ups. */

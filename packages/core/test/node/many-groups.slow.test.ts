@@ -59,6 +59,15 @@ test('a process that returns empty is readmitted in batches, and a group with a 
   expect(network.stats.sent).toBe(sent);
 });
 
+test('a call on a process that returns empty does not wait for an election timeout', async () => {
+  const { clock, crash, restart } = await start(100);
+  await crash('3');
+  await pass(clock, 2000);
+  const writes = (await restart('3', 'wiped')).slice(90).map((node) => watch(node.propose('a')));
+  await pass(clock, 100);
+  expect(writes.map(({ end }) => end)).toEqual(writes.map(() => 'done'));
+});
+
 test('a priority per group evens out the leaders after a rolling restart', async () => {
   // The recipe in docs/library/many-groups.md.
   const { clock, network, nodes, crash, restart } = await start(12, (id, group) => ({

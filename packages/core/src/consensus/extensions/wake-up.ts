@@ -43,6 +43,13 @@ export function receiveEarlyPoll(state: RaftState, poll: RequestVote): void {
     probeBy(state, poll.from, state.now + state.options.electionTimeoutMs.max);
 }
 
+/** Makes an empty node's first leader query due now, so that a caller does not wait for an election timeout. */
+export function queryLeaderSoon(state: RaftState, now: number): void {
+  const { founding, options } = state;
+  if (options.quiesce && founding?.established !== undefined && founding.rounds === 1)
+    state.electionDeadline = Math.min(state.electionDeadline, now);
+}
+
 /**
  * Whether the message responds to a probe so late that this leader is already queued for the next one. A process that
  * was busy sends such responses for many groups together, so they are dropped instead of waking those groups. The pause

@@ -323,7 +323,9 @@ export class Driver<Command, Result, Query, Answer> {
     }
     for (const input of this.steps.takeInputs()) input(now);
     raft.applying(this.#applier.waitingSince, now);
-    this.#wakeThrottle.step(raft, now, this.#host.calls.size > 0);
+    const hasCalls = this.#host.calls.size > 0;
+    if (hasCalls) raft.callPending(now);
+    this.#wakeThrottle.step(raft, now, hasCalls);
     if (now >= raft.deadline) raft.tick(now);
     this.switcher?.step(now);
     this.proposals.propose(raft, now);
