@@ -41,3 +41,12 @@ test('each command has a separate buffer, which a wrapper or a storage backend m
   const { data } = encodeCommands(commands, scripted().machine.codec, undefined, Infinity);
   expect(data.map(({ buffer }) => JSON.parse(Buffer.from(buffer).toString()))).toEqual(commands);
 });
+
+test('decoding does not visit the records of a dictionary that has the only mark', () => {
+  const state: unknown = Object.assign(Object.create(null), records());
+  const bytes = structuredCodec().encode(state);
+  const keys = vi.spyOn(Object, 'keys');
+  const restored = structuredCodec().decode(bytes);
+  expect(keys.mock.calls.length).toBe(1);
+  expect(restored).toStrictEqual(state);
+});
