@@ -30,7 +30,7 @@ const bundle = await rolldown({
   plugins: [
     { name: 'minify-generated', renderChunk: minifyGenerated },
     { name: 'mark-pure', renderChunk: markPure },
-    { name: 'name-classes', renderChunk: nameClasses },
+    { name: 'name-errors', renderChunk: nameErrors },
   ],
 });
 const { output } = await bundle.generate({
@@ -123,11 +123,14 @@ function markPure(source, { name, fileName }) {
 }
 
 /**
- * Rolldown turns `class A {}` into `var A = class {}`. Terser's `keep_classnames` ignores such an anonymous class, so an
- * application's errors would lose their `name`, which `instanceof` also compares.
+ * Writes the name of each error class into the class as a string, because an application's minifier renames classes.
+ * The name becomes `error.name`, and identifies the class to other nodes, threads and copies of the package.
+ *
+ * It is a getter, because some compilers turn a static field into an assignment, which throws for `name`.
  * @param {string} source
  */
-function nameClasses(source) {
+function nameErrors(source) {
+  const errorClass = /^var (\w+)(?:\$\d+)? = class (?:\S+ )?extends \w*Error\S* \{/gm;
   // No line moves, so the source map stays valid.
-  return { code: source.replaceAll(/^var (\w+) = class (?=extends |\{)/gm, '$&$1 '), map: null };
+  return { code: source.replaceAll(errorClass, '$& static get name() { return "$1"; }'), map: null };
 }

@@ -126,12 +126,12 @@ test('a webpack bundle runs @raft/embedded, without settings', async () => {
   expect(node(cwd, 'dist/main.js')).toMatch(/^sent\nraft warn: peers is not set.*\n$/);
 });
 
-test('errors keep their names if terser is told to keep class names', async () => {
+test('errors keep their names in a bundle that terser has minified', async () => {
   const { cwd, modules } = await bundleWithWebpack(`
     import { InvalidArgumentError, TimeoutError } from '@raft/core';
     const error = new InvalidArgumentError('invalid');
     console.log(error.name, error instanceof TimeoutError);`);
-  const flags = ['--compress', '--mangle', '--toplevel', '--keep-classnames', '--output', 'dist/minified.js'];
+  const flags = ['--compress', '--mangle', '--toplevel', '--output', 'dist/minified.js'];
   expect(node(cwd, join(modules, 'terser/bin/terser'), 'dist/main.js', ...flags)).toBe('');
   expect(node(cwd, 'dist/minified.js')).toBe('InvalidArgumentError false\n');
 });
