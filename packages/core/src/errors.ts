@@ -1,3 +1,4 @@
+import { isError } from './util/realms.js';
 import { describeThrown } from './util/thrown.js';
 import type { Address, LogIndex, NodeId } from './types.js';
 
@@ -68,11 +69,12 @@ export class RaftError extends Error {
 
   /**
    * Makes `instanceof` work across copies of this package by comparing class names. An application can load two copies
-   * through a bundler, a linked directory or a dependency that uses another version.
+   * through a bundler, a linked directory or a dependency that uses another version. The build writes the name of
+   * each error class into the class as a string, so that a minifier cannot change it (see scripts/bundle-library.mjs).
    */
   static override [Symbol.hasInstance](value: unknown): boolean {
-    if (!(value instanceof Error)) return false;
-    // A minifier can give unrelated classes the same short name, or none at all.
+    if (!isError(value)) return false;
+    // A minifier can give an application's subclasses the same short name, or none at all.
     const comparesNames = 'maybeDone' in value && this.name.length > 3;
     for (let each: unknown = value.constructor; typeof each === 'function'; each = Object.getPrototypeOf(each))
       if (each === this || (comparesNames && each.name === this.name)) return true;

@@ -10,6 +10,7 @@ export { newClusterUuid, newUuid } from './consensus/extensions/uuid.js';
 export { deepEqual } from './serializer/deep-equal.js';
 export { Heap } from './util/heap.js';
 export { packageVersion, requireCoreVersion } from './util/package-version.js';
+export { isBytes, isCollection, isError, isInstance, prototypeOf } from './util/realms.js';
 export { realTime } from './util/real-time.js';
 export { TransferWindow } from './util/transfer-window.js';
 export { describeWipe } from './util/remedies.js';

@@ -8,6 +8,7 @@ import {
   checkOptions,
   checkTimeout,
   guard,
+  isError,
   logFailure,
   MAX_TIMER_MS,
   realTime,
@@ -133,8 +134,7 @@ function rethrow(error: unknown): never {
 /** A handler that rethrows the fatal error means to end the process, as the default does. Its other errors are logged. */
 function callOnFatal(error: RaftError, onFatal: (error: RaftError) => unknown, logger: Logger): void {
   guard(onFatal, (thrown) => {
-    if (thrown === error || (thrown instanceof Error && thrown.cause === error))
-      realTime.nextTick(() => rethrow(thrown));
+    if (thrown === error || (isError(thrown) && thrown.cause === error)) realTime.nextTick(() => rethrow(thrown));
     else logFailure(logger, 'onFatal')(thrown);
   })(error);
 }

@@ -1,4 +1,5 @@
 import { RaftError, StorageError } from '@raft/core';
+import { isError } from '@raft/core/internal';
 import { restoreAdvice } from '@raft/storage-common';
 import { CorruptionError, missingFeatureHint } from '@raft/storage-common/internal';
 
@@ -11,7 +12,7 @@ export function storageError(error: unknown, action: string): StorageError {
   if (error instanceof StorageError) return error;
   const codes = new Set<unknown>();
   const messages: string[] = [];
-  for (let each: unknown = error, depth = 0; each instanceof Error && depth < 5; each = each.cause, depth++) {
+  for (let each: unknown = error, depth = 0; isError(each) && depth < 5; each = each.cause, depth++) {
     codes.add((each as NodeJS.ErrnoException).code);
     messages.push(each.message);
   }

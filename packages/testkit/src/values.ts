@@ -1,3 +1,5 @@
+import { isBytes, isError, isInstance } from '@raft/core/internal';
+
 // Replacements for Node's `Buffer` and `node:util` in the parts that also run in browsers.
 
 export function concat(chunks: readonly Uint8Array[]): Uint8Array {
@@ -18,15 +20,15 @@ export function describe(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value === 'bigint') return `${value}n`;
   if (typeof value !== 'object' || value === null) return Object.is(value, -0) ? '-0' : String(value);
-  if (value instanceof Date) return `Date ${value.getTime()}`;
-  if (value instanceof Error || value instanceof RegExp) return String(value);
-  if (value instanceof ArrayBuffer) return describe(new Uint8Array(value));
-  if (value instanceof Uint8Array) return `bytes ${value.reduce((text, byte) => text + hex[byte], '')}`;
-  if (value instanceof Map)
+  if (isInstance(value, Date)) return `Date ${value.getTime()}`;
+  if (isError(value) || isInstance(value, RegExp)) return String(value);
+  if (isInstance(value, ArrayBuffer)) return describe(new Uint8Array(value));
+  if (isBytes(value)) return `bytes ${value.reduce((text, byte) => text + hex[byte], '')}`;
+  if (isInstance(value, Map))
     return `Map {${describeAll([...value])
       .toSorted()
       .join(', ')}}`;
-  if (value instanceof Set)
+  if (isInstance(value, Set))
     return `Set {${describeAll([...value])
       .toSorted()
       .join(', ')}}`;

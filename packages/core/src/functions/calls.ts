@@ -7,6 +7,7 @@ import type { LogIndex } from '../types.js';
 import { copyThrown, isFlatError } from '../serializer/deep-copy.js';
 import { keptCodeOf, withKeptCode } from '../util/kept-code.js';
 import type { KeptCode } from '../util/kept-code.js';
+import { isBytes, isInstance } from '../util/realms.js';
 import type { FunctionCall, FunctionResult, FunctionsStateMachine } from './types.js';
 import type { Format } from './format.js';
 
@@ -30,7 +31,7 @@ export function runCommand(
 
 function fieldToBlame(error: unknown, missingField: () => string | undefined): string | undefined {
   try {
-    return error instanceof TypeError ? missingField() : undefined;
+    return isInstance(error, TypeError) ? missingField() : undefined;
   } catch {
     // Inspecting a proxy can throw, which must not stop the node.
     return undefined;
@@ -133,7 +134,7 @@ export function dispatchCalls<Commands, Queries>(
 export function digestOf<State>(format: Format, state: State, digest: (state: State) => unknown): string | Uint8Array {
   const { result } = format.runQuery(state, (view) => {
     const value = requireSync(digest(view), 'digest');
-    if (value instanceof Uint8Array) return Uint8Array.from(value);
+    if (isBytes(value)) return Uint8Array.from(value);
     if (typeof value === 'string') return value;
     throw new InvalidArgumentError(`digest must return a string or a Uint8Array, not ${typeof value}`);
   });

@@ -2,6 +2,7 @@ import { InvalidArgumentError } from '../errors.js';
 import type { MachineTraits } from '../node/machine/traits.js';
 import { isObject } from '../serializer/objects.js';
 import { warnOfMisspeltOptions } from '../util/check-options.js';
+import { prototypeOf } from '../util/realms.js';
 import type { AnyDefinition } from './model.js';
 
 const fields: Record<keyof AnyDefinition, true> = {
@@ -72,7 +73,7 @@ export function definitionTraits(definition: object, commands: object): Omit<Mac
 }
 
 const isRecord = (value: unknown): value is Record<string, unknown> =>
-  isObject(value) && (Reflect.getPrototypeOf(value) ?? Object.prototype) === Object.prototype;
+  isObject(value) && (prototypeOf(value) ?? Object.prototype) === Object.prototype;
 
 /** Returns the paths of the fields of `initial` that the state lacks, also in nested objects. */
 export function missingFields(initial: unknown, state: unknown, seen: Set<unknown> = new Set()): string[] {

@@ -3,6 +3,7 @@ import { deepCopy } from '../serializer/deep-copy.js';
 import { findDifference } from '../serializer/difference.js';
 import type { Originals } from '../serializer/marks.js';
 import { isBinary, isObject, lockOf } from '../serializer/objects.js';
+import { isCollection, isInstance } from '../util/realms.js';
 
 export interface QueryOutcome {
   readonly result: unknown;
@@ -35,7 +36,7 @@ type Collection = Map<unknown, unknown> | Set<unknown>;
 const thawedCopies = new WeakMap<object, object>();
 
 function proxyTargetOf(value: object): object {
-  if (lockOf(value) !== 'frozen' || value instanceof Map || value instanceof Set) return value;
+  if (lockOf(value) !== 'frozen' || isCollection(value)) return value;
   let thawed = thawedCopies.get(value);
   if (thawed !== undefined) return thawed;
   thawed = Array.isArray(value) ? Object.assign([], value, { length: value.length }) : { ...value };
@@ -98,7 +99,7 @@ class Attempt implements ProxyHandler<object> {
     if (view !== undefined) return view;
     // A getter that read the state through a proxy returns a view.
     if (this.#originals.has(value)) return value;
-    if (value instanceof Date || isBinary(value)) {
+    if (isInstance(value, Date) || isBinary(value)) {
       view = this.#copy(value);
     } else {
       const target = proxyTargetOf(value);
@@ -130,7 +131,7 @@ class Attempt implements ProxyHandler<object> {
   }
 
   get(target: object, key: string | symbol, receiver: unknown): unknown {
-    if (target instanceof Map || target instanceof Set) return this.#collectionMember(target, key, receiver);
+    if (isCollection(target)) return this.#collectionMember(target, key, receiver);
     return this.#viewProperty(target, key, Reflect.get(target, key, receiver));
   }
 
@@ -148,7 +149,7 @@ class Attempt implements ProxyHandler<object> {
       case 'entries':
         return () => this.#viewEntries(target);
       case Symbol.iterator:
-        return () => (target instanceof Map ? this.#viewEntries(target) : this.#viewEach(target, target));
+        return () => (isInstance(target, Map) ? this.#viewEntries(target) : this.#viewEach(target, target));
       case 'forEach':
         return (visit: (...args: unknown[]) => void, self: unknown) => {
           for (const [entryKey, value] of this.#viewEntries(target)) visit.call(self, value, entryKey, receiver);
@@ -159,7 +160,7 @@ class Attempt implements ProxyHandler<object> {
       case 'clear':
         return key in target ? rejectChange : undefined;
       default:
-        if (key === 'get' && target instanceof Map)
+        if (key === 'get' && isInstance(target, Map))
           return (wanted: unknown) => this.#view(target.get(this.#originalOf(wanted)), target);
         // This includes `Symbol.toStringTag`, which deep equality reads before it looks for a real Map or Set.
         if (key in target) this.#needCopyOf(target);

@@ -1,4 +1,5 @@
 import { InvalidArgumentError } from '../errors.js';
+import { isBytes, prototypeOf } from '../util/realms.js';
 import { overlapping } from './objects.js';
 import type { Lock } from './objects.js';
 import { formatPath, formatValue } from './paths.js';
@@ -36,7 +37,7 @@ export class ValueChecks {
     const keys = Reflect.ownKeys(value).length;
     if (value.length - keys > MAX_HOLES) throw this.unsupported(path, 'an array with too many holes');
     if (this.#extent === 'state') {
-      if (Object.getPrototypeOf(value) !== Array.prototype) throw this.unsupported(path, formatValue(value));
+      if (prototypeOf(value) !== Array.prototype) throw this.unsupported(path, formatValue(value));
       if (lock !== 'frozen' && Reflect.getOwnPropertyDescriptor(value, 'length')?.writable !== true)
         throw this.unsupported(path, 'an array with a read-only length');
     }
@@ -65,7 +66,7 @@ export class ValueChecks {
   /** For an object that is neither plain nor an array. */
   instance(value: object, prototype: unknown, path: Path): void {
     const kind = formatValue(value);
-    if (value instanceof Uint8Array) return this.#checkBytes(value, kind, path);
+    if (isBytes(value)) return this.#checkBytes(value, kind, path);
     if (prototype !== Map.prototype && prototype !== Set.prototype && prototype !== Date.prototype)
       throw this.unsupported(path, kind);
     this.needStructured(path, kind);
@@ -115,7 +116,7 @@ export class ValueChecks {
     this.needStructured(path, kind);
     if (this.#extent === 'state') {
       // A Buffer would come back as a Uint8Array, whose `toString` and `slice` behave differently.
-      if (Object.getPrototypeOf(bytes) !== Uint8Array.prototype)
+      if (prototypeOf(bytes) !== Uint8Array.prototype)
         throw this.unsupported(path, kind, 'convert it with new Uint8Array(bytes)');
       if (!Object.isExtensible(bytes)) throw this.unsupported(path, 'a non-extensible Uint8Array');
       this.#byteArrays.push({ bytes, path });

@@ -1,3 +1,4 @@
+import { isCollection, isError, isInstance, prototypeOf } from '../util/realms.js';
 import { bytesOf, isObject } from './objects.js';
 
 const MAX_THROWN_OBJECTS = 10_000;
@@ -25,7 +26,7 @@ export function isFlatError(value: unknown): boolean {
       const property: unknown = Reflect.get(error, key);
       return !isObject(property) && typeof property !== 'function';
     });
-  return orUndefined(() => value instanceof Error && isFlat(value)) === true;
+  return orUndefined(() => isError(value) && isFlat(value)) === true;
 }
 
 function copyGraph(root: unknown, copies: Map<object, object>, isDataOnly: boolean): unknown {
@@ -42,9 +43,9 @@ function copyGraph(root: unknown, copies: Map<object, object>, isDataOnly: boole
     return copy;
   };
   const fill = (value: object, copy: object): void => {
-    if (value instanceof Map)
+    if (isInstance(value, Map))
       for (const [key, element] of value) Map.prototype.set.call(copy, copyOf(key), copyOf(element));
-    if (value instanceof Set) for (const element of value) Set.prototype.add.call(copy, copyOf(element));
+    if (isInstance(value, Set)) for (const element of value) Set.prototype.add.call(copy, copyOf(element));
     const data = isDataOnly ? dataOf(value) : undefined;
     for (const key of Reflect.ownKeys(data ?? value)) {
       const property = data === undefined ? Reflect.getOwnPropertyDescriptor(value, key) : data[key];
@@ -73,17 +74,17 @@ function shellOf(value: object): object {
 
 function builtInOf(value: object): object {
   if (Array.isArray(value)) return [];
-  if (value instanceof Map) return new Map();
-  if (value instanceof Set) return new Set();
-  if (value instanceof Date) return new Date(value.getTime());
-  if (value instanceof RegExp) return new RegExp(value.source, value.flags);
-  if (value instanceof ArrayBuffer) return value.slice(0);
+  if (isInstance(value, Map)) return new Map();
+  if (isInstance(value, Set)) return new Set();
+  if (isInstance(value, Date)) return new Date(value.getTime());
+  if (isInstance(value, RegExp)) return new RegExp(value.source, value.flags);
+  if (isInstance(value, ArrayBuffer)) return value.slice(0);
   if (ArrayBuffer.isView(value)) {
     // The tag names the built-in type even for a subclass, such as Buffer, whose constructor may be unusable.
     const type = Reflect.get(globalThis, Reflect.get(value, Symbol.toStringTag) as string) as Uint8ArrayConstructor;
     return new type(bytesOf(value).slice().buffer);
   }
-  if (!(value instanceof Error)) return {};
+  if (!isError(value)) return {};
   const error = new Error();
   delete error.stack;
   return error;
@@ -95,7 +96,7 @@ function builtInOf(value: object): object {
  */
 function dataOf(value: object): PropertyDescriptorMap {
   const data = Object.create(null) as PropertyDescriptorMap;
-  const inherits = !(value instanceof Map || value instanceof Set);
+  const inherits = !isCollection(value);
   let holder: object | null = value;
   do {
     for (const key of Reflect.ownKeys(holder)) {
@@ -104,7 +105,7 @@ function dataOf(value: object): PropertyDescriptorMap {
       const property = orUndefined(() => Reflect.get(value, key) as unknown);
       if (typeof property !== 'function') data[key] = { value: property, writable: true, enumerable, configurable };
     }
-    holder = Object.getPrototypeOf(holder) as object | null;
+    holder = prototypeOf(holder);
   } while (inherits && holder !== null && holder !== Object.prototype);
   return data;
 }

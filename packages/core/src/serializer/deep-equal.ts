@@ -1,3 +1,4 @@
+import { isCollection, isError, isInstance, prototypeOf } from '../util/realms.js';
 import { bytesOf, isBinary, isObject } from './objects.js';
 
 /**
@@ -10,7 +11,7 @@ export function deepEqual(left: unknown, right: unknown): boolean {
   const visited = new Map<object, Set<object>>();
   for (const [a, b] of pending) {
     if (Object.is(a, b)) continue;
-    if (!isObject(a) || !isObject(b) || Object.getPrototypeOf(a) !== Object.getPrototypeOf(b)) return false;
+    if (!isObject(a) || !isObject(b) || prototypeOf(a) !== prototypeOf(b)) return false;
     const partners = visited.get(a) ?? new Set();
     if (partners.has(b)) continue;
     visited.set(a, partners.add(b));
@@ -30,7 +31,7 @@ export function deepEqual(left: unknown, right: unknown): boolean {
 /** Returns what a built-in object holds outside of its enumerable properties. */
 function contentOf(value: object): unknown {
   if (Array.isArray(value)) return value.length;
-  if (value instanceof Map || value instanceof Set) return [...value];
-  if (value instanceof Date) return value.getTime();
-  return value instanceof RegExp || value instanceof Error ? value.toString() : undefined;
+  if (isCollection(value)) return [...value];
+  if (isInstance(value, Date)) return value.getTime();
+  return isInstance(value, RegExp) || isError(value) ? value.toString() : undefined;
 }

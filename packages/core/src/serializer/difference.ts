@@ -1,3 +1,4 @@
+import { isCollection, isInstance, prototypeOf } from '../util/realms.js';
 import { bytesOf, isBinary, isObject, lockOf, overlapping } from './objects.js';
 import { formatPath, formatValue } from './paths.js';
 import type { Path } from './paths.js';
@@ -62,13 +63,13 @@ class Comparison {
 
   #compareObjects(pair: Pair): void {
     const { before, after, path } = pair;
-    const prototype: unknown = Object.getPrototypeOf(before);
-    if (prototype !== Object.getPrototypeOf(after)) return this.#report(path, formatValue(before), formatValue(after));
+    const prototype = prototypeOf(before);
+    if (prototype !== prototypeOf(after)) return this.#report(path, formatValue(before), formatValue(after));
     const isPlain = prototype === Object.prototype || prototype === Array.prototype;
     if (!isPlain && isBinary(before)) return this.#compareBytes(bytesOf(before), bytesOf(after as typeof before), path);
     const [lock, otherLock] = [lockOf(before), lockOf(after)];
     if (lock !== otherLock) return this.#report(path, lock ?? 'extensible', otherLock ?? 'extensible');
-    if (before instanceof Map || before instanceof Set) this.#compareEntries(before, after as typeof before, path);
+    if (isCollection(before)) this.#compareEntries(before, after as typeof before, path);
     else if (!isPlain) this.#compare(internalValueOf(before), internalValueOf(after), path);
     this.#compareProperties(pair);
   }
@@ -116,8 +117,8 @@ class Comparison {
 
 /** Returns what a built-in object holds outside of its properties. */
 function internalValueOf(value: object): unknown {
-  if (value instanceof RegExp) return value.toString();
-  const isWrapper = [Date, Number, String, Boolean, BigInt].some((type) => value instanceof type);
+  if (isInstance(value, RegExp)) return value.toString();
+  const isWrapper = [Date, Number, String, Boolean, BigInt].some((type) => isInstance<unknown>(value, type));
   return isWrapper ? value.valueOf() : undefined;
 }
 

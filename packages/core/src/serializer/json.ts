@@ -1,4 +1,5 @@
 import { InvalidArgumentError } from '../errors.js';
+import { isInstance } from '../util/realms.js';
 import type { Extent } from './checks.js';
 import { Marker } from './marks.js';
 import type { Meter, Originals } from './marks.js';
@@ -20,7 +21,7 @@ function textOf(value: unknown, what: string, marker: Marker): string {
 
 /** The engine reports each of its limits with a `RangeError`. */
 export function explainLimit(error: unknown, what: string): unknown {
-  if (!(error instanceof RangeError)) return error;
+  if (!isInstance(error, RangeError)) return error;
   return new InvalidArgumentError(`${what} is too large or too deeply nested to encode: ${error.message}`);
 }
 

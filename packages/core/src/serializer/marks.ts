@@ -1,3 +1,4 @@
+import { isBytes, isInstance, prototypeOf } from '../util/realms.js';
 import { ValueChecks } from './checks.js';
 import type { Extent } from './checks.js';
 import { lockOf, ownKeys } from './objects.js';
@@ -37,7 +38,7 @@ const CHARACTERS_PER_ELEMENT = 30;
 
 function costOf(value: unknown): number {
   if (typeof value === 'string') return value.length;
-  if (value instanceof Uint8Array) return 3 * value.length;
+  if (isBytes(value)) return 3 * value.length;
   return Array.isArray(value) ? CHARACTERS_PER_ELEMENT * value.length : 0;
 }
 
@@ -100,7 +101,7 @@ export class Marker {
     }
     this.#seen.set(value, this.#seen.size);
     const lock = this.#extent === 'state' ? lockOf(value) : undefined;
-    const prototype: unknown = Object.getPrototypeOf(value);
+    const prototype = prototypeOf(value);
     let marked: unknown;
     if (Array.isArray(value)) marked = this.#markElements(value, lock, path);
     else if (prototype === Object.prototype) marked = this.#markProperties(value, lock, path);
@@ -148,8 +149,8 @@ export class Marker {
 
   #markInstance(value: object, prototype: unknown, path: Path): unknown {
     this.checks.instance(value, prototype, path);
-    if (value instanceof Uint8Array) return tagged('bytes', toBase64(value));
-    if (value instanceof Date) return tagged('Date', Number.isNaN(value.getTime()) ? null : value.getTime());
+    if (isBytes(value)) return tagged('bytes', toBase64(value));
+    if (isInstance(value, Date)) return tagged('Date', Number.isNaN(value.getTime()) ? null : value.getTime());
     const isMap = prototype === Map.prototype;
     const marked = tagged(isMap ? 'Map' : 'Set');
     let keyAt = 0;

@@ -1,3 +1,5 @@
+import { isInstance } from '../util/realms.js';
+
 export const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
 /** Like `Reflect.ownKeys`, which is slower for a small object, because it does not use V8's cache of property names. */
@@ -25,7 +27,8 @@ export function lockOf(value: object): Lock | undefined {
 
 export type Binary = ArrayBufferView | ArrayBuffer;
 
-export const isBinary = (value: unknown): value is Binary => ArrayBuffer.isView(value) || value instanceof ArrayBuffer;
+export const isBinary = (value: unknown): value is Binary =>
+  ArrayBuffer.isView(value) || isInstance(value, ArrayBuffer);
 
 /** Returns a view of the same memory. */
 export function bytesOf(value: Binary): Uint8Array {

@@ -1,3 +1,5 @@
+import { prototypeOf } from '../util/realms.js';
+
 /** One step from a value to a part of it: a property, the value of a Map key, or the nth key of a Map or Set. */
 type PathStep = string | symbol | { readonly mapKey: unknown } | { readonly keyAt: number };
 
@@ -23,7 +25,7 @@ export function formatValue(value: unknown): string {
   if (typeof value === 'function') return 'a function';
   if (typeof value === 'bigint') return `${value}n`;
   if (typeof value !== 'object' || value === null) return Object.is(value, -0) ? '-0' : String(value);
-  const prototype = Object.getPrototypeOf(value) as { constructor?: { name?: unknown } } | null;
+  const prototype = prototypeOf(value) as { constructor?: { name?: unknown } } | null;
   if (prototype === null) return 'an object without a prototype';
   if (prototype === Object.prototype) return 'a plain object';
   const name = prototype.constructor?.name;

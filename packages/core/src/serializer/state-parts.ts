@@ -1,3 +1,4 @@
+import { isBytes, isInstance, prototypeOf } from '../util/realms.js';
 import { HOLE, MARK, MARKED, Marker, STRUCTURED, toBase64 } from './marks.js';
 import type { Tag } from './marks.js';
 import { isObject, lockOf, ownKeys } from './objects.js';
@@ -68,13 +69,13 @@ export class StateParts {
   }
 
   #contents(value: object, lock: Lock | undefined, path: Path): PartGenerator {
-    const prototype: unknown = Object.getPrototypeOf(value);
+    const prototype = prototypeOf(value);
     if (Array.isArray(value)) return this.#elements(value, lock, path);
     if (prototype === Object.prototype) return this.#properties(value, lock, path);
     if (prototype === null) return this.#tagged('without prototype', this.#properties(value, lock, path));
     this.#marker.checks.instance(value, prototype, path);
-    if (value instanceof Uint8Array) return this.#tagged('bytes', base64Parts(value));
-    if (value instanceof Date) return this.#tagged('Date', [JSON.stringify(value.getTime())]);
+    if (isBytes(value)) return this.#tagged('bytes', base64Parts(value));
+    if (isInstance(value, Date)) return this.#tagged('Date', [JSON.stringify(value.getTime())]);
     return this.#collection(value as Map<unknown, unknown>, prototype === Map.prototype ? 'Map' : 'Set', path);
   }
 

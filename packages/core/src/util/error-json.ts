@@ -1,3 +1,5 @@
+import { isError } from './realms.js';
+
 /** Beyond this many errors in one log record, causes appear with their message only. */
 const MAX_ERRORS = 16;
 
@@ -46,9 +48,4 @@ function plainError(error: Error & { code?: unknown; errors?: unknown }, seen: S
 
 function isJsonPrimitive(value: unknown): boolean {
   return value === null || typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean';
-}
-
-/** Errors from another realm, as under Jest, fail `instanceof Error`. */
-function isError(value: unknown): value is Error {
-  return value instanceof Error || Object.prototype.toString.call(value) === '[object Error]';
 }

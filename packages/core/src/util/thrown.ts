@@ -1,3 +1,5 @@
+import { isCollection, isError } from './realms.js';
+
 const MAX_PREVIEW_CHARS = 500;
 
 /**
@@ -23,11 +25,12 @@ function attempt<T>(read: () => T): T | undefined {
 
 function messageOf(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
-  if (value instanceof Error) return attempt(() => `${value.message as unknown as string | number}`) || value.name;
+  if (isError(value)) return attempt(() => `${value.message as unknown as string | number}`) || value.name;
   const { message, toString } = value as { message?: unknown; toString?: unknown };
   if (typeof message === 'string') return message;
-  const isCustom = typeof toString === 'function' && toString !== Object.prototype.toString && !Array.isArray(value);
-  return isCustom ? toString.call(value) : undefined;
+  if (typeof toString !== 'function' || Array.isArray(value)) return undefined;
+  const text: unknown = toString.call(value);
+  return text === Object.prototype.toString.call(value) ? undefined : text;
 }
 
 function preview(value: unknown): string {
@@ -40,6 +43,6 @@ function preview(value: unknown): string {
     if (typeof part !== 'object' || part === null) return part;
     if (seen.has(part)) return '[repeated]';
     seen.add(part);
-    return part instanceof Map || part instanceof Set ? [...part] : part;
+    return isCollection(part) ? [...part] : part;
   });
 }

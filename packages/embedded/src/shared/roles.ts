@@ -1,5 +1,5 @@
 import { RaftError, StorageError, TimeoutError } from '@raft/core';
-import { realTime } from '@raft/core/internal';
+import { isError, realTime } from '@raft/core/internal';
 import { checkDirectoryUse, isDenied, missingFeatureHint, warnIfStalled } from '@raft/storage-common/internal';
 import { instanceOf } from '../app/instance.js';
 import type { MemberCode } from '../member-code.js';
@@ -81,7 +81,7 @@ export class Roles {
 
   /** Wraps the meeting point's system errors. Do not use it for errors that may come from the state machine. */
   readonly #throwAsStorageError = (cause: unknown): never => {
-    if (cause instanceof RaftError || !(cause instanceof Error && ('syscall' in cause || isDenied(cause)))) throw cause;
+    if (cause instanceof RaftError || !(isError(cause) && ('syscall' in cause || isDenied(cause)))) throw cause;
     throw new StorageError(
       'RAFT_STORAGE_IO',
       `cannot share ${this.#directory}: ${cause.message}${missingFeatureHint(cause)}`,

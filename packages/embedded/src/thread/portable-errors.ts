@@ -1,5 +1,6 @@
 import { inspect } from 'node:util';
 import * as core from '@raft/core';
+import { isError } from '@raft/core/internal';
 import { LeaseLostError } from '@raft/kv';
 
 // A structured clone of an error loses its class and all properties but the message, the stack and the cause.
@@ -20,7 +21,7 @@ const classes: Readonly<Record<string, unknown>> = { ...core, LeaseLostError, Ra
 
 /** Never throws. A value that cannot be cloned becomes its description. */
 export function toPortable(value: unknown, depth: number = 0): Portable {
-  if (!(value instanceof Error)) return { value: cloneable(value) };
+  if (!isError(value)) return { value: cloneable(value) };
   const { name, message, stack } = value;
   const entries = Object.entries(value).filter(([key]) => key !== 'cause');
   const properties = Object.fromEntries(entries.map(([key, property]) => [key, cloneable(property)]));

@@ -1,7 +1,7 @@
 // The records of cron jobs and of `once`, stored as JSON in ordinary keys. Times are milliseconds since the epoch, on
 // the clock of the instance that wrote them.
 import type { Clock } from '@raft/core';
-import { describeThrown } from '@raft/core/internal';
+import { describeThrown, isError, isInstance } from '@raft/core/internal';
 
 /** Precedes a cron job's name in its lock and in its key. */
 export const cronPrefix = '__cron/';
@@ -90,9 +90,9 @@ export const maxErrorLength = 200;
 /** Describes anything that a job can throw, in a bounded length. */
 export function errorText(error: unknown): string {
   try {
-    if (!(error instanceof Error)) return describeThrown(error).slice(0, maxErrorLength);
+    if (!isError(error)) return describeThrown(error).slice(0, maxErrorLength);
     // A failed `fetch` or database connection names its reason only in a nested error.
-    const nested: unknown = error instanceof AggregateError ? error.errors[0] : error.cause;
+    const nested: unknown = isInstance(error, AggregateError) ? error.errors[0] : error.cause;
     const [text, reason] = [String(error), nested === undefined ? '' : describeThrown(nested)];
     return (text.includes(reason) ? text : `${text}: ${reason}`).slice(0, maxErrorLength);
   } catch {

@@ -1,5 +1,6 @@
 // Replicas store each result in the session table, so a result cannot include local time, or a field that an earlier
 // release omits. The server that responds to `increment` therefore adds the counter's remaining time afterward.
+import { isBytes } from '@raft/core/internal';
 import { kvV1 } from '@raft/proto';
 import type { ServiceContext } from '@raft/service/internal';
 import type { StoreAnswer, StoreResult } from '../types.js';
@@ -20,8 +21,7 @@ export function addCounterTimes(
     if (reply.results.length !== 1 || reply.results[0]!.type !== 'increment') continue;
     // A client that reuses a sequence number gets the result of an earlier command, so this one can be of any type.
     const command = commands[at];
-    const { success, failure } =
-      (command instanceof Uint8Array ? kvV1.Command.decode(command).transaction : null) ?? {};
+    const { success, failure } = (isBytes(command) ? kvV1.Command.decode(command).transaction : null) ?? {};
     const key = success?.[0]?.increment?.key;
     // Only an increment with a TTL has a failure branch, which creates the key.
     if (!key || !failure?.length) continue;

@@ -1,4 +1,5 @@
 import { InvalidArgumentError } from '@raft/core';
+import { isBytes } from '@raft/core/internal';
 import { DecodeError } from '@raft/proto';
 import { WireReader } from '@raft/proto/wire';
 import { commandRoutes, type CommandType, detached, type ServiceContext } from '@raft/service/internal';
@@ -80,9 +81,9 @@ export function writeRoutes(
       ...extension?.commands,
     },
     // The commands of an extension are not bytes.
-    detach: (command) => (command instanceof Uint8Array ? detached(command) : command),
+    detach: (command) => (isBytes(command) ? detached(command) : command),
     priorityOf: (command) =>
-      command instanceof Uint8Array ? priorityOf(command, trackedStores.get(memory!)?.map) : priorities.data,
+      isBytes(command) ? priorityOf(command, trackedStores.get(memory!)?.map) : priorities.data,
     repliesOf: (results) => results,
     review(replies, commands) {
       const locks = delays.review(replies);

@@ -14,6 +14,7 @@ import {
   checkInteger,
   commandVersionsOf,
   firstVersion,
+  isBytes,
   isThenable,
   MAX_SECOND_VERSION,
   secondVersion,
@@ -93,9 +94,7 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
     const nameOf = (command: unknown): string | undefined => {
       if (command instanceof AppCall) return names?.of(command.value);
       // A starting node inspects its log before it has learned that the application's commands are enabled.
-      return command instanceof Uint8Array && startsWith(command, mark)
-        ? names?.of(this.#decodeOwn(command))
-        : undefined;
+      return isBytes(command) && startsWith(command, mark) ? names?.of(this.#decodeOwn(command)) : undefined;
     };
     this.formats = valueFormats(codecsOf(app));
     const { latest = 0, automatic = latest } = versions ?? {};
@@ -163,7 +162,7 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
       if (command instanceof AppCall) {
         const bytes = this.formats.command.encode(command.value);
         if (bytes !== null) return marked(bytes);
-      } else if (command instanceof Uint8Array && !startsWith(command, mark)) return command;
+      } else if (isBytes(command) && !startsWith(command, mark)) return command;
       throw new InvalidArgumentError(
         'invalid command: cluster.node takes commands of the key-value store, and cluster.app those of your state machine',
       );

@@ -1,5 +1,6 @@
 import { structuredCodec } from '@raft/core';
 import type { Codec, StateMachineCodecs } from '@raft/core';
+import { isBytes } from '@raft/core/internal';
 
 const structuredMark = Buffer.from('\0raft.value\0');
 
@@ -11,8 +12,8 @@ const structuredMark = Buffer.from('\0raft.value\0');
 const fallback: Codec<unknown> & { readonly omitsUndefined: true } = {
   omitsUndefined: true,
   encode(value) {
-    if (value instanceof Uint8Array && !startsWith(value, structuredMark)) return value;
-    const plain = value instanceof Uint8Array ? new Uint8Array(value) : value;
+    if (isBytes(value) && !startsWith(value, structuredMark)) return value;
+    const plain = isBytes(value) ? new Uint8Array(value) : value;
     return Buffer.concat([structuredMark, structuredCodec().encode(plain)]);
   },
   decode: (bytes) =>

@@ -1,3 +1,4 @@
+import { isInstance } from '@raft/core/internal';
 import type { LinkEnd } from '../peer/peer.js';
 
 const untrusted = 'its certificate is not signed by a trusted CA';
@@ -14,7 +15,7 @@ const tlsFailures: Readonly<Record<string, string>> = {
 
 /** Describes a socket error. Connecting to a name with several addresses fails with one error per address. */
 export function socketEnd(error: NodeJS.ErrnoException): Pick<LinkEnd, 'reason' | 'failure'> {
-  const errors = error instanceof AggregateError ? (error.errors as NodeJS.ErrnoException[]) : [error];
+  const errors = isInstance(error, AggregateError) ? (error.errors as NodeJS.ErrnoException[]) : [error];
   return {
     reason:
       errors.map(({ code = '', message }) => tlsFailures[code] ?? message).join(', ') || error.code || 'unknown error',

@@ -6,13 +6,14 @@ import {
   checkObject,
   checkSettingName,
   fromDecimal,
+  isInstance,
   wrongNumber,
 } from '@raft/core/internal';
 
 /** Accepts a Set in place of a list of ids. Throws `InvalidArgumentError`. */
 export function normalizeChange(given: MembershipChange, logger: Logger): MembershipChange {
   checkObject('change', given);
-  const list = <Ids>(ids: Ids): Ids => (ids instanceof Set ? ([...ids] as Ids) : (ids ?? (undefined as Ids)));
+  const list = <Ids>(ids: Ids): Ids => (isInstance(ids, Set) ? ([...ids] as Ids) : (ids ?? (undefined as Ids)));
   const change = { ...given };
   for (const field of ['add', 'remove', 'learners'] as const) if (field in given) change[field] = list(given[field]);
   checkChange(change, logger);

@@ -1,5 +1,5 @@
 import { InvalidArgumentError, RaftError, type ReadLevel, type ReadOptions } from '@raft/core';
-import { keptCodeOf, withKeptCode } from '@raft/core/internal';
+import { isCollection, keptCodeOf, withKeptCode } from '@raft/core/internal';
 import { decodeMessage, kvV1 } from '@raft/proto';
 import { readLevelFrom } from '../wire/read-level.js';
 import { encodeResponse, type ResponseBody } from '../wire/response.js';
@@ -89,6 +89,6 @@ function checkDepth(value: unknown, depth: number, seen: Set<object>): void {
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value) || seen.has(value)) return;
   if (depth === maxDepth) throw new InvalidArgumentError(`the command is nested more than ${maxDepth} levels deep`);
   seen.add(value);
-  const children: Iterable<unknown> = value instanceof Map || value instanceof Set ? value : Object.values(value);
+  const children: Iterable<unknown> = isCollection(value) ? value : Object.values(value);
   for (const child of children) checkDepth(child, depth + 1, seen);
 }

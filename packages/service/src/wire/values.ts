@@ -1,4 +1,5 @@
 import { type Codec, CommandRejectedError, InvalidArgumentError, type StateMachineCodecs } from '@raft/core';
+import { isBytes } from '@raft/core/internal';
 import { detached } from '../detached.js';
 
 /** The contents of an optional bytes field. */
@@ -32,7 +33,7 @@ export class ValueFormat {
       throw invalid(`invalid ${this.#what}`, error);
     }
     // Copy the bytes, because the codec may reuse its buffer or the state machine may modify them before they are sent.
-    if (bytes instanceof Uint8Array) return new Uint8Array(bytes);
+    if (isBytes(bytes)) return new Uint8Array(bytes);
     throw new InvalidArgumentError(
       `cannot encode the ${this.#what}: the state machine needs a ${this.#codecName} that returns a Uint8Array`,
     );

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { CommandRejectedError, seededRandom, StorageError } from '@raft/core';
 import type { Applied, StateMachine } from '@raft/core';
-import { traitsOf } from '@raft/core/internal';
+import { isBytes, isError, traitsOf } from '@raft/core/internal';
 import { overrideGlobals } from '../globals.js';
 import type { GlobalOverrides } from '../globals.js';
 
@@ -55,7 +55,7 @@ async function runQueries(machine: SuiteMachine, { queries }: Fixture): Promise<
 function plain(value: unknown): unknown {
   const withoutUndefined = (part: unknown): unknown => {
     if (Array.isArray(part)) return part.map(withoutUndefined);
-    if (part instanceof Error) return part.message;
+    if (isError(part)) return part.message;
     if (Object.prototype.toString.call(part) !== '[object Object]') return part;
     const fields = Object.entries(part as object).filter(([, field]) => field !== undefined);
     return Object.fromEntries(fields.map(([name, field]) => [name, withoutUndefined(field)]));
@@ -66,7 +66,7 @@ function plain(value: unknown): unknown {
 async function collect(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
   const parts: Uint8Array[] = [];
   for await (const chunk of chunks) {
-    assert.ok(chunk instanceof Uint8Array, 'snapshot must yield Uint8Array chunks');
+    assert.ok(isBytes(chunk), 'snapshot must yield Uint8Array chunks');
     parts.push(new Uint8Array(chunk));
   }
   return Buffer.concat(parts);
@@ -411,7 +411,7 @@ export const cases: readonly StateMachineCase[] = [
       for (const result of await apply(machine, fixture.entries)) {
         if (resultCodec === undefined) continue;
         const bytes = resultCodec.encode(result);
-        assert.ok(bytes instanceof Uint8Array, 'resultCodec.encode must return a Uint8Array');
+        assert.ok(isBytes(bytes), 'resultCodec.encode must return a Uint8Array');
         assert.deepEqual(plain(resultCodec.decode(bytes)), plain(result));
       }
     },
@@ -422,11 +422,11 @@ export const cases: readonly StateMachineCase[] = [
       const { codec } = fixture.create();
       for (const command of fixture.commands) {
         if (codec === undefined) {
-          assert.ok(command instanceof Uint8Array, 'commands must be Uint8Array if there is no codec');
+          assert.ok(isBytes(command), 'commands must be Uint8Array if there is no codec');
           continue;
         }
         const bytes = codec.encode(command);
-        assert.ok(bytes instanceof Uint8Array, 'codec.encode must return a Uint8Array');
+        assert.ok(isBytes(bytes), 'codec.encode must return a Uint8Array');
         assert.deepEqual(plain(codec.decode(bytes)), plain(command));
       }
     },

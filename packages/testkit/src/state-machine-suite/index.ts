@@ -1,5 +1,6 @@
 import { systemClock } from '@raft/core';
 import type { Applied, Codec, StateMachine } from '@raft/core';
+import { isBytes } from '@raft/core/internal';
 import { hostVersions, switchToLatest } from '../hosting.js';
 import type { Suite } from '../suite.js';
 import { cases } from './cases.js';
@@ -69,5 +70,5 @@ function withTime(machine: StateMachine<unknown>): StateMachine<unknown> {
 /** Returns a copy of the command that has been encoded and decoded, as if it had been read from the log. */
 function roundTripped<Command>(command: Command, codec: Codec<Command> | undefined): unknown {
   if (codec !== undefined) return codec.decode(new Uint8Array(codec.encode(command)));
-  return command instanceof Uint8Array ? new Uint8Array(command) : command;
+  return isBytes(command) ? new Uint8Array(command) : command;
 }

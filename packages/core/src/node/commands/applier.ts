@@ -6,6 +6,7 @@ import type { SwitchKind } from '../../consensus/extensions/version-switch.js';
 import type { Applied, StateMachine } from '../../state-machine.js';
 import { EntryType } from '../../types.js';
 import type { Entry, LogIndex } from '../../types.js';
+import { isError } from '../../util/realms.js';
 import { outcomesOf } from '../sessions/outcomes.js';
 import type { Outcome } from '../sessions/outcomes.js';
 import type { SessionTable, Step } from '../sessions/table.js';
@@ -170,7 +171,7 @@ export class Applier<Command, Result> {
   #fail(error: unknown): void {
     const [from, to] = [this.#suspectFrom, this.#suspectTo];
     if (from === 0) return this.#host.failed(error, `after index ${this.appliedIndex}`);
-    const named = error instanceof Error && 'logIndex' in error ? error.logIndex : undefined;
+    const named = isError(error) && 'logIndex' in error ? error.logIndex : undefined;
     if (typeof named === 'number' && named >= from && named <= to) return this.#host.failed(error, `at index ${named}`);
     this.#host.failed(error, from === to ? `at index ${from}` : `at an index from ${from} to ${to}`);
   }

@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from '../../errors.js';
 import type { Codec } from '../../state-machine.js';
 import { EntryType } from '../../types.js';
+import { isBytes } from '../../util/realms.js';
 import type { CommandNames } from './command-names.js';
 import { commandVersionOf } from './command-versions.js';
 import type { CommandVersions } from './command-versions.js';
@@ -47,7 +48,7 @@ function encodeCommand<Command>(
   maxEntryBytes: number,
 ): Uint8Array {
   const data: unknown = codec === undefined ? command : codec.encode(command);
-  if (!(data instanceof Uint8Array)) {
+  if (!isBytes(data)) {
     throw new InvalidArgumentError(
       `a command must be a Uint8Array, not ${typeof data}; encode it, or give the state machine a codec`,
     );

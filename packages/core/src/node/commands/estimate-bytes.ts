@@ -1,3 +1,5 @@
+import { isCollection, isInstance } from '../../util/realms.js';
+
 /** Bounds the work for one value, which may be large or cyclic. A collection's other items are extrapolated. */
 const MAX_VISITS = 1024;
 const MAX_DEPTH = 8;
@@ -23,8 +25,8 @@ function bytesOf(value: unknown, depth: number): number {
   if (ArrayBuffer.isView(value)) return SLOT_BYTES + value.byteLength;
   if (Array.isArray(value)) return bytesOfItems(value, value.length, depth);
   if (value.constructor !== Object) {
-    if (value instanceof ArrayBuffer) return SLOT_BYTES + value.byteLength;
-    if (value instanceof Map || value instanceof Set) return bytesOfItems(value, value.size, depth);
+    if (isInstance(value, ArrayBuffer)) return SLOT_BYTES + value.byteLength;
+    if (isCollection(value)) return bytesOfItems(value, value.size, depth);
   }
   let bytes = SLOT_BYTES;
   for (const name in value) {

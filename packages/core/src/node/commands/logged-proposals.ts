@@ -4,6 +4,7 @@ import type { RaftError } from '../../errors.js';
 import { realTime } from '../../util/real-time.js';
 import { EntryType } from '../../types.js';
 import type { Entry, LogIndex, Term } from '../../types.js';
+import { isError } from '../../util/realms.js';
 import { Rejection } from '../sessions/outcomes.js';
 import type { Proposal } from './proposal.js';
 
@@ -36,7 +37,7 @@ class LoggedRange {
   /** Records the outcome of the first command. */
   settle(outcome: unknown): void {
     if (outcome instanceof Rejection) return this.fail(outcome.error, 1);
-    if (outcome instanceof Error && outcome instanceof CommandRejectedError) return this.fail(outcome, 1);
+    if (isError(outcome) && outcome instanceof CommandRejectedError) return this.fail(outcome, 1);
     this.proposal.succeed(this.position, outcome);
     this.#shift(1);
   }

@@ -4,6 +4,7 @@ import { onAbort } from '../../util/abort.js';
 import { captureContext, type InContext } from '../../util/async-context.js';
 import { AbortedError, TimeoutError } from '../../errors.js';
 import type { JobContext } from '../../job.js';
+import { isError } from '../../util/realms.js';
 
 export interface AttemptSetup {
   readonly token: number;
@@ -154,7 +155,7 @@ export class Attempt {
 
 /** Whether the job threw only because its signal aborted, directly or in an API that it passed the signal to. */
 function isCausedBy(error: unknown, reason: unknown): boolean {
-  if (error instanceof AbortedError || (error instanceof Error && error.name === 'AbortError')) return true;
-  for (let depth = 0; depth < 8 && error !== reason && error instanceof Error; depth++) error = error.cause;
+  if (error instanceof AbortedError || (isError(error) && error.name === 'AbortError')) return true;
+  for (let depth = 0; depth < 8 && error !== reason && isError(error); depth++) error = error.cause;
   return error === reason;
 }

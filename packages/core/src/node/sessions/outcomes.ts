@@ -3,6 +3,7 @@ import type { RaftError } from '../../errors.js';
 import type { Codec } from '../../state-machine.js';
 import { EntryType } from '../../types.js';
 import type { Entry, LogIndex } from '../../types.js';
+import { isBytes } from '../../util/realms.js';
 import type { ResultCache } from './results.js';
 import type { SessionTable, Step, Verdict } from './table.js';
 
@@ -83,10 +84,10 @@ function encode<Result>(codec: Codec<Result> | undefined, result: Result): Uint8
   if (codec !== undefined) {
     const encoded = codec.encode(result);
     // A codec written in JavaScript may return an ArrayBuffer.
-    return encoded instanceof Uint8Array ? encoded : new Uint8Array(encoded);
+    return isBytes(encoded) ? encoded : new Uint8Array(encoded);
   }
   if (result === undefined) return encodedNone;
-  if (!(result instanceof Uint8Array)) return undefined;
+  if (!isBytes(result)) return undefined;
   const kept = new Uint8Array(1 + result.length);
   kept[0] = encodings.bytes;
   kept.set(result, 1);
