@@ -1,9 +1,10 @@
 import { spawn } from 'node:child_process';
 import * as fs from 'node:fs';
-import { open, stat } from 'node:fs/promises';
+import { type FileHandle, open, stat } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { StorageError } from '@raft/core';
+import { isError } from '@raft/core/internal';
 import { isDenied, isUnsupported } from './system-errors.js';
 
 // The kernel releases these locks when the process exits for any reason, so a lock is never stale. A PID file cannot
@@ -33,10 +34,10 @@ type Release = () => Promise<void>;
  * already locked the directory.
  */
 export async function lockDirectory(directory: string, warn: (message: string) => void): Promise<Release> {
-  return process.platform === 'linux' ? lockOnLinux(directory, warn) : lockByOpening(directory);
+  return process.platform === 'linux' ? lockOnLinux(directory, warn) : lockByOpening(directory, warn);
 }
 
-async function lockByOpening(directory: string): Promise<Release> {
+async function lockByOpening(directory: string, warn: (message: string) => void): Promise<Release> {
   const exclusive = exclusiveOpen[process.platform];
   if (exclusive === undefined) {
     throw new StorageError(
@@ -45,13 +46,26 @@ async function lockByOpening(directory: string): Promise<Release> {
     );
   }
   const { O_CREAT, O_RDWR } = fs.constants;
-  try {
-    const handle = await open(join(directory, 'LOCK'), O_RDWR | O_CREAT | exclusive, 0o600);
-    return () => handle.close();
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    throw code === 'EAGAIN' || code === 'EWOULDBLOCK' || code === 'EBUSY' ? inUse(directory, error) : error;
-  }
+  const lock = (): Promise<FileHandle> => open(join(directory, 'LOCK'), O_RDWR | O_CREAT | exclusive, 0o600);
+  const handle = await lock().catch((error: NodeJS.ErrnoException) => {
+    throw isLocked(error) ? inUse(directory, error) : error;
+  });
+  // A runtime or a file system may ignore the flag, so verify that a second attempt fails.
+  const second = await lock().catch(async (error: NodeJS.ErrnoException) => {
+    if (isLocked(error)) return undefined;
+    await handle.close();
+    throw error;
+  });
+  if (second === undefined) return () => handle.close();
+  warn(
+    `this runtime or file system ignores file locks, so another process could also open ${directory} and corrupt it; use Node.js and a local disk`,
+  );
+  // Keep both open. Where a lock belongs to the process, closing either descriptor would release it.
+  return async () => void (await Promise.all([handle.close(), second.close()]));
+}
+
+function isLocked({ code }: NodeJS.ErrnoException): boolean {
+  return code === 'EAGAIN' || code === 'EWOULDBLOCK' || code === 'EBUSY';
 }
 
 async function lockOnLinux(directory: string, warn: (message: string) => void): Promise<Release> {
@@ -59,12 +73,12 @@ async function lockOnLinux(directory: string, warn: (message: string) => void): 
     if (!isDenied(error) && !isUnsupported(error)) throw error;
     return error;
   });
-  const releaseSocket = socket instanceof Error ? undefined : socket;
+  const releaseSocket = isError(socket) ? undefined : socket;
   try {
     const handle = await open(join(directory, 'LOCK'), fs.constants.O_RDWR | fs.constants.O_CREAT, 0o600);
     try {
       const missing = await flock(directory, handle.fd).catch(explainMissingFlock);
-      if (socket instanceof Error) {
+      if (isError(socket)) {
         const problem = `Unix sockets are unavailable (${socket.message})`;
         if (missing) throw new Error(`${problem}, and ${missing.problem}; ${missing.fix}`, { cause: socket });
         warn(`${problem}, so a process without the flock command could also open ${directory}`);
