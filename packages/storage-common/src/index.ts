@@ -1,7 +1,7 @@
 // Code shared by the two disk storage backends.
 
 export { lockDirectory } from './directory-lock.js';
-export { syncName } from './directory-name.js';
+export { syncName } from './sync.js';
 export { watchDirectory } from './directory-watch.js';
 export type { DirectoryWatch, DirectoryWatchOptions, RequiredFiles } from './directory-watch.js';
 export { restoreAdvice } from './advice.js';

@@ -1,7 +1,7 @@
-import { type FileHandle, open, rename, rm, stat } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { open, rename, rm, stat } from 'node:fs/promises';
 import { type BackupInfo, type BackupOptions, InvalidArgumentError } from '@raft/core';
 import { BackupCheck, checkType } from '@raft/core/internal';
+import { retryWhileBusy, retryWhileOutOfDescriptors, syncName } from './sync.js';
 
 /**
  * Saves a backup of a node, a client or `cluster.kv`. The file is replaced only after the backup is complete, verified
@@ -22,28 +22,22 @@ export async function saveBackup(
   const partial = `${file}.${crypto.randomUUID().slice(0, 8)}.partial`;
   const check = new BackupCheck();
   try {
-    await synced(await open(partial, 'wx', 0o600), async (handle) => {
+    const handle = await retryWhileOutOfDescriptors(() => open(partial, 'wx', 0o600));
+    try {
       for await (const chunk of source.backup(options)) {
         check.add(chunk);
         await handle.appendFile(chunk);
       }
-    });
+      await handle.sync();
+    } finally {
+      await handle.close();
+    }
     const info = check.describe();
-    await rename(partial, file);
-    // Windows cannot open a directory.
-    if (process.platform !== 'win32') await synced(await open(dirname(file)));
+    await retryWhileBusy(() => rename(partial, file));
+    await syncName(file);
     return info;
   } catch (error) {
     await rm(partial, { force: true }).catch(() => 'the first error is the cause');
     throw error;
-  }
-}
-
-async function synced(handle: FileHandle, write?: (handle: FileHandle) => Promise<void>): Promise<void> {
-  try {
-    await write?.(handle);
-    await handle.sync();
-  } finally {
-    await handle.close();
   }
 }

@@ -2,9 +2,8 @@ import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { RaftError, StorageError } from '@raft/core';
 import { lockDirectory } from './directory-lock.js';
-import { syncName } from './directory-name.js';
 import { isStorageFile, isStoredData } from './file-names.js';
-import { syncDirectory } from './sync.js';
+import { syncDirectory, syncName } from './sync.js';
 
 /*
  * THE DIRECTORY OF AN EPHEMERAL MEMBER
@@ -87,7 +86,7 @@ async function createDurably(path: string): Promise<void> {
   const first = await mkdir(path, { recursive: true, mode: 0o700 });
   if (first === undefined) return;
   for (let made = path; made.length >= first.length && made !== dirname(made); made = dirname(made)) {
-    await syncName(made, syncDirectory);
+    await syncName(made);
   }
 }
 

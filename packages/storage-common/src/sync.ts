@@ -1,6 +1,7 @@
-import { open } from 'node:fs/promises';
+import { type FileHandle, open } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { realTime } from '@raft/core/internal';
-import { ignoreUnsupported, isBusy, isOutOfDescriptors } from './system-errors.js';
+import { ignoreUnsupported, isBusy, isDenied, isOutOfDescriptors } from './system-errors.js';
 
 /**
  * Exceeds the handshake timeout, so that idle connections that exhaust file descriptors cannot stop the storage
@@ -36,19 +37,41 @@ async function retry<T>(
   }
 }
 
-export async function syncFile(path: string): Promise<void> {
+/** The part of a `FileHandle` that an fsync needs. */
+type Syncable = Pick<FileHandle, 'sync' | 'close'>;
+
+export function syncFile(path: string): Promise<void> {
   // Windows can only fsync a file that is open for writing.
-  await sync(path, process.platform === 'win32' ? 'r+' : 'r');
+  return openAndSync(() => open(path, process.platform === 'win32' ? 'r+' : 'r'));
 }
 
-export async function syncDirectory(path: string): Promise<void> {
+/** Makes the entries of a directory durable. A caller with dedicated I/O threads passes `openForReading`. */
+export async function syncDirectory(
+  path: string,
+  openForReading: () => Promise<Syncable> = () => open(path, 'r'),
+): Promise<void> {
   // Windows cannot open a directory. NTFS journals directory entries itself. Network and VM file systems that
   // cannot fsync a directory leave its entries to their server.
-  if (process.platform !== 'win32') await sync(path, 'r').catch(ignoreUnsupported);
+  if (process.platform !== 'win32') await openAndSync(openForReading).catch(ignoreUnsupported);
 }
 
-async function sync(path: string, flags: string): Promise<void> {
-  const handle = await retryWhileOutOfDescriptors(() => open(path, flags));
+/**
+ * Makes the name of a file or directory durable by fsyncing its parent. The parent belongs to the user, and is skipped
+ * if it is unreadable, because it cannot be opened for an fsync.
+ */
+export async function syncName(
+  directory: string,
+  sync: (path: string) => Promise<void> = syncDirectory,
+): Promise<void> {
+  try {
+    await sync(dirname(directory));
+  } catch (error) {
+    if (!isDenied(error)) throw error;
+  }
+}
+
+async function openAndSync(openHandle: () => Promise<Syncable>): Promise<void> {
+  const handle = await retryWhileOutOfDescriptors(openHandle);
   try {
     await handle.sync();
   } finally {

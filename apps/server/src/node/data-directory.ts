@@ -1,8 +1,9 @@
 import { constants } from 'node:fs';
-import { access, mkdir, open, readdir, stat } from 'node:fs/promises';
+import { access, mkdir, readdir, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { StorageError } from '@raft/core';
 import type { Logger } from '@raft/core';
+import { syncName } from '@raft/storage-common';
 import { prepareScratch, warnIfStalled } from '@raft/storage-common/internal';
 import type { ScratchDirectory } from '@raft/storage-common/internal';
 import { detectStorage } from '../storages.js';
@@ -58,7 +59,7 @@ export async function makeDirectory(path: string): Promise<void> {
       if ((error as NodeJS.ErrnoException).code === 'EEXIST' && (await stat(path)).isDirectory()) return;
       throw error;
     }
-    await syncDirectory(dirname(path));
+    await syncName(path);
   };
   try {
     await make();
@@ -66,23 +67,6 @@ export async function makeDirectory(path: string): Promise<void> {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT' || dirname(path) === path) throw error;
     await makeDirectory(dirname(path));
     await make();
-  }
-}
-
-/** Syncs a directory, so that its new entries survive a power loss. Windows does that itself. */
-async function syncDirectory(path: string): Promise<void> {
-  if (process.platform === 'win32') return;
-  const handle = await open(path, 'r').catch((error: NodeJS.ErrnoException) => {
-    // A directory that is writable but not readable cannot be opened.
-    if (error.code !== 'EACCES') throw error;
-  });
-  try {
-    await handle?.sync();
-  } catch (error) {
-    // Some network and VM file systems cannot fsync a directory.
-    if (!['EINVAL', 'ENOSYS', 'ENOTSUP'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
-  } finally {
-    await handle?.close();
   }
 }
 

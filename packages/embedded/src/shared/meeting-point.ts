@@ -8,7 +8,7 @@ import { StorageError } from '@raft/core';
 import type { Logger, Timer } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import { lockDirectory, syncName } from '@raft/storage-common';
-import { retryWhileBusy, syncDirectory } from '@raft/storage-common/internal';
+import { retryWhileBusy } from '@raft/storage-common/internal';
 import {
   copyMark,
   createSentinel,
@@ -61,7 +61,7 @@ export class MeetingPoint {
     if (first === undefined) return;
     // The storage backend makes a new data directory durable only if it creates that directory itself.
     for (let made = this.directory; made.length >= first.length; made = dirname(made)) {
-      await syncName(made, syncDirectory);
+      await syncName(made);
     }
   }
 

@@ -1,10 +1,9 @@
 import { constants } from 'node:fs';
 import { copyFile, mkdir } from 'node:fs/promises';
 import { dirname, normalize, resolve } from 'node:path';
-import { lockDirectory, watchDirectory } from '@raft/storage-common';
+import { lockDirectory, syncName, watchDirectory } from '@raft/storage-common';
 import {
   availableBytes,
-  ignoreUnsupported,
   retryWhileBusy,
   retryWhileOutOfDescriptors,
   syncDirectory,
@@ -110,17 +109,12 @@ export function createNodeFileSystem(startThread: () => Promise<IoThread>): File
       await retryWhileOutOfDescriptors(() => copyFile(from, to, COPYFILE_EXCL | COPYFILE_FICLONE));
       await syncFile(to);
     },
-    async syncDirectory(path, lane) {
-      // Windows cannot open a directory. NTFS journals directory entries itself.
-      if (process.platform === 'win32') return;
-      const calls = await systemOf(lane);
-      const fd = await retryWhileOutOfDescriptors(() => calls.call('open', path, O_RDONLY, 0));
-      try {
-        await calls.call('fsync', fd).catch(ignoreUnsupported);
-      } finally {
-        await calls.call('close', fd);
-      }
-    },
+    syncDirectory: (path, lane) =>
+      syncDirectory(path, async () => {
+        const calls = await systemOf(lane);
+        const fd = await calls.call('open', path, O_RDONLY, 0);
+        return { sync: () => calls.call('fsync', fd), close: () => calls.call('close', fd) };
+      }),
     async lock(directory, warn) {
       const starting = restart();
       const release = await lockDirectory(directory, warn);
@@ -152,7 +146,7 @@ async function makeDirectory(path: string): Promise<void> {
   if (first === undefined) return;
   // Keep relative paths relative, because the process may lack permission to read the ancestor directories.
   for (let made = whole; made !== dirname(made); made = dirname(made)) {
-    await syncDirectory(dirname(made));
+    await syncName(made);
     if (resolve(made) === resolve(first)) return;
   }
 }

@@ -73,7 +73,7 @@ export async function createSuperblock(directory: string, store: StoreRecord): P
   }
   await retryWhileBusy(() => rename(`${path}.tmp`, path));
   await syncDirectory(directory);
-  await syncName(directory, syncDirectory);
+  await syncName(directory);
   return new SuperblockFile(await open(path, constants.O_RDWR), superblock);
 }
 
