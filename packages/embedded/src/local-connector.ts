@@ -1,5 +1,5 @@
 import { ChannelError } from '@raft/core';
-import type { Address, CallHandler, Channel, Clock, Connector } from '@raft/core';
+import type { Address, CallHandler, Channel, Clock, Connector, RequestOptions } from '@raft/core';
 import { kvV1 } from '@raft/proto';
 import type { SingleServerConnector } from '@raft/service/internal';
 import { LocalChannel } from '@raft/service/internal';
@@ -27,9 +27,8 @@ export function forwardingConnector(open: (token: string | undefined) => Channel
       return {
         isInProcess: channel instanceof LocalChannel,
         request(payload, options) {
-          if (address === localAddress) return channel.request(Buffer.concat([payload, forwardField]), options);
-          const message = `cluster.kv reaches only its own node, not ${address}; use raft-client for other members`;
-          return Promise.reject(new ChannelError('RAFT_CHANNEL_REFUSED', message, 'no'));
+          const send = (): Promise<Uint8Array> => channel.request(Buffer.concat([payload, forwardField]), options);
+          return address === localAddress ? send() : checkOwnAddress(channel, address, options).then(send);
         },
         get closed() {
           return channel.closed;
@@ -38,4 +37,17 @@ export function forwardingConnector(open: (token: string | undefined) => Channel
       };
     },
   };
+}
+
+/** Asks the node for its address, which can change, and which only the host knows with `shared`. */
+async function checkOwnAddress(
+  channel: Channel,
+  address: Address,
+  { timeoutMs, signal }: RequestOptions = {},
+): Promise<void> {
+  const request = kvV1.Request.encode({ status: {} }).finish();
+  const { status } = kvV1.Response.decode(await channel.request(request, { timeoutMs, signal }));
+  if (status?.membership?.addresses?.[status.id ?? ''] === address) return;
+  const message = `cluster.kv reaches only its own node, not ${address}; use raft-client for other members`;
+  throw new ChannelError('RAFT_CHANNEL_REFUSED', message, 'no');
 }

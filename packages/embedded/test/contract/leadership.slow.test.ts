@@ -27,6 +27,17 @@ describe.each(modes({ alone: 'shared, thread', mixed: 'plain' }))(
       expect([lock.isHeld(), await b.kv.tryWithLock('kept', () => {})]).toEqual([true, { acquired: false }]);
     });
 
+    it("calls to one server accept the instance's own address", async () => {
+      const { addresses } = (await a.kv.status('a')).membership;
+      for (const [id, { kv }] of Object.entries({ a, b })) {
+        expect(await kv.status(addresses[id]!)).toMatchObject({ id });
+        expect(await kv.configure(addresses[id]!)).toEqual(await kv.configure(id));
+        expect(await kv.snapshot(addresses[id]!)).toHaveProperty('index');
+      }
+      const other = await a.kv.status(addresses['c']!).catch((error: unknown) => error);
+      expect(other).toMatchObject(isClient ? { id: 'c' } : { code: 'RAFT_CHANNEL_REFUSED' });
+    });
+
     describe('cluster.whileLeader', () => {
       beforeEach(({ skip }) => (isClient ? skip('a client is never the Raft leader') : lead(b)));
 
