@@ -1,6 +1,7 @@
 import session, { type Store } from 'express-session';
+import type { SessionRequest } from './deferred-end.js';
 import { sessionStore as plainStore, type SessionCallback, type SessionStore } from './fastify-session.js';
-import { HeldResponses, type SessionRequest } from './held-responses.js';
+import { HeldResponses } from './held-responses.js';
 import type { AdapterKv } from './options.js';
 import { noteCopy, type SessionStoreOptions, warnOfFailure } from './sessions.js';
 
@@ -13,7 +14,7 @@ export function sessionStore(kv: AdapterKv, options: SessionStoreOptions = {}): 
   const plain = plainStore(kv, options);
   const responses = new HeldResponses();
   base.createSession = (request, data) => {
-    responses.attach(request);
+    responses.attach(request, data);
     return noteCopy(data, session.Store.prototype.createSession.call(base, request, data));
   };
   // The middleware assigns `generate`, and calls it instead of `createSession` for a request without a stored session.

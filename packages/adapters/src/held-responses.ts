@@ -1,12 +1,9 @@
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
+import { deferEnd, noteStored, type SessionRequest } from './deferred-end.js';
 
-/** `res` is missing outside Express, and in `store.load`. */
-export interface SessionRequest {
-  readonly sessionID?: string;
-  readonly httpVersionMajor?: number;
-  readonly res?: ServerResponse | undefined;
-}
+/** In HTTP/2, other responses share the socket. Bun's responses bypass it. */
+const canCork = (request: SessionRequest): boolean => request.httpVersionMajor !== 2 && !('bun' in process.versions);
 
 /**
  * Holds a response back until its session is saved or destroyed. express-session withholds only the last byte, but a
@@ -19,6 +16,7 @@ export class HeldResponses {
 
   /** Returns a function to call when the write has succeeded or failed. */
   startWrite(owner: SessionRequest | string | undefined): () => void {
+    if (typeof owner === 'object' && owner?.res && !canCork(owner)) noteStored(owner, owner.session);
     let resolve!: () => void;
     const write = new Promise<void>((settle) => (resolve = settle));
     this.#writes.set(owner, write);
@@ -29,12 +27,14 @@ export class HeldResponses {
   }
 
   /** Must be called after express-session has wrapped `end`, and before the next middleware runs. */
-  attach(request: SessionRequest): void {
+  attach(request: SessionRequest, loaded?: object): void {
     const response = request.res;
-    // In HTTP/2, other responses share the socket.
-    if (request.httpVersionMajor === 2) return;
+    if (!canCork(request)) noteStored(request, loaded);
     if (typeof response?.socket?.cork !== 'function' || this.#attached.has(response)) return;
     this.#attached.add(response);
+    const pendingWrites = (): Promise<void>[] =>
+      [request, request.sessionID ?? ''].flatMap((owner) => this.#writes.get(owner) ?? []);
+    if (!canCork(request)) return deferEnd(request, response, pendingWrites);
     const [write, end] = [response.write.bind(response), response.end.bind(response)];
     let release: (() => void) | undefined;
     let hasEnded = false;
@@ -58,7 +58,7 @@ export class HeldResponses {
       try {
         return Reflect.apply(end, undefined, args) as ServerResponse;
       } finally {
-        const writes = [request, request.sessionID ?? ''].flatMap((owner) => this.#writes.get(owner) ?? []);
+        const writes = pendingWrites();
         if (writes.length === 0) flush();
         else void Promise.all(writes).then(flush);
       }

@@ -1,4 +1,4 @@
-import { checkInteger } from '@raft/core/internal';
+import { checkInteger, isError } from '@raft/core/internal';
 import { type AdapterKv, type AdapterOptions, resolveOptions } from './options.js';
 import { type SessionRecord, SessionRecords, type WebSession } from './session-records.js';
 
@@ -23,7 +23,7 @@ export function noteCopy<Copy extends object>(loaded: object, copy: Copy): Copy 
 
 /** Applications often call `session.destroy()` without a callback. An outage must not crash them. */
 export function warnOfFailure(error: unknown): void {
-  if (error instanceof Error) process.emitWarning(error);
+  if (isError(error)) process.emitWarning(error);
 }
 
 /** Stores web sessions, independently of the framework. */

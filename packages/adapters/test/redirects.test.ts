@@ -1,5 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import type { Socket } from 'node:net';
+import { once } from 'node:events';
+import { connect, createServer } from 'node:http2';
+import type { AddressInfo, Socket } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { setImmediate as nextIteration } from 'node:timers/promises';
 import { fastifyCookie } from '@fastify/cookie';
 import { fastifySession } from '@fastify/session';
@@ -115,6 +118,75 @@ test('a held response counts as ended, and is sent if the handler then throws', 
     });
   const response = await visit(await serve(app));
   expect([await response.text(), response.headers.get('content-length'), hasEnded]).toEqual(['bye', '3', true]);
+});
+
+describe('on Bun, where corking a socket has no effect', () => {
+  async function start(handle: (request: Request) => unknown) {
+    Object.assign(process.versions, { bun: '1.5.0' });
+    onTestFinished(() => void Reflect.deleteProperty(process.versions, 'bun'));
+    const writes = observeWrites();
+    const errors: unknown[] = [];
+    const app = express()
+      .use(session({ ...options, resave: false, store: sessionStore(kv) }))
+      .use(async (request: Request, response: Response) => {
+        request.socket.cork = () => {};
+        writes.watch(request.socket);
+        await (request.url === '/login' ? logIn(request) : handle(request));
+        response.json('done').end();
+      })
+      .use((error: unknown, _request: Request, _response: Response, _next: NextFunction) => void errors.push(error));
+    return { url: await serve(app), writes, errors };
+  }
+
+  test.each<[string, number[], (request: Request) => unknown]>([
+    ['no change', [], () => {}],
+    ['a change', [0], (request) => Object.assign(request.session, { user: null })],
+    ['an explicit save', [0], (request) => Object.assign(request.session, { user: null } as object).save()],
+    ['destroy', [0], (request) => request.session.destroy(() => {})],
+  ])('a response waits for a login, and for %s, without extra writes', async (_, sent, change) => {
+    const { url, writes } = await start(change);
+    const login = await visit(`${url}/login`);
+    expect([await login.json(), writes.sent]).toEqual(['done', [0]]);
+    const response = await visit(url, login.headers.get('set-cookie')!.split(';')[0]);
+    expect([await response.json(), writes.sent]).toEqual(['done', sent]);
+  });
+
+  test('a response is sent although Express destroys the socket, as it does for a late error', async () => {
+    const { url } = await start((request) => {
+      logIn(request);
+      request.res!.json('first');
+      request.socket.destroy();
+    });
+    expect(await (await visit(url)).json()).toBe('first');
+  });
+
+  test('a failed save releases the response, and reaches the error handler', async () => {
+    const { url, writes, errors } = await start(() => {});
+    writes.failure = new Error('outage');
+    expect(await (await visit(`${url}/login`)).json()).toBe('done');
+    await expect.poll(() => errors).toEqual([writes.failure]);
+  });
+});
+
+test('an HTTP/2 response waits for the save', async () => {
+  const sessions = session({ ...options, resave: false, store: sessionStore(kv) });
+  let hasSentEarly: boolean | undefined;
+  const server = createServer((request, response) => {
+    // The packages that run Express on HTTP/2 add these properties.
+    Object.assign(response, { _implicitHeader: () => response.writeHead(response.statusCode) });
+    sessions(Object.assign(request, { res: response }) as never, response as never, () => {
+      logIn(request as never);
+      response.end('hello');
+      hasSentEarly = response.stream.headersSent;
+    });
+  }).listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const client = connect(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  onTestFinished(() => client.destroy());
+  const stream = client.request();
+  expect(await once(stream, 'response')).toHaveProperty('0.set-cookie');
+  expect([await text(stream), hasSentEarly]).toEqual(['hello', false]);
 });
 
 test('Fastify saves before it redirects, and reports a failed save', async () => {
