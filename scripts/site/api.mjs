@@ -1,8 +1,9 @@
 // TypeDoc's options for `pnpm docs:api`: the reference of every public entry point.
 import { join, posix, resolve } from 'node:path';
 import { packages, root } from '../packages.mjs';
+import { audiences, exportsOf } from './audiences.mjs';
 
-/** @import { Application } from './typedoc.js' */
+/** @import { Application, Reflection } from './typedoc.js' */
 
 /** A package takes the position of its first match. TypeDoc documents a symbol in the first module that exports it. */
 const order = [
@@ -12,6 +13,7 @@ const order = [
   /embedded/,
   /storage-(?!common)|transport/,
   /adapters|etcd|monitor|testkit/,
+  /net$/,
   /./,
 ];
 
@@ -19,7 +21,7 @@ const order = [
 const rankOf = (name) => order.findIndex((pattern) => pattern.test(name));
 
 /** The name to import, by source file. A subpath without a source only forwards to another package. */
-const modules = new Map(
+export const modules = new Map(
   packages
     .toSorted((a, b) => rankOf(a.manifest.name) - rankOf(b.manifest.name))
     .flatMap(({ folder, manifest }) =>
@@ -51,6 +53,37 @@ function resolveLinksInCore({ converter }) {
   });
 }
 
+/**
+ * Groups the exports of each module by audience, and then by kind.
+ * @param {Application} app
+ */
+function groupByAudience({ converter }) {
+  const kinds = ['functions and classes', 'constants', 'errors', 'types'];
+  converter.on('end', ({ project }) => {
+    for (const module of project.children) {
+      const { groups } = module;
+      if (groups === undefined) continue;
+      const exported = exportsOf(module.name, project.files.getReflectionPath(module));
+      const children = groups.flatMap((group) => group.children).toSorted((a, b) => a.name.localeCompare(b.name, 'en'));
+      const constants = groups.find(({ title }) => title === 'Variables')?.children ?? [];
+      /** @param {Reflection} child */
+      const titleOf = (child) => {
+        const found = exported.find(({ name }) => name === child.name);
+        if (found === undefined) throw new Error(`cannot find the export ${child.name} of ${module.name}`);
+        if (found.isType) return `${found.audience}: types`;
+        if (constants.includes(child)) return `${found.audience}: constants`;
+        return `${found.audience}: ${/^[A-Z]\w*Error$/.test(child.name) ? 'errors' : 'functions and classes'}`;
+      };
+      // TypeDoc is not installed in the workspace, so its class cannot be imported.
+      const Group = groups[0].constructor;
+      module.groups = audiences
+        .flatMap((audience) => kinds.map((kind) => new Group(`${audience}: ${kind}`, module)))
+        .map((group) => Object.assign(group, { children: children.filter((child) => titleOf(child) === group.title) }))
+        .filter((group) => group.children.length > 0);
+    }
+  });
+}
+
 export default {
   name: 'Raft for TypeScript',
   // TypeDoc reads these as glob patterns, which need forward slashes on Windows too.
@@ -70,6 +103,6 @@ export default {
   navigation: { includeGroups: true, includeFolders: false },
   searchInComments: true,
   treatWarningsAsErrors: true,
-  plugin: [nameModules, resolveLinksInCore],
+  plugin: [nameModules, resolveLinksInCore, groupByAudience],
   out: join(root, 'reports/api'),
 };

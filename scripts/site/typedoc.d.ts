@@ -3,6 +3,13 @@
 export interface Reflection {
   name: string;
   project: Project;
+  groups?: Group[];
+}
+
+export interface Group {
+  constructor: new (title: string, owner: Reflection) => Group;
+  title: string;
+  children: Reflection[];
 }
 
 export interface Page extends Reflection {
@@ -13,7 +20,7 @@ export interface Project {
   children: Reflection[];
   documents: Page[];
   getChildByName(names: string[]): Reflection | undefined;
-  groups: { title: string; children: Reflection[] }[];
+  groups: Group[];
   files: {
     getReflectionPath(reflection: Reflection): string;
     getMediaPaths(): string[];

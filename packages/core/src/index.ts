@@ -1,4 +1,6 @@
-// For applications that replicate a state machine.
+// The section comments group the API reference. See scripts/site/audiences.mjs.
+
+// For applications.
 export { defineStateMachine } from './functions/define-state-machine.js';
 export type {
   ArgumentsOf,
@@ -57,7 +59,6 @@ export type {
 } from './node/api.js';
 export type { CommandVersions } from './node/commands/command-versions.js';
 export type { NodeSettings, RaftNodeOptions } from './node/options/options.js';
-export { checkSettings } from './node/options/settings.js';
 export type {
   Applied,
   AttachContext,
@@ -97,8 +98,9 @@ export type {
   TransportErrorCode,
 } from './errors.js';
 export { silent } from './logger.js';
-export { warnOfMisspeltOptions } from './util/check-options.js';
 export type { Logger, LogLevel } from './logger.js';
+export type { JobContext } from './job.js';
+export type { Address, GroupId, LogIndex, NodeId, Term } from './types.js';
 
 // For metrics and traces.
 export { Observer } from './observe/observer.js';
@@ -106,9 +108,7 @@ export type { ObserverListeners, ObserverOptions } from './observe/observer.js';
 export { proposeTraced } from './observe/trace.js';
 export type { Tracer } from './observe/trace.js';
 
-// For storage backends, transports and simulators.
-export { onAbort } from './util/abort.js';
-export { BusyMap } from './util/busy-map.js';
+// For storage backends and transports.
 export { seededRandom, systemClock } from './clock.js';
 export type { Clock, Random, Timer } from './clock.js';
 export type {
@@ -130,8 +130,6 @@ export type {
   RequestVoteResponse,
   TimeoutNow,
 } from './messages.js';
-export { crc32 } from './node/snapshots/format/crc32.js';
-export { isBulk, messageBytes } from './util/message-bytes.js';
 export { decodeConfiguration, encodeConfiguration } from './consensus/configuration.js';
 export type {
   ChangeOptions,
@@ -163,16 +161,12 @@ export type {
   Transport,
 } from './transport.js';
 export { EntryType } from './types.js';
-export type {
-  Address,
-  Configuration,
-  Entry,
-  GroupId,
-  HardState,
-  LogIndex,
-  NodeId,
-  SnapshotMeta,
-  Term,
-  TermRun,
-} from './types.js';
-export type { JobContext } from './job.js';
+export type { Configuration, Entry, HardState, SnapshotMeta, TermRun } from './types.js';
+
+// Shared by the Raft packages.
+export { checkSettings } from './node/options/settings.js';
+export { warnOfMisspeltOptions } from './util/check-options.js';
+export { onAbort } from './util/abort.js';
+export { BusyMap } from './util/busy-map.js';
+export { crc32 } from './node/snapshots/format/crc32.js';
+export { isBulk, messageBytes } from './util/message-bytes.js';

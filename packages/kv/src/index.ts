@@ -2,7 +2,7 @@
 // command. Every replica applies commands in state-machine/. Watches (client/watch.ts) poll server/watches.ts, which
 // reads state-machine/history.ts. Retries, sessions, access control and administration come from @raft/service.
 
-// For clients.
+// For applications.
 export { KvClient } from './kv-client.js';
 export type { KvClientOptions, ListOptions } from './kv-client.js';
 export type { ElectionOptions } from './jobs/election.js';
@@ -59,7 +59,7 @@ export type {
   SetResult,
 } from './types.js';
 
-// For servers.
+// For custom servers.
 export { KvStateMachine } from './state-machine/state-machine.js';
 export type { KvStateMachineOptions } from './state-machine/state-machine.js';
 export type { ClientRole as KvRole, Grant as KvGrant, Tokens as KvTokens } from '@raft/service';
@@ -74,6 +74,6 @@ export type { KvServiceOptions } from './server/options.js';
 export { defaultLimits } from './limits.js';
 export type { KvLimitOptions, KvLimits } from './limits.js';
 
-// For running the state machine on a custom node.
+// These run the state machine on a custom node.
 export { encodeCompareAndSet, encodeDelete, encodeSet } from './wire/command.js';
 export type { KvAnswer, KvQuery, KvResult, StoredChange } from './types.js';

@@ -12,6 +12,8 @@ export { pipeTransport } from './pipe/pipe-transport.js';
 export type { PipeTransportOptions } from './pipe/pipe-transport.js';
 export type { ClusterToken } from './security/cluster-secret.js';
 export type { MutualTls, TlsConfig } from './security/tls.js';
+export type { TokenOptions } from './server/unauthenticated.js';
+
+// Shared by the Raft packages.
 export { openFileBudget } from './server/open-files.js';
 export type { OpenFileBudget } from './server/open-files.js';
-export type { TokenOptions } from './server/unauthenticated.js';

@@ -1,14 +1,14 @@
 // A request goes from client/stages/ through wire/, which encodes it, to server/call-handler.ts, which passes it
 // to the route for its type.
 
-// For servers.
+// The server.
 export { nodeService } from './server/node-service.js';
 export type { ServedNode } from './server/node-service.js';
 export type { ClientRole, Grant, Tokens } from './server/access.js';
 export type { ClusterNode } from './server/node.js';
 export type { ServiceOptions } from './server/options.js';
 
-// For clients.
+// The client.
 export { connect } from './client/connect.js';
 export type { Client, FunctionsClient, StateMachineClientOptions } from './client/connect.js';
 export type { ClusterClient } from './client/cluster-client.js';

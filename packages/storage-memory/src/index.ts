@@ -1,4 +1,6 @@
-export { journaledStorage } from './journaled-storage.js';
-export type { Journal } from './journaled-storage.js';
 export { memoryStorage } from './memory-storage.js';
 export type { MemoryStorageOptions } from './memory-storage.js';
+
+// For storage backends and transports.
+export { journaledStorage } from './journaled-storage.js';
+export type { Journal } from './journaled-storage.js';

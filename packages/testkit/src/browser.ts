@@ -7,6 +7,7 @@ export type { OwnMachine } from './simulator/node/clients/own-machine.js';
 export type { OwnStorage } from './simulator/node/cluster/mirror.js';
 export type { Counts, Situation, Strikes } from './simulator/node/coverage.js';
 
+// For test tools.
 // History checkers, which compare what clients observed with the consistency guarantees.
 export { checkLinearizable } from './checker/linearizable.js';
 export type { Anomaly } from './checker/linearizable.js';

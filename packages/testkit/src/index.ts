@@ -1,5 +1,19 @@
-// Conformance suites for authors of storage backends, transports and state machines.
+// Conformance suites.
 export type { Suite, SuiteCase } from './suite.js';
+export { stateMachineSuite } from './state-machine-suite/index.js';
+export type { StateMachineSuiteOptions } from './state-machine-suite/index.js';
+
+// Runs a definition on virtual time, with its migrations and alarms.
+export { testStateMachine } from './test-state-machine.js';
+export type { TestStateMachine, TestStateMachineOptions } from './test-state-machine.js';
+
+// Runs the simulator on many seeds in worker threads.
+export { simulateMany } from './simulator/batch/batch.js';
+export type { BatchOptions } from './simulator/batch/batch.js';
+
+export * from './browser.js';
+
+// For storage backends and transports.
 export { storageSuite } from './storage-suite/index.js';
 export type { StorageSuiteOptions } from './storage-suite/index.js';
 export type {
@@ -19,15 +33,3 @@ export type {
   TransportWorld,
   TransportWorldFactory,
 } from './transport-suite/world.js';
-export { stateMachineSuite } from './state-machine-suite/index.js';
-export type { StateMachineSuiteOptions } from './state-machine-suite/index.js';
-
-// Runs a definition on virtual time, with its migrations and alarms.
-export { testStateMachine } from './test-state-machine.js';
-export type { TestStateMachine, TestStateMachineOptions } from './test-state-machine.js';
-
-// Runs the simulator on many seeds in worker threads.
-export { simulateMany } from './simulator/batch/batch.js';
-export type { BatchOptions } from './simulator/batch/batch.js';
-
-export * from './browser.js';
