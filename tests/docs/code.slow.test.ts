@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { root } from '../repo/files.js';
-import { blocksOf, isGuide, manual, namesInTables, withPackageImports } from './documents.js';
+import { blocksOf, docCommentExamples, isGuide, manual, namesInTables, withPackageImports } from './documents.js';
 import { installFromBuild } from './install.js';
 import { referenceChecks } from './reference.js';
 
@@ -113,6 +113,12 @@ beforeAll(async () => {
   for (const [name, text] of referenceChecks()) await save(`workspace/reference/${name}.ts`, withPackageImports(text));
   for (const { path, line, file = `line-${line}.ts`, text } of blocks)
     await save(join(projectOf(path, text), path, file), text);
+  const examples = docCommentExamples();
+  for (const { path, line, text } of examples)
+    await save(`workspace/comments/${path.replaceAll('/', '_')}-line-${line}.ts`, text);
+  // Other examples import the state machine from the example of `defineStateMachine`.
+  const counter = examples.find(({ path }) => path.endsWith('/define-state-machine.ts'));
+  await save('workspace/comments/counter.ts', counter?.text ?? expect.unreachable('defineStateMachine has no example'));
   for (const [path, heading, from, type] of tables) {
     const names = type.match(/(?<!\.)\b(?!Exclude)[A-Z]\w+/g)?.join(', ');
     const rows = namesInTables(path, heading).map((name) => `${name}: true`);

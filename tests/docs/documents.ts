@@ -28,6 +28,19 @@ export function blocksOf(path: string, text: string = read(path)): Block[] {
   }));
 }
 
+/** Returns the code blocks in the doc comments of all source files that have an `@example`. */
+export function docCommentExamples(): Block[] {
+  return repositoryFiles()
+    .filter((path) => /^(packages\/[^/]+|proto)\/src\/.*\.ts$/.test(path))
+    .flatMap((path) => {
+      const source = read(path);
+      if (!source.includes('* @example')) return [];
+      const text = source.replaceAll(/^ *\* ?/gm, '');
+      if (/@example.*\n(?!```ts\n)/.test(text)) throw new Error(`${path}: @example must be followed by a ts block`);
+      return blocksOf(path, text).filter(({ language }) => language === 'ts');
+    });
+}
+
 /** Guides import what the install from Git provides. A package's README uses the package's own name. */
 export const isGuide = (path: string): boolean => path.startsWith('docs/');
 

@@ -33,6 +33,17 @@ interface WithApp<Machine> {
  *
  * Throws `InvalidArgumentError`, `StorageError`, `TransportError` or, if the node fails while it
  * starts, `NodeStoppedError`, and leaves nothing running.
+ *
+ * @example
+ * ```ts
+ * import { joinCluster } from '@raft/embedded';
+ *
+ * // Without `discover` or `peers`, this is a cluster of one.
+ * const cluster = await joinCluster({ directory: 'data' });
+ * await cluster.kv.set('flags/beta', 'on');
+ * await cluster.kv.withLock('report', () => console.log('holding the lock'));
+ * await cluster.close();
+ * ```
  */
 export function joinCluster<Machine extends AppStateMachine>(
   options: JoinOptions & WithoutNode & WithMachine<Machine>,

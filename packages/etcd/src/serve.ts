@@ -41,6 +41,24 @@ export interface EtcdServer {
  * Serves a node's key-value store to etcd v3 clients, and switches its cluster to command version 2, which cannot be
  * undone. Rejects with {@link InvalidArgumentError} for invalid options, and with {@link TransportError} if it cannot
  * listen.
+ *
+ * @example
+ * ```ts
+ * import { startNode } from '@raft/core';
+ * import { serveEtcd } from '@raft/etcd';
+ * import { KvStateMachine } from '@raft/kv';
+ * import { fileStorage } from '@raft/storage-file';
+ * import { tcpTransport } from '@raft/transport-tcp';
+ *
+ * const node = await startNode({
+ *   id: '1',
+ *   bootstrap: { 1: '127.0.0.1:7001' },
+ *   storage: fileStorage({ directory: 'data/1' }),
+ *   transport: tcpTransport,
+ *   stateMachine: new KvStateMachine(),
+ * });
+ * const etcd = await serveEtcd(node, { listen: '127.0.0.1:2379' });
+ * ```
  */
 export async function serveEtcd(node: KvNode, options: EtcdOptions): Promise<EtcdServer> {
   checkObject('options', options);

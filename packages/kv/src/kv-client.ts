@@ -113,6 +113,18 @@ const deleteOptionNames = [...callOptionNames, 'ifRevision'];
 /**
  * A client for the key-value store. Keys and values are bytes, which must not be modified until the call completes.
  * Strings are encoded as UTF-8. See {@link ClusterClient} for retries, sessions and errors.
+ *
+ * @example
+ * ```ts
+ * import { KvClient } from '@raft/kv';
+ * import { tcpConnector } from '@raft/transport-tcp';
+ *
+ * const client = new KvClient({ peers: { 1: '127.0.0.1:7001' }, connector: tcpConnector({ clusterId: 'raft' }) });
+ * await client.set('greeting', 'hello');
+ * const found = await client.get('greeting');
+ * console.log(new TextDecoder().decode(found?.value)); // hello
+ * client.close();
+ * ```
  */
 export class KvClient extends ClusterClient {
   readonly #dispatcher: KvDispatcher;

@@ -58,6 +58,16 @@ export type MonitorHandler = (request: IncomingMessage, response: ServerResponse
 /**
  * Serves the dashboard of a node or a cluster, and its `/events`, `/status`, `/metrics`, `/healthz` and `/readyz`. All routes are read-only.
  * There is nothing to close: event streams end when the node stops or the server closes. Throws {@link InvalidArgumentError}.
+ *
+ * @example
+ * ```ts
+ * import { createServer } from 'node:http';
+ * import { joinCluster } from '@raft/embedded';
+ * import { monitor } from '@raft/monitor';
+ *
+ * const cluster = await joinCluster({ directory: 'data' });
+ * createServer(monitor(cluster)).listen(7101, '127.0.0.1');
+ * ```
  */
 export function monitor(target: MonitoredNode | MonitoredCluster, options: MonitorOptions = {}): MonitorHandler {
   const { source, logger } = sourceOf(target ?? {});

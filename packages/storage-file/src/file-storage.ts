@@ -55,6 +55,13 @@ export interface FileStorageOptions {
  * Creates a storage backend that keeps the log in segment files and the latest snapshot in a separate file. Batches
  * that arrive while a write is in flight are written together with one fsync (group commit). Throws
  * `InvalidArgumentError` for invalid options.
+ *
+ * @example
+ * ```ts
+ * import { fileStorage } from '@raft/storage-file';
+ *
+ * const storage = fileStorage({ directory: 'data/1' }); // pass it to startNode
+ * ```
  */
 export function fileStorage(options: FileStorageOptions): Storage {
   warnOfMisspeltOptions(options, { directory: true, segmentBytes: true, logger: true, fileSystem: true });

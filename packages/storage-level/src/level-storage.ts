@@ -71,7 +71,16 @@ export function levelDatabase(options: LevelStorageOptions): ManagedLevelDatabas
   };
 }
 
-/** Stores one group in a dedicated database. Throws {@link InvalidArgumentError} for invalid options. */
+/**
+ * Stores one group in a dedicated database. Throws {@link InvalidArgumentError} for invalid options.
+ *
+ * @example
+ * ```ts
+ * import { levelStorage } from '@raft/storage-level';
+ *
+ * const storage = levelStorage({ directory: 'data/1' }); // pass it to startNode
+ * ```
+ */
 export function levelStorage(options: LevelStorageOptions): Storage {
   return new LevelStorage(new SharedDatabase(options), undefined, true);
 }

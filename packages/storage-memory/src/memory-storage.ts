@@ -31,6 +31,13 @@ export interface MemoryStorageOptions {
  * The data is lost when the process exits. It survives closing and reopening the same object, so a test can restart a
  * node. Each new object has a unique store ID, which lets the cluster detect that a restarted process has lost its log
  * and its vote. Such a node receives the log like a learner and cannot vote until it is readmitted.
+ *
+ * @example
+ * ```ts
+ * import { memoryStorage } from '@raft/storage-memory';
+ *
+ * const storage = memoryStorage(); // pass it to startNode
+ * ```
  */
 export function memoryStorage(options: MemoryStorageOptions = {}): Storage {
   warnOfMisspeltOptions(options, { maxBytes: true });

@@ -32,7 +32,19 @@ export interface TestStateMachineOptions {
   readonly now?: number | undefined;
 }
 
-/** Runs the result of `defineStateMachine` or `defineObjects` in a test. It has no real timers, so it needs no cleanup. */
+/**
+ * Runs the result of `defineStateMachine` or `defineObjects` in a test. It has no real timers, so it needs no cleanup.
+ *
+ * @example
+ * ```ts
+ * import { testStateMachine } from '@raft/testkit';
+ * import { counter } from './counter.js'; // see defineStateMachine
+ *
+ * const machine = testStateMachine(counter);
+ * await machine.propose(['add', 5]);
+ * console.log(await machine.read(['count'])); // 5
+ * ```
+ */
 export function testStateMachine<Commands, Queries>(
   definition: () => FunctionsStateMachine<Commands, Queries>,
   { now = Date.UTC(2030, 0) }: TestStateMachineOptions = {},

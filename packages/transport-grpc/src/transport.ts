@@ -59,6 +59,22 @@ export interface GrpcTransport extends Transport {
  * streams, one for small messages and one for large ones, to each peer that a group refers to or that it must respond
  * to. Each stream has a dedicated connection. A node receives messages on the streams that the peer opened. The
  * transport also serves the standard health service. Throws `InvalidArgumentError`.
+ *
+ * @example
+ * ```ts
+ * import { startNode } from '@raft/core';
+ * import { fileStorage } from '@raft/storage-file';
+ * import { grpcTransport } from '@raft/transport-grpc';
+ * import { counter } from './counter.js'; // see defineStateMachine
+ *
+ * const node = await startNode({
+ *   id: '1',
+ *   bootstrap: { 1: '127.0.0.1:7001', 2: '127.0.0.1:7002', 3: '127.0.0.1:7003' },
+ *   storage: fileStorage({ directory: 'data/1' }),
+ *   transport: grpcTransport,
+ *   stateMachine: counter(),
+ * });
+ * ```
  */
 export function grpcTransport(options: GrpcTransportOptions): GrpcTransport {
   return new Grpc(options);

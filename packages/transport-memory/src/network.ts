@@ -68,6 +68,25 @@ export interface MemoryNetwork {
   readonly stats: { readonly sent: number; readonly delivered: number; readonly dropped: number };
 }
 
+/**
+ * Creates a network that connects nodes and clients within one process, and can inject faults.
+ *
+ * @example
+ * ```ts
+ * import { startNode } from '@raft/core';
+ * import { memoryStorage } from '@raft/storage-memory';
+ * import { memoryNetwork } from '@raft/transport-memory';
+ * import { counter } from './counter.js'; // see defineStateMachine
+ *
+ * const { transport } = memoryNetwork();
+ * const bootstrap = { 1: '1', 2: '2', 3: '3' };
+ * const nodes = await Promise.all(
+ *   ['1', '2', '3'].map((id) =>
+ *     startNode({ id, bootstrap, transport, storage: memoryStorage(), stateMachine: counter() }),
+ *   ),
+ * );
+ * ```
+ */
 export function memoryNetwork(options: MemoryNetworkOptions = {}): MemoryNetwork {
   const topology = createTopology();
   const blocks = new Set<Block>();

@@ -33,6 +33,22 @@ const spareConnections = 256;
  * connections, one for small messages and one for large ones, to each peer that a group refers to or that it must
  * respond to. It sends messages only on the connections it opened, and receives them on those the peer opened. Throws
  * `InvalidArgumentError`.
+ *
+ * @example
+ * ```ts
+ * import { startNode } from '@raft/core';
+ * import { fileStorage } from '@raft/storage-file';
+ * import { tcpTransport } from '@raft/transport-tcp';
+ * import { counter } from './counter.js'; // see defineStateMachine
+ *
+ * const node = await startNode({
+ *   id: '1',
+ *   bootstrap: { 1: '127.0.0.1:7001', 2: '127.0.0.1:7002', 3: '127.0.0.1:7003' },
+ *   storage: fileStorage({ directory: 'data/1' }),
+ *   transport: tcpTransport,
+ *   stateMachine: counter(),
+ * });
+ * ```
  */
 export function tcpTransport(options: TcpTransportOptions): TcpTransport {
   return new Tcp(options);

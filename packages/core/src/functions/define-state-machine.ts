@@ -16,6 +16,17 @@ import type { CommandContext, DefinitionField, Versioned } from './versions/type
  *
  * Commands wait while a snapshot encodes the whole state, so use {@link defineObjects} if the state is large.
  * Throws {@link InvalidArgumentError} if the definition is invalid, or its initial state cannot be encoded.
+ *
+ * @example
+ * ```ts
+ * import { defineStateMachine } from '@raft/core';
+ *
+ * export const counter = defineStateMachine({
+ *   initial: { count: 0 },
+ *   commands: { add: (state, amount: number) => (state.count += amount) },
+ *   queries: { count: (state) => state.count },
+ * });
+ * ```
  */
 export function defineStateMachine<
   State,

@@ -86,6 +86,25 @@ export interface FunctionsSession<Commands> extends Omit<Session<FunctionCall<Co
  *
  * Throws the errors of {@link createNode}, {@link Transport.start} and {@link RaftNode.start}. Nothing is left running
  * after a failure.
+ *
+ * @example
+ * ```ts
+ * import { startNode } from '@raft/core';
+ * import { fileStorage } from '@raft/storage-file';
+ * import { tcpTransport } from '@raft/transport-tcp';
+ * import { counter } from './counter.js'; // see defineStateMachine
+ *
+ * const node = await startNode({
+ *   id: '1',
+ *   bootstrap: { 1: '127.0.0.1:7001' },
+ *   storage: fileStorage({ directory: 'data/1' }),
+ *   transport: tcpTransport,
+ *   stateMachine: counter(),
+ * });
+ * await node.propose(['add', 5]);
+ * console.log(await node.read(['count']));
+ * await node.stop();
+ * ```
  */
 export function startNode<Commands, Queries>(
   options: StartNodeOptions<

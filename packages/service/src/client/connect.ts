@@ -87,7 +87,22 @@ export interface StateMachineClientOptions<Machine> extends ClientOptions {
   readonly stateMachine: Machine | (() => Machine);
 }
 
-/** Returns a client, which connects with its first call. Throws {@link InvalidArgumentError} for invalid options. */
+/**
+ * Returns a client, which connects with its first call. Throws {@link InvalidArgumentError} for invalid options.
+ *
+ * @example
+ * ```ts
+ * import { connect } from '@raft/service';
+ * import { tcpConnector } from '@raft/transport-tcp';
+ * import { counter } from './counter.js'; // see defineStateMachine
+ *
+ * const connector = tcpConnector({ clusterId: 'raft' });
+ * const client = connect({ peers: { 1: '127.0.0.1:7001' }, connector, stateMachine: counter });
+ * await client.propose(['add', 5]);
+ * console.log(await client.read(['count']));
+ * client.close();
+ * ```
+ */
 export function connect<Commands, Queries>(
   options: StateMachineClientOptions<FunctionsStateMachine<Commands, Queries>>,
 ): FunctionsClient<Commands, Queries>;

@@ -20,6 +20,24 @@ export type ServedNode = ClusterNode &
 /**
  * Serves a node's state machine, sessions and administration to remote clients. Pass it as `service` to `startNode`, or
  * its result as `onCall` to a transport. Throws `InvalidArgumentError` for invalid options.
+ *
+ * @example
+ * ```ts
+ * import { startNode } from '@raft/core';
+ * import { nodeService } from '@raft/service';
+ * import { fileStorage } from '@raft/storage-file';
+ * import { tcpTransport } from '@raft/transport-tcp';
+ * import { counter } from './counter.js'; // see defineStateMachine
+ *
+ * const node = await startNode({
+ *   id: '1',
+ *   bootstrap: { 1: '127.0.0.1:7001' },
+ *   storage: fileStorage({ directory: 'data/1' }),
+ *   transport: tcpTransport,
+ *   stateMachine: counter(),
+ *   service: nodeService,
+ * });
+ * ```
  */
 export function nodeService(node: ServedNode, options: ServiceOptions = {}): CallHandler {
   const context = new ServiceContext(node, options, { barrier: (readOptions) => node.barrier(readOptions) });

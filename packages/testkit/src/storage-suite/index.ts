@@ -35,7 +35,23 @@ const cases: readonly StorageCase[] = [
 
 const timeoutMs = 120_000;
 
-/** Returns test cases that check a storage backend against the `Storage` contract. */
+/**
+ * Returns test cases that check a storage backend against the `Storage` contract.
+ *
+ * @example
+ * ```ts
+ * import { memoryStorage } from '@raft/storage-memory';
+ * import { storageSuite } from '@raft/testkit';
+ * import { testSuite } from '@raft/testkit/vitest';
+ *
+ * function open() {
+ *   const storage = memoryStorage(); // replace with your backend
+ *   return { storage: () => storage, dispose: () => storage.close() };
+ * }
+ *
+ * testSuite(storageSuite({ name: 'my storage', open }));
+ * ```
+ */
 export function storageSuite({ name, open, supports = {} }: StorageSuiteOptions): Suite {
   return { name: `${name}: storage suite`, cases: cases.map((each) => prepared(each, open, supports)) };
 }

@@ -15,6 +15,22 @@ import type { ObjectCommands, ObjectQueries, ObjectsDefinition } from './types.j
  * The command `['$delete', key]` and the query `['$keys', options]` are built in.
  *
  * Snapshots stream one object at a time, and a write reruns only the subscriptions of its key.
+ *
+ * @example
+ * ```ts
+ * import { defineObjects } from '@raft/core';
+ * import { joinCluster } from '@raft/embedded';
+ *
+ * const carts = defineObjects({
+ *   initial: { items: [] as string[] },
+ *   commands: { add: (cart, item: string) => cart.items.push(item) },
+ *   queries: { items: (cart) => cart.items },
+ * });
+ *
+ * const cluster = await joinCluster({ directory: 'data', stateMachine: carts });
+ * await cluster.app.propose(['add', 'cart-7', 'tea']);
+ * console.log(await cluster.app.read(['items', 'cart-7']));
+ * ```
  */
 export function defineObjects<
   State,

@@ -44,6 +44,14 @@ import { messageOf, must, Violation } from '../shared/violation.js';
 /**
  * Simulates one cluster from a seed. It runs under faults first. Then all faults end, and the cluster must elect a
  * leader, converge, serve requests and still hold every acknowledged write. Throws a RangeError for invalid options.
+ *
+ * @example
+ * ```ts
+ * import { simulate } from '@raft/testkit';
+ *
+ * const { failure } = await simulate({ seed: 1, nodes: 3 });
+ * if (failure !== undefined) throw failure;
+ * ```
  */
 export async function simulate(options: SimulationOptions): Promise<SimulationResult> {
   checkOptions(options, drawProfile);
