@@ -1,9 +1,11 @@
 # Builds the documentation site, fails on a broken link, and keeps the site as an artifact.
+# If the variable PUBLISH_SITE is `true`, it also publishes the site of the main branch to GitHub Pages.
 name: docs
 on:
   push:
     branches: [main]
   pull_request:
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -25,3 +27,26 @@ jobs:
         with:
           name: site
           path: reports/site
+
+  publish:
+    if: vars.PUBLISH_SITE == 'true' && github.ref == 'refs/heads/main'
+    needs: site
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    concurrency: pages
+    permissions:
+      pages: write
+      id-token: write
+    environment:
+      name: github-pages
+      url: ${{ steps.deploy.outputs.page_url }}
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: site
+          path: site
+      - uses: actions/upload-pages-artifact@v4
+        with:
+          path: site
+      - id: deploy
+        uses: actions/deploy-pages@v4

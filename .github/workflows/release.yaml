@@ -1,4 +1,5 @@
 # Maintains a pull request that bumps the versions. Merging it publishes the packages with provenance.
+# Each package's trusted publisher on npm refers to this file by name. CONTRIBUTING.md describes the setup.
 name: release
 on:
   push:
@@ -9,7 +10,7 @@ concurrency: release
 permissions:
   contents: write
   pull-requests: write
-  id-token: write
+  id-token: write # for trusted publishing and provenance
 
 jobs:
   release:
@@ -22,7 +23,8 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 24
-      - run: npm install --global pnpm@10.34.9
+      # pnpm 10 publishes through npm, which supports trusted publishing from 11.5.1.
+      - run: npm install --global npm@11.19.1 pnpm@10.34.9
       - run: pnpm install --frozen-lockfile
       - run: .ci/run
       - uses: changesets/action@v1
@@ -31,5 +33,6 @@ jobs:
           publish: pnpm release ${{ vars.NPM_REGISTRY }}
         env:
           GITHUB_TOKEN: ${{ secrets.GITHUB_TOKEN }}
+          # Optional: npm tries trusted publishing first, and uses the token for packages without a trusted publisher.
           NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
           NPM_CONFIG_PROVENANCE: 'true'
