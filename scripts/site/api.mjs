@@ -54,30 +54,28 @@ function resolveLinksInCore({ converter }) {
 }
 
 /**
- * Groups the exports of each module by audience, and then by kind.
+ * Groups the exports of each module by audience, with separate groups for errors and types.
  * @param {Application} app
  */
 function groupByAudience({ converter }) {
-  const kinds = ['functions and classes', 'constants', 'errors', 'types'];
+  const suffixes = ['', ': errors', ': types'];
   converter.on('end', ({ project }) => {
     for (const module of project.children) {
       const { groups } = module;
       if (groups === undefined) continue;
       const exported = exportsOf(module.name, project.files.getReflectionPath(module));
       const children = groups.flatMap((group) => group.children).toSorted((a, b) => a.name.localeCompare(b.name, 'en'));
-      const constants = groups.find(({ title }) => title === 'Variables')?.children ?? [];
       /** @param {Reflection} child */
       const titleOf = (child) => {
         const found = exported.find(({ name }) => name === child.name);
         if (found === undefined) throw new Error(`cannot find the export ${child.name} of ${module.name}`);
         if (found.isType) return `${found.audience}: types`;
-        if (constants.includes(child)) return `${found.audience}: constants`;
-        return `${found.audience}: ${/^[A-Z]\w*Error$/.test(child.name) ? 'errors' : 'functions and classes'}`;
+        return /^[A-Z]\w*Error$/.test(child.name) ? `${found.audience}: errors` : found.audience;
       };
       // TypeDoc is not installed in the workspace, so its class cannot be imported.
       const Group = groups[0].constructor;
       module.groups = audiences
-        .flatMap((audience) => kinds.map((kind) => new Group(`${audience}: ${kind}`, module)))
+        .flatMap((audience) => suffixes.map((suffix) => new Group(audience + suffix, module)))
         .map((group) => Object.assign(group, { children: children.filter((child) => titleOf(child) === group.title) }))
         .filter((group) => group.children.length > 0);
     }
