@@ -32,6 +32,8 @@ function copy(folder, lib) {
   )) {
     const file = join(target, name);
     const text = readFileSync(file, 'utf8')
+      // Examples in doc comments need the name that an application imports, not a relative path.
+      .replaceAll(/^( *\* import .* from ')@raft\//gm, '$1raft-for-typescript/')
       .replaceAll(
         /(['"])(@raft\/[a-z-]+)(\/[a-z-]+)?\1/g,
         (_, quote, to, entry = '') => quote + importPathOf(to, entry, file, lib) + quote,

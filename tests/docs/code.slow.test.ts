@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -138,6 +138,11 @@ it.each(projects)('the code in the docs type-checks, and its option lists are co
   const tsc = execute(process.execPath, [compiler, '-p', join(folder, project)]);
   const { stdout } = await tsc.catch((error: { stdout: string }) => error);
   expect(stdout).toBe('');
+});
+
+it('examples in doc comments use the package name of the install from Git', async () => {
+  const path = join(folder, 'guides/node_modules/raft-for-typescript/lib/core/functions/start-node.d.ts');
+  expect(await readFile(path, 'utf8')).toContain("import { startNode } from 'raft-for-typescript/core';");
 });
 
 it('the compiler explains an invalid version in one sentence', async () => {
