@@ -83,6 +83,7 @@ export default defineConfig({
         test: {
           name: 'background',
           include: background,
+          execArgv: isLong ? [] : execArgv,
           setupFiles: ['./tests/support/background.ts'],
           testTimeout: isLong ? 10_800_000 : 600_000,
         },

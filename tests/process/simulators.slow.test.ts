@@ -9,6 +9,9 @@ const program = fileURLToPath(new URL('../../packages/testkit/dist/simulator/mai
 // In the gate, deployment.slow.test.ts and versions.slow.test.ts cover these levels.
 const longOnly = { membership: 20, recovery: 5, scratch: 10, 'node-versions': 20, 'membership-versions': 5 };
 
+// A few seeds end before inlining pays off.
+const nodeFlags = isLong ? [] : ['--no-turbo-inlining'];
+
 // These are samples. .github/workflows/simulate.yml runs thousands of seeds.
 // A test timeout cannot interrupt spawnSync, so the call has its own timeout for hangs.
 test.for([
@@ -16,7 +19,7 @@ test.for([
   { level: 'node', seeds: isLong ? 60 : 2 },
   ...Object.entries(isLong ? longOnly : {}).map(([level, seeds]) => ({ level, seeds })),
 ])('the $level simulator finds no violation in $seeds seeds', { timeout: 0 }, ({ level, seeds }) => {
-  const args = [program, '--level', level, '--from', String(seed), '--seeds', String(seeds)];
+  const args = [...nodeFlags, program, '--level', level, '--from', String(seed), '--seeds', String(seeds)];
   const { status, stdout, stderr, error } = spawnSync(process.execPath, args, { encoding: 'utf8', timeout: 3_600_000 });
   if (error !== undefined) throw error;
   expect(status, `${stdout}${stderr}`).toBe(0);
