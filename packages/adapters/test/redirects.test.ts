@@ -128,10 +128,10 @@ describe('on Bun, where corking a socket has no effect', () => {
     const errors: unknown[] = [];
     const app = express()
       .use(session({ ...options, resave: false, store: sessionStore(kv) }))
-      .use(async (request: Request, response: Response) => {
+      .use((request: Request, response: Response) => {
         request.socket.cork = () => {};
         writes.watch(request.socket);
-        await (request.url === '/login' ? logIn(request) : handle(request));
+        (request.url === '/login' ? logIn : handle)(request);
         response.json('done').end();
       })
       .use((error: unknown, _request: Request, _response: Response, _next: NextFunction) => void errors.push(error));

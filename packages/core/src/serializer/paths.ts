@@ -25,7 +25,7 @@ export function formatValue(value: unknown): string {
   if (typeof value === 'function') return 'a function';
   if (typeof value === 'bigint') return `${value}n`;
   if (typeof value !== 'object' || value === null) return Object.is(value, -0) ? '-0' : String(value);
-  const prototype = prototypeOf(value) as { constructor?: { name?: unknown } } | null;
+  const prototype: { constructor?: { name?: unknown } } | null = prototypeOf(value);
   if (prototype === null) return 'an object without a prototype';
   if (prototype === Object.prototype) return 'a plain object';
   const name = prototype.constructor?.name;
