@@ -15,7 +15,14 @@ export interface SessionRequest {
 const stored = new WeakMap<SessionRequest, string>();
 
 /** Like express-session, does not count the cookie as data. */
-const dataOf = (session: object | null | undefined): string => JSON.stringify({ ...session, cookie: undefined });
+function dataOf(session: object | null | undefined): string {
+  try {
+    return JSON.stringify({ ...session, cookie: undefined });
+  } catch {
+    // Saving the session reports the error.
+    return '';
+  }
+}
 
 export function noteStored(request: SessionRequest, session: object | null | undefined): void {
   stored.set(request, dataOf(session));
@@ -31,14 +38,13 @@ export function deferEnd(
   pendingWrites: () => Promise<void>[],
 ): void {
   const end = response.end.bind(response);
-  let hasEnded = false;
+  let isDeferred = false;
   response.end = (...args: unknown[]) => {
-    if (hasEnded) return response;
+    if (isDeferred) return response;
     const { session, next = warnOfFailure } = request;
-    const isChanged = session && dataOf(session) !== stored.get(request);
-    hasEnded = true;
     let failure: unknown;
-    if (isChanged) {
+    const data = session && dataOf(session);
+    if (data && data !== stored.get(request)) {
       session.touch?.();
       session.save?.((error) => (failure = error));
     }
@@ -49,6 +55,7 @@ export function deferEnd(
     if (request.httpVersionMajor === 2)
       Object.defineProperty(response, 'headersSent', { value: true, configurable: true });
     else if (!response.headersSent) response.writeHead(response.statusCode);
+    isDeferred = true;
     const sent = Promise.all(writes)
       .then(() => {
         Reflect.deleteProperty(response, 'headersSent');

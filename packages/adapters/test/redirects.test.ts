@@ -151,6 +151,23 @@ describe('on Bun, where corking a socket has no effect', () => {
     expect([await response.json(), writes.sent]).toEqual(['done', sent]);
   });
 
+  test('after a session could not be serialized, ending the response again does not throw', async () => {
+    const thrown: unknown[] = [];
+    const { url } = await start((request) => {
+      Object.assign(request.session, { id64: 1n });
+      for (const caller of ['handler', 'error handler']) {
+        try {
+          request.res!.end();
+        } catch {
+          thrown.push(caller);
+        }
+      }
+      request.socket.destroy();
+    });
+    await expect(visit(url)).rejects.toThrow('fetch failed');
+    expect(thrown).toEqual(['handler']);
+  });
+
   test('a response is sent although Express destroys the socket, as it does for a late error', async () => {
     const { url } = await start((request) => {
       logIn(request);
