@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from '../errors.js';
-import { isBytes, prototypeOf } from '../util/realms.js';
+import { isBytes, isInstance, prototypeOf } from '../util/realms.js';
 import { overlapping } from './objects.js';
 import type { Lock } from './objects.js';
 import { formatPath, formatValue } from './paths.js';
@@ -67,10 +67,11 @@ export class ValueChecks {
   instance(value: object, prototype: unknown, path: Path): void {
     const kind = formatValue(value);
     if (isBytes(value)) return this.#checkBytes(value, kind, path);
-    if (prototype !== Map.prototype && prototype !== Set.prototype && prototype !== Date.prototype)
+    const dateKeys = isInstance(value, Date) ? keysOfPlainDate(value, prototype) : undefined;
+    if (prototype !== Map.prototype && prototype !== Set.prototype && dateKeys === undefined)
       throw this.unsupported(path, kind);
     this.needStructured(path, kind);
-    if (Reflect.ownKeys(value).length > 0) throw this.unsupported(path, `${kind} with other properties`);
+    if (Reflect.ownKeys(value).length > (dateKeys ?? 0)) throw this.unsupported(path, `${kind} with other properties`);
   }
 
   lock(lock: Lock, path: Path): void {
@@ -122,4 +123,14 @@ export class ValueChecks {
       this.#byteArrays.push({ bytes, path });
     }
   }
+}
+
+/**
+ * Returns how many properties such a date is created with, or undefined for an application's subclass. The fake timers
+ * of Jest and Vitest replace `Date` with a subclass, whose instances have the real class as a `constructor` property.
+ */
+function keysOfPlainDate(date: Date, prototype: unknown): number | undefined {
+  const real = new Date(0).constructor;
+  if (Object.hasOwn(date, 'constructor') && date.constructor === real) return 1;
+  return prototype === Date.prototype || prototype === real.prototype ? 0 : undefined;
 }

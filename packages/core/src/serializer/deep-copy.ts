@@ -76,7 +76,8 @@ function builtInOf(value: object): object {
   if (Array.isArray(value)) return [];
   if (isInstance(value, Map)) return new Map();
   if (isInstance(value, Set)) return new Set();
-  if (isInstance(value, Date)) return new Date(value.getTime());
+  // With fake timers, `Date` is a subclass that adds a property. That property is the real class.
+  if (isInstance(value, Date)) return new (new Date(0).constructor as DateConstructor)(value.getTime());
   if (isInstance(value, RegExp)) return new RegExp(value.source, value.flags);
   if (isInstance(value, ArrayBuffer)) return value.slice(0);
   if (ArrayBuffer.isView(value)) {

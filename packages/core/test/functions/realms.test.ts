@@ -1,5 +1,5 @@
 import { runInNewContext, runInThisContext } from 'node:vm';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { CommandRejectedError, structuredCodec } from '../../src/index.js';
 import { estimateBytes } from '../../src/node/commands/estimate-bytes.js';
 import { deepEqual } from '../../src/serializer/deep-equal.js';
@@ -48,6 +48,7 @@ test.each([
   ['Object.create(Object.create(null))', 'an object with a custom prototype'],
   ['new (class List extends Array {})()', 'a List'],
   ['new (class Map extends globalThis.Map {})()', 'a Map'],
+  ['new (class Day extends Date {})()', 'a Day'],
   ['new Int8Array(1)', 'an Int8Array'],
 ])('%s from another realm is rejected', (source, kind) => {
   expect(() => encodeJson(foreign(source), 'it', 'state', true)).toThrow(`it is ${kind}, which`);
@@ -61,4 +62,16 @@ test.each(['new RangeError("")', '{ reason: new Set([1]) }'])('a command can thr
   );
   expect(other).toBeInstanceOf(CommandRejectedError);
   expect(String(other)).toBe(String(own));
+});
+
+test('real and fake dates are accepted during and after fake timers', async () => {
+  const dates = [new Date(1), foreign('new Date(2)')];
+  vi.useFakeTimers({ toFake: ['Date'] });
+  onTestFinished(() => void vi.useRealTimers());
+  dates.push(new Date(3));
+  for (const _ of ['during', 'after']) {
+    for (const { query } of await liveAndRestored(dates, structuredCodec()))
+      expect(query(({ it }) => it.map(Number))).toEqual([1, 2, 3]);
+    vi.useRealTimers();
+  }
 });
