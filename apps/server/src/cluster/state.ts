@@ -1,5 +1,6 @@
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { retryWhileBusy } from '@raft/storage-common/internal';
 import type { TlsFlag } from '@raft/cli';
 import { UsageError } from '../usage-error.js';
 import { isRunning } from './process-identity.js';
@@ -60,7 +61,7 @@ export async function readState(directory: string): Promise<ClusterState | undef
 export async function writeState(directory: string, state: ClusterState): Promise<void> {
   const file = stateFile(directory);
   await writeFile(`${file}.new`, `${JSON.stringify(state, undefined, 2)}\n`);
-  await rename(`${file}.new`, file);
+  await retryWhileBusy(() => rename(`${file}.new`, file));
 }
 
 /** Returns the state without its processes. */
