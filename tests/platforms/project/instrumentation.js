@@ -1,0 +1,4 @@
+// Follows the Next.js recipe in docs/operations/application-on-other-platforms.md.
+export async function register() {
+  if (process.env.NEXT_RUNTIME === 'nodejs') await import('./next-member.mjs');
+}
