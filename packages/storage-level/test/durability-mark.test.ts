@@ -23,6 +23,11 @@ beforeEach(() => {
   directory = join(root, 'data');
 });
 
+/** Omits the lock files, which Windows does not let a second handle read. */
+function copyWhileOpen(from: string, to: string): void {
+  cpSync(from, to, { recursive: true, filter: (path) => !path.endsWith('LOCK') });
+}
+
 /** Leaves the directory as if the process had been killed after acknowledging ten entries and then a vote. */
 async function killed(): Promise<void> {
   const open = join(root, 'open');
@@ -30,7 +35,7 @@ async function killed(): Promise<void> {
   await storage.open(identity);
   await storage.append({ entries: entries(1, 10, 1) });
   await storage.append({ entries: [], hardState: vote });
-  cpSync(open, directory, { recursive: true });
+  copyWhileOpen(open, directory);
   await storage.close();
 }
 
@@ -55,7 +60,7 @@ async function superblockNote(): Promise<string | undefined> {
 }
 
 const flip = (at: number) => (bytes: Buffer) => void (bytes[at < 0 ? bytes.length + at : at]! ^= 1);
-const damageLastRecord = (): void => change(/db\/\d+\.log$/, flip(-5));
+const damageLastRecord = (): void => change(/db[\\/]\d+\.log$/, flip(-5));
 const loseMark = (): void => change(/raft-level$/, (bytes) => void bytes.fill(0, markOffset));
 
 describe('storage-level: durability mark', () => {
@@ -85,7 +90,10 @@ describe('storage-level: durability mark', () => {
     }
   });
 
-  test('repair reports the lost writes and flags the storage as possibly missing acknowledged data', async () => {
+  test('repair reports the lost writes and flags the storage as possibly missing acknowledged data', async ({
+    skip,
+  }) => {
+    skip(process.platform === 'win32', 'Windows cannot repair a LevelDB directory');
     await killed();
     damageLastRecord();
     const inspector = await inspectLevelStorage({ directory });
@@ -117,7 +125,7 @@ describe('storage-level: durability mark', () => {
     const storage = levelStorage({ directory });
     await storage.open(identity);
     const copy = join(root, 'copy');
-    cpSync(directory, copy, { recursive: true });
+    copyWhileOpen(directory, copy);
     await storage.close();
     directory = copy;
     loseMark();
@@ -132,7 +140,10 @@ describe('storage-level: durability mark', () => {
     assert.deepEqual((await openContent(directory)).repairs, []);
   });
 
-  test('does not drop a torn write if the mark is also corrupt, because it may have been acknowledged', async () => {
+  test('does not drop a torn write if the mark is also corrupt, because it may have been acknowledged', async ({
+    skip,
+  }) => {
+    skip(process.platform === 'win32', 'Windows cannot repair a LevelDB directory');
     await killed();
     damageLastRecord();
     change(/raft-level$/, flip(markOffset + 5));
@@ -153,7 +164,7 @@ describe('storage-level: durability mark', () => {
     assert.deepEqual([repairs, hardState, lastIndex], [[], vote, 10]);
     await storage.append({ entries: [entry(11, 2)] });
     const copy = join(root, 'copy');
-    cpSync(directory, copy, { recursive: true });
+    copyWhileOpen(directory, copy);
     await storage.close();
     directory = copy;
     damageLastRecord();

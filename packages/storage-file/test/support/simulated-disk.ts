@@ -1,4 +1,4 @@
-import { basename, dirname } from 'node:path';
+import { basename, dirname, normalize } from 'node:path';
 import { StorageError } from '@raft/core';
 import type { Random } from '@raft/core';
 import type { File, FileSystem, OpenMode } from '@raft/storage-file';
@@ -184,7 +184,7 @@ export class SimulatedDisk {
       list: (directory) =>
         step('list', () => {
           const names = [...this.#names.keys()]
-            .filter((path) => dirname(path) === directory)
+            .filter((path) => dirname(path) === normalize(directory))
             .map((path) => basename(path));
           if (names.length === 0 && !this.#directories.has(directory)) throw systemError('ENOENT', directory);
           return names;
@@ -208,8 +208,9 @@ export class SimulatedDisk {
         }),
       syncDirectory: (directory) =>
         step('sync directory', () => {
-          for (const each of this.#renamings) if (each.directory === directory) each.change(this.#durableNames);
-          this.#renamings = this.#renamings.filter((each) => each.directory !== directory);
+          for (const each of this.#renamings)
+            if (each.directory === normalize(directory)) each.change(this.#durableNames);
+          this.#renamings = this.#renamings.filter((each) => each.directory !== normalize(directory));
         }),
       lock: (directory) =>
         step('lock', () => {
