@@ -58,7 +58,7 @@ const platforms = {
     run(cwd, [process.execPath, 'node_modules/next/dist/bin/next', 'build']);
     // Leave the project's node_modules behind, as a deployment does.
     const deployed = `${cwd}-standalone`;
-    rmSync(deployed, { recursive: true, force: true });
+    remove(deployed);
     cpSync(join(cwd, '.next/standalone'), deployed, { recursive: true });
     await runScenario([process.execPath, join(deployed, 'server.js')], {
       cwd,
@@ -97,6 +97,9 @@ function run(cwd, [file, ...args], variables) {
   execFileSync(file, args, { cwd, env: { ...env, ...variables }, stdio: 'inherit', timeout: 900_000 });
 }
 
+/** @param {string} path */
+const remove = (path) => rmSync(path, { recursive: true, force: true });
+
 /** @param {string} command */
 const has = (command) => spawnSync(command, ['--version']).error === undefined;
 
@@ -106,25 +109,29 @@ const has = (command) => spawnSync(command, ['--version']).error === undefined;
  * @param {string[]} names
  */
 function install(cwd, names) {
-  for (const stale of ['data', '.next', 'node_modules/@raft', 'node_modules/.package-lock.json'])
-    rmSync(join(cwd, stale), { recursive: true, force: true });
+  const manifests = packages.map(({ manifest }) => manifest).filter(({ name }) => name.startsWith('@raft/'));
+  const tarballs = manifests.map((manifest) => join(directory, 'packed', tarballName(manifest)));
+  const pinned = names.map((name) => `${name}@${versions[name]}`);
+  const stampFile = join(cwd, 'node_modules/.installed.json');
+  const stamp = JSON.stringify([pinned, manifests]);
+  const isInstalled = existsSync(stampFile) && readFileSync(stampFile, 'utf8') === stamp;
+
+  for (const stale of ['data', '.next']) remove(join(cwd, stale));
   mkdirSync(join(cwd, 'data'), { recursive: true });
   cpSync(join(root, 'tests/platforms/project'), cwd, { recursive: true });
-  writeFileSync(join(cwd, 'package.json'), '{ "private": true }');
-  const tarballs = packages
-    .filter(({ manifest }) => manifest.name.startsWith('@raft/'))
-    .map(({ manifest }) => join(directory, 'packed', tarballName(manifest)));
-  const pinned = names.map((name) => `${name}@${versions[name]}`);
-  run(cwd, [
-    'npm',
-    'install',
-    '--prefer-offline',
-    '--no-audit',
-    '--no-fund',
-    '--no-package-lock',
-    ...tarballs,
-    ...pinned,
-  ]);
+  if (isInstalled) {
+    // No dependency has changed, and npm would take as long as it did the first time.
+    for (const [index, { name }] of manifests.entries()) {
+      remove(join(cwd, 'node_modules', name, 'dist'));
+      run(join(cwd, 'node_modules', name), ['tar', '-xzf', tarballs[index], '--strip-components=1']);
+    }
+  } else {
+    remove(join(cwd, 'node_modules'));
+    writeFileSync(join(cwd, 'package.json'), '{ "private": true }');
+    const flags = ['--prefer-offline', '--no-audit', '--no-fund', '--no-package-lock'];
+    run(cwd, ['npm', 'install', ...flags, ...tarballs, ...pinned]);
+    writeFileSync(stampFile, stamp);
+  }
 }
 
 /**
@@ -241,4 +248,4 @@ for (const name of positionals.length > 0 ? positionals : Object.keys(platforms)
   }
 }
 console.log(`\n${results.join('\n')}`);
-if (values.directory === undefined && process.exitCode !== 1) rmSync(directory, { recursive: true });
+if (values.directory === undefined && process.exitCode !== 1) remove(directory);
