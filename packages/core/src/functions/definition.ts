@@ -1,8 +1,7 @@
 import { InvalidArgumentError } from '../errors.js';
 import type { MachineTraits } from '../node/machine/traits.js';
-import { isObject } from '../serializer/objects.js';
+import { isObject, prototypeOf } from '../serializer/objects.js';
 import { warnOfMisspeltOptions } from '../util/check-options.js';
-import { prototypeOf } from '../util/realms.js';
 import type { AnyDefinition } from './model.js';
 
 const fields: Record<keyof AnyDefinition, true> = {

@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from '../errors.js';
-import { isBytes, isInstance, prototypeOf } from '../util/realms.js';
-import { overlapping } from './objects.js';
+import { isBytes, isInstance } from '../util/realms.js';
+import { overlapping, prototypeOf } from './objects.js';
 import type { Lock } from './objects.js';
 import { formatPath, formatValue } from './paths.js';
 import type { Path } from './paths.js';

@@ -1,5 +1,5 @@
-import { isCollection, isError, isInstance, prototypeOf } from '../util/realms.js';
-import { bytesOf, isObject } from './objects.js';
+import { isCollection, isError, isInstance } from '../util/realms.js';
+import { bytesOf, isObject, prototypeOf } from './objects.js';
 
 const MAX_THROWN_OBJECTS = 10_000;
 

@@ -1,5 +1,5 @@
-import { isCollection, isError, isInstance, prototypeOf } from '../util/realms.js';
-import { bytesOf, isBinary, isObject } from './objects.js';
+import { isCollection, isError, isInstance } from '../util/realms.js';
+import { bytesOf, isBinary, isObject, prototypeOf } from './objects.js';
 
 /**
  * Whether two values hold the same data. Unlike `findDifference`, it ignores the order of properties, their attributes

@@ -1,5 +1,5 @@
-import { isCollection, isInstance, prototypeOf } from '../util/realms.js';
-import { bytesOf, isBinary, isObject, lockOf, overlapping } from './objects.js';
+import { isCollection, isInstance } from '../util/realms.js';
+import { bytesOf, isBinary, isObject, lockOf, overlapping, prototypeOf } from './objects.js';
 import { formatPath, formatValue } from './paths.js';
 import type { Path } from './paths.js';
 
@@ -118,7 +118,7 @@ class Comparison {
 /** Returns what a built-in object holds outside of its properties. */
 function internalValueOf(value: object): unknown {
   if (isInstance(value, RegExp)) return value.toString();
-  const isWrapper = [Date, Number, String, Boolean, BigInt].some((type) => isInstance<unknown>(value, type));
+  const isWrapper = [Date, Number, String, Boolean, BigInt].some((type) => isInstance<object>(value, type));
   return isWrapper ? value.valueOf() : undefined;
 }
 

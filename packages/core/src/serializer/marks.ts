@@ -1,7 +1,7 @@
-import { isBytes, isInstance, prototypeOf } from '../util/realms.js';
+import { isBytes, isInstance } from '../util/realms.js';
 import { ValueChecks } from './checks.js';
 import type { Extent } from './checks.js';
-import { lockOf, ownKeys } from './objects.js';
+import { lockOf, ownKeys, prototypeOf } from './objects.js';
 import type { Lock } from './objects.js';
 import type { Path } from './paths.js';
 

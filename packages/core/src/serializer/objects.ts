@@ -1,6 +1,14 @@
-import { isInstance } from '../util/realms.js';
+import { builtInNameOf, isInstance } from '../util/realms.js';
 
 export const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
+
+/** Like `Object.getPrototypeOf`, but replaces a built-in prototype of another realm with its local counterpart. */
+export function prototypeOf(value: object): object | null {
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  if (prototype === null || prototype === Object.prototype || prototype instanceof Object) return prototype;
+  const local = Reflect.get(globalThis, builtInNameOf(prototype)) as { prototype?: object } | undefined;
+  return local?.prototype ?? prototype;
+}
 
 /** Like `Reflect.ownKeys`, which is slower for a small object, because it does not use V8's cache of property names. */
 export function ownKeys(value: object): (string | symbol)[] {

@@ -1,4 +1,4 @@
-import { prototypeOf } from '../util/realms.js';
+import { prototypeOf } from './objects.js';
 
 /** One step from a value to a part of it: a property, the value of a Map key, or the nth key of a Map or Set. */
 type PathStep = string | symbol | { readonly mapKey: unknown } | { readonly keyAt: number };

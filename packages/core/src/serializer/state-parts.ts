@@ -1,7 +1,7 @@
-import { isBytes, isInstance, prototypeOf } from '../util/realms.js';
+import { isBytes, isInstance } from '../util/realms.js';
 import { HOLE, MARK, MARKED, Marker, STRUCTURED, toBase64 } from './marks.js';
 import type { Tag } from './marks.js';
-import { isObject, lockOf, ownKeys } from './objects.js';
+import { isObject, lockOf, ownKeys, prototypeOf } from './objects.js';
 import type { Lock } from './objects.js';
 import type { Path } from './paths.js';
 

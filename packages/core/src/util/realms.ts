@@ -1,34 +1,33 @@
 // Each realm has separate built-in classes. Jest runs tests and libraries in a new realm, but `structuredClone`,
 // `response.json()` and the modules of Node.js return objects of the main realm, which fail `instanceof` there.
 
-/** The name of the built-in class that each prototype from another realm belongs to, or '' if it is not built in. */
 const builtInNames = new WeakMap<object, string>();
 
-/** Like `Object.getPrototypeOf`, but replaces a built-in prototype of another realm with its local counterpart. */
-export function prototypeOf(value: object): object | null {
-  const prototype = Object.getPrototypeOf(value) as object | null;
-  if (prototype === null || prototype === Object.prototype || prototype instanceof Object) return prototype;
+/** Returns the name of the built-in class, of any realm, that has this prototype, or '' if there is none. */
+export function builtInNameOf(prototype: object): string {
   let name = builtInNames.get(prototype);
-  if (name === undefined) builtInNames.set(prototype, (name = builtInNameOf(prototype)));
-  return (Reflect.get(globalThis, name) as { prototype?: object } | undefined)?.prototype ?? prototype;
-}
-
-/** Reads the source text of the constructor, because any class can have the name or the string tag of a built-in one. */
-function builtInNameOf(prototype: object): string {
+  if (name !== undefined) return name;
   const type: unknown = Reflect.getOwnPropertyDescriptor(prototype, 'constructor')?.value;
-  if (typeof type !== 'function' || type.prototype !== prototype) return '';
-  return /^function (\w+)\(\) \{\s*\[native code]\s*}$/.exec(Function.prototype.toString.call(type))?.[1] ?? '';
+  // Read the source text, because any class can have the name or the string tag of a built-in one.
+  const source = typeof type === 'function' && type.prototype === prototype ? String(type) : '';
+  name = /^function (\w+)\(\) \{\s*\[native code]\s*}$/.exec(source)?.[1] ?? '';
+  builtInNames.set(prototype, name);
+  return name;
 }
 
-function isForeign(value: unknown, prototype: unknown): boolean {
+function isForeign(value: unknown, local: object): boolean {
   if (typeof value !== 'object' || value === null || value instanceof Object) return false;
-  let each = prototypeOf(value);
-  while (each !== null && each !== prototype) each = prototypeOf(each);
+  let each = Reflect.getPrototypeOf(value);
+  if (each === null) return false;
+  // Fake timers replace a built-in class with a subclass, and a polyfill replaces it with an unrelated class.
+  const name = builtInNameOf(local) || builtInNameOf(Reflect.getPrototypeOf(local)!);
+  if (name === '' || name === 'Object') return false;
+  while (each !== null && builtInNameOf(each) !== name) each = Reflect.getPrototypeOf(each);
   return each !== null;
 }
 
 /** Like `instanceof` for a built-in class, but also accepts instances from other realms. */
-export function isInstance<T>(
+export function isInstance<T extends object>(
   value: unknown,
   type: { readonly prototype: T; [Symbol.hasInstance](value: unknown): boolean },
 ): value is T {
