@@ -29,6 +29,8 @@ function explore(args: string, cwd = root): Promise<{ code: unknown; output: str
 /** Scenarios whose area and property another scenario also covers. */
 const longOnly = new Set([
   'late-votes',
+  'late-acknowledgment',
+  'joint-incoming-disk',
   'joint-leader-disk',
   'joint-staying-disk',
   'founding',
@@ -38,6 +40,9 @@ const longOnly = new Set([
   'founding-clock',
   'founding-restore',
   'founding-alone',
+  'founding-alone-again',
+  'founding-recovered',
+  'first-leader-deposed',
 ]);
 const selected = Object.keys(scenarios).filter((name) => isLong || !longOnly.has(name));
 

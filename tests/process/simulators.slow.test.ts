@@ -16,7 +16,7 @@ const nodeFlags = isLong ? [] : ['--no-turbo-inlining'];
 // A test timeout cannot interrupt spawnSync, so the call has its own timeout for hangs.
 test.for([
   { level: 'core', seeds: isLong ? 300 : 20 },
-  { level: 'node', seeds: isLong ? 60 : 2 },
+  { level: 'node', seeds: isLong ? 60 : 1 },
   ...Object.entries(isLong ? longOnly : {}).map(([level, seeds]) => ({ level, seeds })),
 ])('the $level simulator finds no violation in $seeds seeds', { timeout: 0 }, ({ level, seeds }) => {
   const args = [...nodeFlags, program, '--level', level, '--from', String(seed), '--seeds', String(seeds)];

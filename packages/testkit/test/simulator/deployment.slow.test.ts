@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { isLong } from '../../../../tests/support/tier.js';
+import { isLong, variants } from '../../../../tests/support/tier.js';
 import { outages } from '../../src/simulator/deployment/scenarios/outages.js';
 import { simulateDeployment } from '../../src/simulator/deployment/simulation.js';
 import { failureOf, scenarioNames } from './deployment-cases.js';
@@ -12,24 +12,24 @@ const sample = [
   'separateClusters',
   'restarts',
   'rollingDeploys',
-  'scalesToOne',
   'partitions',
   'fullRestarts',
   'survivorsStop',
   'leadersKilled',
   'majoritiesRestart',
-  'crashesWhileHealing',
 ];
 
 describe('a deployment keeps its guarantees', () => {
-  test.each([
-    ['crashes', { instances: 1, platform: 'seeds', storage: 'memory' }],
-    ['rollouts', { instances: 2, platform: 'cached', storage: 'directory' }],
-    ['majoritiesReplaced', { instances: 3, storage: 'directory' }],
-    ['rollingRestarts', { instances: 3, voters: 3, storage: 'directory' }],
-    ['majoritiesRefuse', { instances: 3, voters: 3, platform: 'exact', advertisesNames: true, storage: 'memory' }],
-    ['refusingAddresses', { instances: 3, storage: 'directory' }],
-  ] as const)('in %s with %j', async (name, fixed) => {
+  test.each(
+    variants([
+      ['crashes', { instances: 1, platform: 'seeds', storage: 'memory' }],
+      ['rollouts', { instances: 2, platform: 'cached', storage: 'directory' }],
+      ['majoritiesReplaced', { instances: 3, storage: 'directory' }],
+      ['rollingRestarts', { instances: 3, voters: 3, storage: 'directory' }],
+      ['majoritiesRefuse', { instances: 3, voters: 3, platform: 'exact', advertisesNames: true, storage: 'memory' }],
+      ['refusingAddresses', { instances: 3, storage: 'directory' }],
+    ]),
+  )('in %s with %j', async (name, fixed) => {
     expect(await failureOf(name, 3, fixed)).toBeUndefined();
   });
 
