@@ -82,6 +82,10 @@ describe('a storage under test', () => {
     expect(await failureOf(make, 8, firstSeed)).toBeUndefined();
   });
 
+  it('is not used by a node that crashed while it restored a snapshot', async () => {
+    expect(await failureOf(inMemory, 1, 493_266_707)).toBeUndefined();
+  });
+
   it('does not affect the simulated run, and is disposed of afterward', async () => {
     const before = { ...worlds };
     const first = await simulate({ seed: 4, nodes: 5, storage: inMemory() });

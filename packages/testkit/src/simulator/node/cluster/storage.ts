@@ -215,7 +215,7 @@ export class SimulatedStorage implements Storage {
   }
 
   get isOpen(): boolean {
-    return this.#state === 'open';
+    return this.#state === 'open' && this.#process.isAlive;
   }
 
   #lacksSpaceFor({ entries, truncateFrom, resetTo }: LogBatch): boolean {
@@ -263,7 +263,9 @@ export class SimulatedStorage implements Storage {
    * breaks the storage.
    */
   #errorOf(operation: DiskOperation): StorageError | undefined {
-    if (this.#state === 'closed' || (this.#state === 'new' && operation !== 'open'))
+    // A state machine that yields to the real event loop can resume after its process has crashed. Its node must not
+    // reach the disk then.
+    if (!this.#process.isAlive || this.#state === 'closed' || (this.#state === 'new' && operation !== 'open'))
       return new StorageError('RAFT_STORAGE_CLOSED', 'the storage is not open');
     if (this.#state === 'broken')
       return new StorageError('RAFT_STORAGE_IO', 'the storage is unusable after an I/O error');
