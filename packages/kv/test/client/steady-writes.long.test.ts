@@ -1,6 +1,5 @@
 import type { Message, RaftError } from '@raft/core';
 import { describe, expect, it } from 'vitest';
-import { isLong } from '../../../../tests/support/tier.js';
 import { start } from '../support/routed-client.js';
 
 type Cluster = Awaited<ReturnType<typeof start>>;
@@ -50,11 +49,11 @@ function stall({ network, time }: Cluster, afterMs: number, durationMs: number):
 }
 
 describe.each([
-  ['with one timeout', [5000], {}, 'follower'],
-  ['although the node sheds the writes that are about to expire', [5000], { waitedMs: 200 }, 'leader'],
-  ['although every other write has expired', [30_000, 2000], {}, 'remote'],
-] as const)('steady writes recover from a stall %s', (_, timeoutsMs, setup, inGate) => {
-  it.each(isLong ? (['remote', 'leader', 'follower'] as const) : [inGate])('%s', async (where) => {
+  ['with one timeout', [5000], {}],
+  ['although the node sheds the writes that are about to expire', [5000], { waitedMs: 200 }],
+  ['although every other write has expired', [30_000, 2000], {}],
+] as const)('steady writes recover from a stall %s', (_, timeoutsMs, setup) => {
+  it.each(['remote', 'leader', 'follower'] as const)('%s', async (where) => {
     const cluster = await start(where, { roundTripMs: 150, ...setup });
     await cluster.run(cluster.client.set('k', 'v'));
     stall(cluster, 500, 6000);
