@@ -44,11 +44,12 @@ export function deferEnd(
     const { session, next = warnOfFailure } = request;
     let failure: unknown;
     const data = session && dataOf(session);
-    if (data && data !== stored.get(request)) {
-      session.touch?.();
-      session.save?.((error) => (failure = error));
-    }
     const writes = pendingWrites();
+    if (data && session.save && data !== stored.get(request)) {
+      session.touch?.();
+      // Wait for the callback, because a wrapper of the store can hide this save from `pendingWrites`.
+      writes.push(new Promise((resolve) => void session.save?.(resolve)).then((error) => void (failure = error)));
+    }
     if (writes.length === 0) return Reflect.apply(end, undefined, args) as ServerResponse;
 
     // Error handlers check `headersSent` before they respond again. Only in HTTP/2 does `writeHead` send anything.

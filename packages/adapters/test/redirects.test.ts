@@ -168,6 +168,17 @@ describe('on Bun, where corking a socket has no effect', () => {
     expect(thrown).toEqual(['handler']);
   });
 
+  test('a failed save reaches the error handler through a wrapper that copies the session', async () => {
+    const { url, writes, errors } = await start((request) => {
+      const { set } = request.sessionStore;
+      request.sessionStore.set = (id, data, callback) => set(id, { ...data }, callback);
+      logIn(request);
+    });
+    writes.failure = new Error('outage');
+    expect(await (await visit(url)).json()).toBe('done');
+    await expect.poll(() => errors).toEqual([writes.failure]);
+  });
+
   test('a response is sent although Express destroys the socket, as it does for a late error', async () => {
     const { url } = await start((request) => {
       logIn(request);
