@@ -204,6 +204,10 @@ async function expectTime(app: App): Promise<void> {
   expect(now).toBeLessThanOrEqual(Date.now());
 }
 
+// Each case starts its own cluster. With all modes at once, over a hundred members would share this event loop, and each
+// iteration would take longer than their election timeout.
+vi.setConfig({ maxConcurrency: 6 });
+
 describe.concurrent('a versioned stateMachine', () => {
   it.for(modes('plain'))('migrates and splits in rolling deploys, and then runs an alarm (%s)', async ([, mode]) => {
     await using cluster = await prepare(mode, 3);
