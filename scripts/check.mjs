@@ -1,16 +1,18 @@
 // `pnpm check` runs all static checks. CI runs it alongside the tests.
 // Every step runs even if another fails, and output is shown only for failed steps.
-// --no-tests leaves out the step that is also part of `pnpm test`. --serial runs one step at a time.
+// --no-tests leaves out the step that is also part of `pnpm test`, and --no-packages the slow check of the tarballs.
+// --serial runs one step at a time.
 import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 
 // Each additional checker repeats most of the work, and other steps or tests need the cores.
 const tsc = 'tsc --checkers 1 -p';
 const tests = ['layering and repository conventions', 'vitest run --reporter=dot tests/repo'];
+const tarballs = ['packages as published', 'node scripts/check-packages.mjs'];
 const build = ['build', 'node scripts/build.mjs'];
 // Steps run in parallel, so start the slowest first.
 const steps = [
-  ['packages as published', 'node scripts/check-packages.mjs'],
+  ...(process.argv.includes('--no-packages') ? [] : [tarballs]),
   ['lint', 'oxlint --type-aware --deny-warnings --report-unused-disable-directives'],
   ['types', `${tsc} tsconfig.check.json && ${tsc} apps/dashboard`],
   ['types of scripts and benchmarks', `${tsc} scripts && ${tsc} bench`],

@@ -27,6 +27,8 @@ jobs:
       - run: npm install --global npm@11.19.1 pnpm@10.34.9
       - run: pnpm install --frozen-lockfile
       - run: .ci/run
+      # The merge gate leaves out this check of the tarballs.
+      - run: pnpm exec node scripts/check-packages.mjs
       - uses: changesets/action@v1
         with:
           version: pnpm changeset version
