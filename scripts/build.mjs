@@ -1,4 +1,4 @@
-// Builds the packages that have changed, in dependency order.
+// Runs compile.mjs, unless Turborepo has cached its output for the current sources.
 // oxlint-disable-next-line import/no-unassigned-import -- it must run before the other modules load
 import './node-version.mjs';
 import { spawnSync } from 'node:child_process';
@@ -13,7 +13,8 @@ import { packages } from './packages.mjs';
  */
 export function build({ quiet }) {
   const turbo = createRequire(import.meta.url).resolve('turbo/bin/turbo');
-  const { status, stdout, stderr } = spawnSync(process.execPath, [turbo, 'run', 'build', '--output-logs=errors-only'], {
+  const args = [turbo, 'run', '//#compile', '--output-logs=errors-only'];
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, {
     stdio: quiet ? 'pipe' : 'inherit',
     encoding: 'utf8',
     // Opt out of Turborepo's telemetry.

@@ -1,11 +1,10 @@
-// Bundles the library in the current directory into dist/: one file per entry point, and chunks for the code that they
-// share. Node.js takes much longer to load hundreds of small modules than a few large ones.
-import { readFileSync } from 'node:fs';
-import { isAbsolute } from 'node:path';
+import { isAbsolute, join } from 'node:path';
 import { rolldown } from 'rolldown';
 import { minifySync, parseSync } from 'rolldown/utils';
 import { escapeNonAscii, writeBundle } from './chunks.mjs';
 import { licenses } from './licenses.mjs';
+
+/** @import { Manifest } from './packages.mjs' */
 
 /**
  * Files that are run instead of imported, by output name. The simulator expects its worker next to the shared chunks.
@@ -16,62 +15,71 @@ const programs = {
   '@raft/testkit': { 'simulator/main': './src/simulator/main.ts', worker: './src/simulator/batch/worker.ts' },
 };
 
-const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
-
-// All entry points are in one build, so that each module, and its state, exists only once.
-const bundle = await rolldown({
-  input: { ...Object.fromEntries(entryPoints(manifest.exports)), ...programs[manifest.name] },
-  platform: 'neutral',
-  // Other packages stay separate, so that an application has one copy of the core. The exceptions are sorted-btree
-  // and croner, whose objects never leave the package that uses them. Importing them separately slows down startup.
-  external: (id) => !id.startsWith('.') && !isAbsolute(id) && id !== 'sorted-btree' && id !== 'croner',
-  resolve: { mainFields: ['main'], extensionAlias: { '.js': ['.ts', '.js'] } },
-  transform: { target: 'es2023', define: { RAFT_PACKAGE_VERSION: JSON.stringify(manifest.version) } },
-  plugins: [
-    { name: 'minify-generated', renderChunk: minifyGenerated },
-    { name: 'mark-pure', renderChunk: markPure },
-    { name: 'name-errors', renderChunk: nameErrors },
-  ],
-});
-const { output } = await bundle.generate({
-  format: 'esm',
-  chunkFileNames: '[name]-[hash].js',
-  // An application's bundler cannot tell that these modules have no side effects, but it can drop a whole unused chunk.
-  codeSplitting: {
-    groups: [
-      { name: 'generated', test: /generated[\\/]protos\.js$/ },
-      { name: 'btree', test: /sorted-btree|[\\/]btree\.ts$/ },
+/**
+ * Bundles a library into its dist/: one file per entry point, and chunks for the code that they share. Node.js takes
+ * much longer to load hundreds of small modules than a few large ones.
+ * @param {string} folder
+ * @param {Manifest} manifest
+ */
+export async function bundleLibrary(folder, manifest) {
+  // All entry points are in one build, so that each module, and its state, exists only once.
+  const bundle = await rolldown({
+    cwd: folder,
+    input: { ...Object.fromEntries(entryPoints(manifest.exports ?? {})), ...programs[manifest.name] },
+    platform: 'neutral',
+    // Other packages stay separate, so that an application has one copy of the core. The exceptions are sorted-btree
+    // and croner, whose objects never leave the package that uses them. Importing them separately slows down startup.
+    external: (id) => !id.startsWith('.') && !isAbsolute(id) && id !== 'sorted-btree' && id !== 'croner',
+    resolve: { mainFields: ['main'], extensionAlias: { '.js': ['.ts', '.js'] } },
+    transform: { target: 'es2023', define: { RAFT_PACKAGE_VERSION: JSON.stringify(manifest.version) } },
+    plugins: [
+      { name: 'minify-generated', renderChunk: minifyGenerated },
+      { name: 'mark-pure', renderChunk: markPure },
+      { name: 'name-errors', renderChunk: nameErrors },
     ],
-  },
-  banner: ({ isEntry }) => (isEntry && manifest.name !== '@raft/core' ? versionCheck() : ''),
-  // Bundlers preserve a comment that starts with /*!, so the license stays with the code.
-  postBanner: ({ moduleIds }) => {
-    const text = licenses(moduleIds);
-    return text === '' ? '' : `/*! ${text}*/`;
-  },
-  // Classes and functions keep their names in stack traces, even if two modules use the same name.
-  keepNames: true,
-  minifyInternalExports: false,
-  // The default removes dead code, including the calls that markPure annotates.
-  minify: false,
-  // Annotations such as @__PURE__ are for the application's bundler.
-  comments: { annotation: true, jsdoc: false, legal: true },
-  // The maps refer to src/, which is published too.
-  sourcemap: true,
-  sourcemapExcludeSources: true,
-});
-await bundle.close();
+  });
+  const { output } = await bundle.generate({
+    format: 'esm',
+    chunkFileNames: '[name]-[hash].js',
+    // An application's bundler cannot tell that these modules have no side effects, but it can drop a whole unused chunk.
+    codeSplitting: {
+      groups: [
+        { name: 'generated', test: /generated[\\/]protos\.js$/ },
+        { name: 'btree', test: /sorted-btree|[\\/]btree\.ts$/ },
+      ],
+    },
+    banner: ({ isEntry }) => (isEntry && manifest.name !== '@raft/core' ? versionCheck(manifest) : ''),
+    // Bundlers preserve a comment that starts with /*!, so the license stays with the code.
+    postBanner: ({ moduleIds }) => {
+      const text = licenses(moduleIds);
+      return text === '' ? '' : `/*! ${text}*/`;
+    },
+    // Classes and functions keep their names in stack traces, even if two modules use the same name.
+    keepNames: true,
+    minifyInternalExports: false,
+    // The default removes dead code, including the calls that markPure annotates.
+    minify: false,
+    // Annotations such as @__PURE__ are for the application's bundler.
+    comments: { annotation: true, jsdoc: false, legal: true },
+    // The maps refer to src/, which is published too.
+    sourcemap: true,
+    sourcemapExcludeSources: true,
+  });
+  await bundle.close();
 
-writeBundle(
-  'dist',
-  new Map(
-    output.map((file) => [file.fileName, file.type === 'chunk' ? escapeNonAscii(file.code) : String(file.source)]),
-  ),
-);
+  writeBundle(
+    join(folder, 'dist'),
+    new Map(
+      output.map((file) => [file.fileName, file.type === 'chunk' ? escapeNonAscii(file.code) : String(file.source)]),
+    ),
+  );
+}
 
-/** Returns code that throws if the installed core has another version. The other dependencies have exact versions. */
-function versionCheck() {
-  const { name, version } = manifest;
+/**
+ * Returns code that throws if the installed core has another version. The other dependencies have exact versions.
+ * @param {Manifest} manifest
+ */
+function versionCheck({ name, version }) {
   return `import { requireCoreVersion } from "@raft/core/internal";\nrequireCoreVersion("${name} ${version}", "${version}");`;
 }
 

@@ -45,26 +45,31 @@ export function buildEarlier(commit, directory) {
     if (existsSync(join(root, links)))
       cpSync(join(root, links), join(directory, links), { recursive: true, verbatimSymlinks: true });
   }
-  compile(commit, directory);
-  const bundler = join(directory, 'scripts/bundle.mjs');
-  if (existsSync(bundler)) run(commit, join(directory, 'apps/server'), bundler);
+  const compiler = join(directory, 'scripts/compile.mjs');
+  if (existsSync(compiler)) run(commit, directory, compiler, '--no-declarations');
+  else compileEachPackage(commit, directory);
 }
 
-/** @type {(commit: string, directory: string) => void} */
-function compile(commit, directory) {
-  const compiler = join(dirname(createRequire(import.meta.url).resolve('typescript/package.json')), 'bin/tsc');
-  const projects = ['apps/server', 'packages/embedded'].filter((folder) => existsSync(join(directory, folder)));
-  // The commit's types were checked when it was made.
-  run(commit, directory, compiler, '-b', '--noCheck', ...projects);
-  // The compiler does not copy the generated JavaScript files.
-  cpSync(join(directory, 'proto/src/generated'), join(directory, 'proto/dist/generated'), { recursive: true });
-  // In commits that have this script, the compiler emits only declarations.
+/**
+ * Builds bde1ed08 or an older commit, whose scripts bundle the package in the working directory.
+ * @type {(commit: string, directory: string) => void}
+ */
+function compileEachPackage(commit, directory) {
   const libraryBundler = join(directory, 'scripts/bundle-library.mjs');
   if (existsSync(libraryBundler)) {
-    const libraries = ['proto', ...readdirSync(join(directory, 'packages')).map((name) => `packages/${name}`)];
-    for (const folder of libraries.filter((each) => existsSync(join(directory, each, 'dist'))))
+    const names = readdirSync(join(directory, 'packages')).filter((name) => name !== 'adapters' && name !== 'testkit');
+    for (const folder of ['proto', ...names.map((name) => `packages/${name}`)])
       run(commit, join(directory, folder), libraryBundler);
+  } else {
+    const compiler = join(dirname(createRequire(import.meta.url).resolve('typescript/package.json')), 'bin/tsc');
+    const projects = ['apps/server', 'packages/embedded'].filter((folder) => existsSync(join(directory, folder)));
+    // The commit's types were checked when it was made.
+    run(commit, directory, compiler, '-b', '--noCheck', ...projects);
+    // The compiler does not copy the generated JavaScript files.
+    cpSync(join(directory, 'proto/src/generated'), join(directory, 'proto/dist/generated'), { recursive: true });
   }
+  const bundler = join(directory, 'scripts/bundle.mjs');
+  if (existsSync(bundler)) run(commit, join(directory, 'apps/server'), bundler);
 }
 
 /** @type {(commit: string, cwd: string, ...command: string[]) => void} */

@@ -1,10 +1,7 @@
 // Copies the compiled output of all packages into one directory, and rewrites the imports between them to relative paths.
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
-import { packages } from './packages.mjs';
-
-/** Packages without a tsconfig.json are only aliases for one of these. */
-const compiled = packages.filter(({ folder }) => existsSync(join(folder, 'tsconfig.json')));
+import { compiled, packages } from './packages.mjs';
 
 /**
  * Replaces `lib` with the files that the root package exports. The packages must be built.

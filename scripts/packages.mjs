@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 /**
@@ -29,6 +29,9 @@ export const packages = ['packages', 'apps']
   .concat(join(root, 'proto'))
   .map((folder) => ({ folder, manifest: JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) }))
   .filter(({ manifest }) => manifest.private !== true);
+
+/** The packages that have sources. The others are only aliases for one of these. */
+export const compiled = packages.filter(({ folder }) => existsSync(join(folder, 'tsconfig.json')));
 
 /** @param {Manifest} manifest */
 export const tarballName = ({ name, version }) => `${name.replace('@', '').replace('/', '-')}-${version}.tgz`;
