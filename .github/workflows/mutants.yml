@@ -1,4 +1,4 @@
-# Checks that the tests still detect each safety bug in tests/mutants.
+# Checks that the merge gate's tests still detect each safety bug in tests/mutants.
 name: mutants
 on:
   schedule:
@@ -14,7 +14,7 @@ jobs:
       fail-fast: false
       matrix:
         part: [1, 2, 3, 4]
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v6

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { mutants } from '../../scripts/mutants-list.mjs';
-import { read, repositoryFiles } from './files.js';
+import { mutants, problemsOf } from '../../scripts/mutants-list.mjs';
 
 describe('the mutants', () => {
-  it('each match exactly one place in their source file', () => {
-    const lost = mutants().filter(({ file, find }) => read(file).split(find).length !== 2);
-    expect(lost.map(({ name }) => name)).toEqual([]);
+  it('each match one place in their source file, and name tests of the merge gate', () => {
+    expect(mutants().flatMap(problemsOf)).toEqual([]);
   });
 
-  it('reference only tests that exist', () => {
-    const files = repositoryFiles();
-    const named = new Set(mutants().flatMap(({ tests }) => tests ?? []));
-    expect([...named].filter((place) => !files.some((file) => `${file}/`.startsWith(`${place}/`)))).toEqual([]);
+  it.for([
+    { tests: ['packages/storage-file/test/faults.long.test.ts'], problem: 'the merge gate runs no test in' },
+    { tests: ['examples/bank'], problem: 'the merge gate runs no test in' },
+    { tests: [], problem: '"tests" is empty' },
+  ])('are rejected if they name only $tests', ({ tests, problem }) => {
+    expect(problemsOf({ ...mutants()[0]!, tests })).toEqual([expect.stringContaining(problem)]);
   });
 
   it('each change the code and have a unique name', () => {
