@@ -1,5 +1,5 @@
-// Usage: sweep.mjs SUBJECT SCENARIO DISK STEP, with preload.c loaded. Runs the scenario with a disk that fills up at its
-// first write, then STEP writes later, and so on. Prints the number of cases.
+// Usage: sweep.mjs SUBJECT SCENARIO DISK OFFSET STEP, with preload.c loaded. Runs the scenario with a disk that fills up
+// after OFFSET writes, then STEP writes later, and so on. Prints the number of cases.
 import assert from 'node:assert/strict';
 import { cpSync, mkdtempSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { subjects } from './subjects.mjs';
 
 const { FULL_DISK_ROOT = '', FULL_DISK_CONTROL = '' } = process.env;
-const [subject = '', scenario = '', disk = '', step = '1'] = process.argv.slice(2);
+const [subject = '', scenario = '', disk = '', offset = '0', step = '1'] = process.argv.slice(2);
 const open = /** @type {import('./subjects.mjs').Subject} */ (subjects[subject]);
 const control = openSync(FULL_DISK_CONTROL, 'r+');
 /** How long an operation may go on after the disk has filled up. This decides only which failures the sweep reaches. */
@@ -151,7 +151,7 @@ const scenarios = {
 
 let cases = 0;
 const staysFull = disk !== 'once';
-for (let first = 1; ; first += Number(step), cases++) {
+for (let first = 1 + Number(offset); ; first += Number(step), cases++) {
   console.error(`write ${first} fails ${staysFull ? 'and the disk stays full' : 'once'}`);
   const parent = mkdtempSync(join(FULL_DISK_ROOT, 'case-'));
   const directory = join(parent, 'data');
