@@ -1,13 +1,18 @@
 // pnpm test                             runs the quick tests: *.test.ts
 // pnpm test --all                       also runs *.slow.test.ts, as .ci/run does; same as pnpm test:all
 // pnpm test FILE|FOLDER … [-t NAME]     runs the given tests of any tier
-// pnpm test:long [FILE|FOLDER …]        runs every test, or the given ones, in every mode and with a new seed
+// pnpm test:long [FILE|FOLDER …]        runs every test, or the given ones, in every mode; skips the files that have
+//                                       already passed with the same code and seed
+// pnpm test:long --fresh                forgets the earlier results of the selected files
+// pnpm test:long --shard 2/8            runs one part
 // pnpm test:long --exhaustive           also tries every position of the sweeps, which takes hours
 // As the `test` script of a package, it selects only from that package's tests.
-import { randomInt } from 'node:crypto';
 import { relative, resolve } from 'node:path';
-import { BaseSequencer, createVitest, parseCLI } from 'vitest/node';
+import { createVitest, parseCLI } from 'vitest/node';
 import { root } from './packages.mjs';
+import { Inputs } from './test-run/inputs.mjs';
+import { Journal } from './test-run/journal.mjs';
+import { Sequencer } from './test-run/sequencer.mjs';
 
 const folder = relative(root, process.cwd()).replaceAll('\\', '/');
 const args = process.argv.slice(2).filter((arg) => arg !== '--');
@@ -16,7 +21,7 @@ const isLong = isExhaustive || args.includes('--long');
 const { filter, options } = parseCLI([
   'vitest',
   'run',
-  ...args.filter((arg) => !/^--(all|long|exhaustive)$/.test(arg)),
+  ...args.filter((arg) => !/^--(all|long|exhaustive|fresh)$/.test(arg)),
 ]);
 // The parser has printed the help or the version.
 if ('help' in options || 'version' in options) process.exit(0);
@@ -25,31 +30,38 @@ if (options.watch === true) {
   process.exit(2);
 }
 
-if (isLong) {
+const selectsLines = filter.some((path) => /:\d+$/.test(path));
+const inputs = isLong ? new Inputs() : undefined;
+if (inputs !== undefined) {
   process.env['RAFT_LONG'] = isExhaustive ? 'exhaustive' : '1';
-  process.env['RAFT_SEED'] ??= String(randomInt(1_000_000_000));
+  process.env['RAFT_SEED'] ??= String(inputs.seed);
 }
 // Vitest does not apply this flag to projects, but it does apply the variable.
 if (options.maxWorkers !== undefined) process.env['VITEST_MAX_WORKERS'] = String(options.maxWorkers);
 const seed = process.env['RAFT_SEED'];
 if (seed !== undefined) console.log(`RAFT_SEED=${seed}`);
 
+const journal = inputs && openJournal(inputs);
+
 /**
- * Spreads the background tests among the tests on the real clock, whose idle time they use. The files of `shared`
- * stay together at the end, because Vitest reuses a process only for consecutive files.
+ * Returns undefined if an option, such as -t, --bail or --retry, could make a file pass that would otherwise fail.
+ * @param {Inputs} files
  */
-class Interleaved extends BaseSequencer {
+function openJournal(files) {
+  const harmless = /^(--|color|run|exclude|project|shard|maxWorkers|reporter|silent|outputFile|experimental)$/;
+  const option = selectsLines ? 'FILE:LINE' : Object.keys(options).find((name) => !harmless.test(name));
+  if (option !== undefined) return void console.log(`With the option ${option}, results are not recorded or reused.`);
+  const variables = Object.entries(process.env)
+    .filter(([name, value]) => value && /^(RAFT_(?!PORT_RANGE)|CONTRACT_MODES)/.test(name))
+    .map((variable) => variable.join('='));
+  return new Journal(files, [process.version, variables.toSorted()]);
+}
+
+/** Omits the passed files only after sharding, so that a file stays in its shard. */
+class ResumingSequencer extends Sequencer {
   /** @override @param {import('vitest/node').TestSpecification[]} files */
   async sort(files) {
-    const sorted = await super.sort(files);
-    const others = sorted.filter(({ project }) => project.name !== 'background');
-    // The model checker takes the longest.
-    const background = sorted
-      .filter((file) => !others.includes(file))
-      .toSorted((a, b) => Number(b.moduleId.includes('/explore.')) - Number(a.moduleId.includes('/explore.')));
-    const gap = others.filter(({ project }) => project.name !== 'shared').length / (background.length + 1);
-    for (const [index, file] of background.entries()) others.splice(index + Math.floor(index * gap), 0, file);
-    return others;
+    return super.sort(journal?.resume(files, { fresh: args.includes('--fresh') }) ?? files);
   }
 }
 
@@ -66,14 +78,18 @@ const paths = filter.map((path) => (path.startsWith('.') ? resolve(path) : path)
 process.chdir(root);
 Object.assign(process.env, { NODE_ENV: 'test', VITEST: 'true' });
 const vitest = await createVitest('test', {
-  sequence: { sequencer: Interleaved },
-  includeTaskLocation: filter.some((path) => /:\d+$/.test(path)),
+  sequence: { sequencer: ResumingSequencer },
+  includeTaskLocation: selectsLines,
   // The tests of several packages can run at the same time.
   outputFile: { json: resolve('reports', folder, 'tests.json') },
   ...others,
-  globalSetup: ['./scripts/build-for-tests.mjs'],
+  // Every file may have passed already. The journal fails a run that selects no files.
+  ...(journal && { passWithNoTests: true, onUnhandledError: (error) => journal.onUnhandledError(error) }),
+  globalSetup: ['./scripts/test-run/global-setup.mjs'],
   watch: false,
 });
+// As an option, the journal would replace the configured reporters, and --reporter would replace the journal.
+if (journal !== undefined) Reflect.get(vitest, 'reporters').push(journal);
 // Vitest does not apply its `exclude` option to projects either.
 for (const { config } of vitest.projects) {
   config.exclude = [...config.exclude, ...exclude, ...skippedTiers.map((tier) => `**/*.${tier}.test.ts`)];
@@ -85,6 +101,13 @@ await vitest.start(paths).catch((/** @type {unknown} */ error) => {
   // The reporter has already said that no file matches.
   if (/** @type {{ code?: string }} */ (error).code !== 'VITEST_FILES_NOT_FOUND') console.error(error);
 });
+
+if (journal !== undefined) {
+  if (!journal.summarize()) process.exitCode = 1;
+  const { outputFile } = vitest.config;
+  const report = typeof outputFile === 'string' ? outputFile : outputFile['json'];
+  if (report !== undefined && !('reporter' in options)) journal.completeReport(report);
+}
 
 const failed = vitest.state.getTestModules().filter((module) => module.state() === 'failed');
 const selections = failed.map(

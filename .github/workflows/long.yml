@@ -15,8 +15,9 @@ jobs:
       fail-fast: false
       matrix:
         node: [22, 24]
-    runs-on: ubuntu-latest
-    timeout-minutes: 300
+        shard: [1, 2, 3, 4, 5, 6, 7, 8]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
     steps:
       - uses: actions/checkout@v6
         with:
@@ -29,4 +30,5 @@ jobs:
       - run: sudo git config --global --add safe.directory "$PWD"
       # The test of the container image does not pull its base image.
       - run: sudo buildah pull "$(sed -n 's/^ARG BASE=//p' apps/server/deploy/Dockerfile)"
-      - run: sudo env "PATH=$PATH" .ci/run --long
+      # The default seed changes only with the code. This one is new each night, and the same for all shards.
+      - run: sudo env "PATH=$PATH" "RAFT_SEED=$((GITHUB_RUN_NUMBER * 10001))" .ci/run --long ${{ matrix.shard }}/8

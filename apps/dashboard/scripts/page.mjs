@@ -49,6 +49,7 @@ export async function makePage(plugins = []) {
     rules: Object.fromEntries(Object.entries(readRules()).filter(([name]) => code.includes(name))),
   };
 
+  /** @type {Record<string, string>} */
   const parts = {
     style: ['style.css', 'live/live.css'].map((file) => readFileSync(join(here, 'src', file), 'utf8')).join('\n'),
     data: JSON.stringify(data).replaceAll('<', String.raw`\u003c`),

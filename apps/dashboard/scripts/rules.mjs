@@ -8,7 +8,8 @@ const consensus = resolve(import.meta.dirname, '../../../packages/core/src/conse
 export function readRules() {
   /** @type {Record<string, { file: string, text: string }>} */
   const rules = {};
-  for (const file of readdirSync(consensus, { recursive: true }).filter((name) => name.endsWith('.ts'))) {
+  const files = readdirSync(consensus, { recursive: true, encoding: 'utf8' });
+  for (const file of files.filter((name) => name.endsWith('.ts'))) {
     const source = readFileSync(join(consensus, file), 'utf8');
     const functions = source.matchAll(/^(?:\/\*\*(?:(?!\*\/)[^])*\*\/\n)?(?:export )?function (\w+)[^]*?^}$/gm);
     for (const [text, name] of functions) rules[name] = { file, text };
