@@ -21,7 +21,7 @@ const background = [
   'tests/process/simulators.slow.test.ts',
 ];
 // Each of these keeps two cores busy with processes that must meet the default timeouts.
-const alone = ['packages/embedded/test/shared/pm2.long.test.ts', 'tests/process/full-disk.long.test.ts'];
+const alone = ['packages/embedded/test/shared/pm2.long.test.ts', 'tests/process/full-disk/*.long.test.ts'];
 // This one runs the build, which other tests must not see half written.
 alone.push('apps/dashboard/test/site.long.test.ts');
 const scheduledApart = [...configDefaults.exclude, ...background, ...alone];
@@ -38,13 +38,13 @@ export default defineConfig({
   test: {
     // Tests spend much of their time waiting for disks, elections and child processes.
     maxWorkers: availableParallelism() + 1,
-    setupFiles: ['./tests/support/flock.ts', './tests/support/setup.ts'],
+    setupFiles: ['./tests/support/flock.ts', './tests/support/setup.ts', './tests/support/cpu-time.ts'],
     // These timeouts only catch hangs. They are generous because tests may run on a busy machine.
     testTimeout: 180_000,
     hookTimeout: 180_000,
     expect: { poll: { timeout: 60_000, interval: 20 } },
     // The counts that .ci/run prints come from the JSON report.
-    reporters: ['default', './tests/support/skip-reporter.ts', 'json'],
+    reporters: ['./tests/support/cost-reporter.ts', 'default', './tests/support/skip-reporter.ts', 'json'],
     outputFile: { json: 'reports/tests.json' },
     coverage: {
       provider: 'v8',
