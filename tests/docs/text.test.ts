@@ -16,6 +16,26 @@ function anchorOf(heading: string): string {
     .replaceAll(' ', '-');
 }
 
+it('every link to a file or a folder resolves', () => {
+  const files = repositoryFiles();
+  const links = files
+    .filter((path) => path.endsWith('.md'))
+    .flatMap((path) =>
+      [
+        ...prose(path)
+          .replaceAll(/`[^`\n]*`/g, '')
+          .matchAll(/\]\(([^()\s]+)\)|^\[[^\]]+\]:\s+(\S+)$/gm),
+      ]
+        .map(([, inline, reference = '']) => inline ?? reference)
+        .filter((link) => !/^(\w+:|#)/.test(link))
+        .map((link) => ({ path, target: posix.resolve('/', posix.dirname(path), link.replace(/#.*/, '')) })),
+    );
+  expect(links.length).toBeGreaterThan(100);
+  const known = new Set(['/']);
+  for (const file of files) for (let path = `/${file}`; !known.has(path); path = posix.dirname(path)) known.add(path);
+  expect(links.filter(({ target }) => !known.has(target))).toEqual([]);
+});
+
 it('every link to a heading resolves', () => {
   const documents = repositoryFiles().filter((path) => path.endsWith('.md'));
   const anchors = new Map(documents.map((path) => [path, new Set(headings(path).map(anchorOf))]));

@@ -76,3 +76,7 @@ test('the root package.json lists the runtime dependencies of every package', ()
     .filter(([, version]) => !version.startsWith('workspace:'));
   expect(manifest('package.json').dependencies).toEqual(Object.fromEntries(needed));
 });
+
+test('the lockfile works with any registry', () => {
+  expect(read('pnpm-lock.yaml')).not.toMatch(/https?:|tarball:/);
+});
