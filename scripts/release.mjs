@@ -1,5 +1,5 @@
 // `pnpm release REGISTRY [FLAG …]` runs `changeset publish`, which has no flag for the registry and would default to the
-// public one. See CONTRIBUTING.md for the preceding steps.
+// public one. See .changeset/README.md for the preceding steps.
 import { spawnSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 

@@ -1,5 +1,5 @@
 # Maintains a pull request that bumps the versions. Merging it publishes the packages with provenance.
-# Each package's trusted publisher on npm refers to this file by name. CONTRIBUTING.md describes the setup.
+# Each package's trusted publisher on npm refers to this file by name. .changeset/README.md describes the setup.
 name: release
 on:
   push:
