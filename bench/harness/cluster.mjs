@@ -13,7 +13,6 @@ import { clientProgram, cpuMs, freeAddresses, kill, root, runNode, start, startW
  * @property {number} warmUp
  * @property {number} [calls] Continue after `seconds` until this many calls have been made.
  * @property {string} [operation] `writes` (the default), `reads`, or `fill`, which writes each key once.
- *   workers/kv-load.mjs also has locks.
  * @property {number} [keys] Default 10,000.
  * @property {boolean} [separateClients] Each caller has its own client and connection.
  */

@@ -51,13 +51,6 @@ export const counts = (fallback, description) => ({
   },
 });
 
-/** @type {(fallback: number[], description: string) => Flag<number[]>} */
-export const delays = (fallback, description) => ({
-  ...counts(fallback, description),
-  expected: 'non-negative integers separated by commas',
-  parse: (argument) => (/^\d+(,\d+)*$/.test(argument) ? argument.split(',').map(Number) : undefined),
-});
-
 /** @type {(fallback: number, description: string) => Flag<number>} */
 export const positive = (fallback, description) => ({
   description,

@@ -17,9 +17,6 @@ import { UsageError } from './flags.mjs';
 export const root = resolve(import.meta.dirname, '../..');
 export const clientProgram = join(root, 'apps/client/dist/main.js');
 
-/** Milliseconds on a monotonic clock that all processes share. */
-export const now = () => Number(process.hrtime.bigint()) / 1e6;
-
 /** @param {string} name */
 export const workerProgram = (name) => join(root, `bench/workers/${name}.mjs`);
 
@@ -129,22 +126,6 @@ export async function freeAddresses(count) {
   const addresses = servers.map(addressOf);
   await Promise.all(servers.map((server) => once(server.close(), 'close')));
   return addresses;
-}
-
-/**
- * Packets to a deleted pod are dropped, but a closed loopback port would refuse them. This accepts connections and
- * never responds, until the returned function is called.
- * @param {string} address
- */
-export function listenSilently(address) {
-  /** @type {import('node:net').Socket[]} */
-  const sockets = [];
-  const server = createServer((socket) => sockets.push(socket.on('error', () => socket.destroy()).resume()));
-  server.listen(Number(address.split(':')[1]), '127.0.0.1');
-  return () => {
-    server.close();
-    for (const socket of sockets) socket.destroy();
-  };
 }
 
 /**

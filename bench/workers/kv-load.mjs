@@ -22,21 +22,11 @@ const createConnector = (await importFrom(`@raft/transport-${transport}`, checko
 const [ca, cert, key] = (tlsFiles ?? []).map((file) => readFileSync(file, 'utf8'));
 const connectorOptions = tlsFiles === undefined ? {} : { tls: { ca, cert, key } };
 
-/** @type {import('@raft/kv').LockHandle[]} */
-const held = [];
-
-/** @type {Record<string, (client: Client, name: string, caller: number) => Promise<unknown>>} */
+/** @type {Record<string, (client: Client, name: string) => Promise<unknown>>} */
 const operations = {
   fill: (client, name) => client.set(name, value),
   writes: (client, name) => client.set(name, value),
   reads: (client, name) => client.get(name),
-  withLock: (client, _, caller) => client.withLock(`lock/${caller}`, () => {}),
-  // The next request follows the release in the same tick, as in a plain loop.
-  async 'lock, same name'(client, _, caller) {
-    void held[caller]?.release();
-    held[caller] = await client.lock(`same/${caller}`);
-  },
-  'lock, different names': async (client, name) => void (await client.lock(`lock/${name}`)).release(),
 };
 
 /**
@@ -59,7 +49,7 @@ serve({
       ? await Promise.all(Array.from({ length: load.callers }, () => connect(leader)))
       : [(shared[leader] ??= await connect(leader))];
     const send = operations[load.operation ?? 'writes'];
-    const result = await runClosedLoop(load, (name, caller) => send(clients[caller % clients.length], name, caller));
+    const result = await runClosedLoop(load, (name, caller) => send(clients[caller % clients.length], name));
     if (load.separateClients) await Promise.all(clients.map((client) => client[Symbol.asyncDispose]()));
     return result;
   },
