@@ -27,9 +27,7 @@ const benchmarks = {
   'large-state': 'pauses of a large defineStateMachine during a snapshot, a backup, a check and a join',
   objects: 'snapshots of 100 MB in defineObjects, with viewers and steady writes',
   versions: 'write throughput with versions and alarms, a migration of 100,000 objects, and their alarms',
-  micro: 'the Raft core, the message codec and the log encoder in isolation',
   storage: 'append rate and recovery time of a storage backend',
-  connections: 'write latency next to thousands of idle and stalled connections',
   'idle-groups': 'CPU time, memory and messages of thousands of idle Raft groups',
   'active-groups': 'throughput, CPU time and messages of writes to up to 1,000 Raft groups, on both transports',
 };

@@ -30,11 +30,9 @@ import { clientProgram, cpuMs, freeAddresses, kill, root, runNode, start, startW
  * @property {string} [checkout] The built checkout whose servers and client library run.
  * @property {boolean} [tls] Use mutual TLS.
  * @property {boolean} [etcd] Also serve etcd's API.
- * @property {(string | number)[]} [serverFlags]
- * @property {(string | number)[]} [clientFlags]
  */
 
-/** @typedef {{ role: string, term: number, leaderId?: string }} Status */
+/** @typedef {{ role: string, leaderId?: string }} Status */
 
 const size = 3;
 
@@ -43,7 +41,7 @@ const size = 3;
  * @param {ClusterOptions} options
  */
 export async function startCluster(options) {
-  const { directory, transport, storage = 'inmemory', checkout = root, serverFlags = [], clientFlags = [] } = options;
+  const { directory, transport, storage = 'inmemory', checkout = root } = options;
   const free = await freeAddresses(3 * size);
   const [addresses, httpAddresses, etcdAddresses] = [0, size, 2 * size].map((at) => free.slice(at, at + size));
   const peers = addresses.map((address, index) => `${index + 1}=${address}`).join(',');
@@ -65,7 +63,7 @@ export async function startCluster(options) {
     if (storage !== 'inmemory') args.push('--data', join(directory, id));
     if (options.etcd) args.push('--etcd-listen', etcdAddresses[index]);
     args.push('--stop-on-stdin-end', ...tlsFlags(`node-${id}`));
-    return start(process.execPath, [serverProgram(checkout), ...args, ...serverFlags]);
+    return start(process.execPath, [serverProgram(checkout), ...args]);
   });
 
   /** @type {(http: string) => Promise<Status | undefined>} */
@@ -85,7 +83,7 @@ export async function startCluster(options) {
    */
   async function client(args) {
     const common = toArguments({ peers: await leader(), transport, output: 'json' });
-    return JSON.parse(await runNode([clientProgram, ...args, ...common, ...tlsFlags('client'), ...clientFlags]));
+    return JSON.parse(await runNode([clientProgram, ...args, ...common, ...tlsFlags('client')]));
   }
 
   const library = loadGenerator('kv-load', {
@@ -102,8 +100,6 @@ export async function startCluster(options) {
     processes,
     leader,
     client,
-    /** The highest term of any server. It grows with each election. */
-    term: async () => Math.max(...(await statuses()).map((status) => status?.term ?? 0)),
     /**
      * Runs a load through the client library of the servers' checkout. Rejects if a request fails.
      * @type {(load: Load) => Promise<LoadResult>}
@@ -111,17 +107,6 @@ export async function startCluster(options) {
     libraryLoad: async (load) => library.run(await leader(), load),
     /** @param {Load} load */
     etcdLoad: async (load) => etcd.run(`http://${etcdAddresses[addresses.indexOf(await leader())]}`, load),
-    /**
-     * Runs writes or reads through `raft-client bench`, which counts failed requests and continues.
-     * @type {(load: Load) => Promise<LoadResult>}
-     */
-    async load({ callers, seconds, warmUp, operation }) {
-      const reads = operation === 'reads' ? 1 : 0;
-      const flags = toArguments({ clients: callers, duration: seconds, 'warm-up': warmUp, reads });
-      const report = await client(['bench', ...flags]);
-      const { perSecond, p50Ms, p99Ms } = reads ? report.reads : { ...report, perSecond: report.writesPerSecond };
-      return { perSecond, p50Ms, p99Ms, errors: report.errors };
-    },
     async stop() {
       await Promise.all([library.stop(), etcd.stop()]);
       await kill(processes);

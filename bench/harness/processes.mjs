@@ -1,7 +1,7 @@
 // Child processes, their resource usage, and the checkouts that they run from.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { createServer } from 'node:net';
 import { join, resolve } from 'node:path';
@@ -85,14 +85,13 @@ export function killAll() {
 }
 
 /**
- * Runs a Node.js program and returns what it printed. Like `raft-client bench` after a failed request, a program may
- * print a report and still exit with an error code, so the exit code only counts when there is no output.
+ * Runs a Node.js program and returns what it printed.
  * @param {(string | number)[]} args
  */
 export async function runNode(args) {
   const child = start(process.execPath, args, ['ignore', 'pipe', 'inherit']);
   const [output, [code, signal]] = await Promise.all([child.stdout && text(child.stdout), once(child, 'close')]);
-  if (code !== 0 && !output) throw new Error(`${args[0]} exited with ${signal ?? code}`);
+  if (code !== 0) throw new Error(`${args[0]} exited with ${signal ?? code}`);
   return output ?? '';
 }
 
@@ -152,9 +151,3 @@ export const residentMiB = ({ pid }) =>
  */
 export const peakMiB = ({ pid }) =>
   Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
-
-/**
- * Includes sockets. Requires /proc.
- * @param {ChildProcess} child
- */
-export const openFiles = ({ pid }) => readdirSync(`/proc/${pid}/fd`).length;

@@ -1,29 +1,28 @@
-// Opens misbehaving connections for the connections benchmark, and tells its parent how many are open:
+// Opens misbehaving connections, and tells its parent how many are open:
 //   node crowd.mjs OPTIONS-JSON
-// `idle` sends only the handshake, `half` stalls in the middle of a request, and `reader` requests large values and never
+// `idle` sends only the handshake, `half` stalls in the middle of a request, and `reader` requests a large value and never
 // reads the responses.
 import { once } from 'node:events';
 import { connect as connectHttp2 } from 'node:http2';
 import { connect, createServer } from 'node:net';
 import { constants, setPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { encodeCalls, kvV1 } from '@raft/proto';
-import { serve } from '../../scripts/child.mjs';
-import { addressOf } from '../harness/processes.mjs';
-import { grpcMessage, pipelineHeaders, tcpFrame, tcpHello, tcpKinds } from './frames.mjs';
+import { crc32 } from 'node:zlib';
+import { encodeCalls, encodeHello, kvV1 } from '@raft/proto';
+import { serve } from '../../../scripts/child.mjs';
 
 // Real clients run on other machines, so these must not take CPU time from the servers.
 setPriority(constants.priority.PRIORITY_LOW);
 
-/** @type {{ kind: string, transport: string, count: number, values: number, addresses: string[] }} */
-const { kind, transport, count, values, addresses } = JSON.parse(process.argv[2]);
+/** @type {{ kind: string, transport: string, count: number, key: string, addresses: string[] }} */
+const { kind, transport, count, key, addresses } = JSON.parse(process.argv[2]);
 const concurrentConnects = 100;
-/** @param {number} id */
-const request = (id) =>
-  kvV1.Request.encode({ timeoutMs: 60_000, get: { key: Buffer.from(`long/${id % values}`) } }).finish();
-const calls = encodeCalls(Array.from({ length: 20 }, (_, id) => ({ id, payload: request(id) })));
+const request = kvV1.Request.encode({ timeoutMs: 60_000, get: { key: Buffer.from(key) } }).finish();
+const calls = encodeCalls(Array.from({ length: 20 }, (_, id) => ({ id, payload: request })));
+const hello = encodeHello({ kind: 'client', clusterId: '', nodeId: '', targetId: '', address: '' });
+const tcpKinds = { hello: 1, calls: 4 };
 
-const greeting = transport === 'tcp' ? tcpHello : await recordHttp2();
+const greeting = transport === 'tcp' ? tcpFrame(tcpKinds.hello, hello) : await recordHttp2();
 const message = transport === 'tcp' ? tcpFrame(tcpKinds.calls, calls) : http2Message(calls);
 /** @type {Record<string, Buffer[]>} */
 const bytesByKind = { idle: [greeting], half: [greeting, message.subarray(0, -10)], reader: [greeting, message] };
@@ -58,15 +57,34 @@ async function dial(address) {
   if (kind === 'idle') await new Promise((resolve) => void socket.once('data', resolve).once('close', resolve));
 }
 
+/**
+ * @param {number} kind
+ * @param {Uint8Array} payload
+ */
+function tcpFrame(kind, payload) {
+  const header = Buffer.alloc(9);
+  header.writeUInt32BE(payload.length, 0);
+  header[4] = kind;
+  header.writeUInt32BE(crc32(payload, kind), 5);
+  return Buffer.concat([header, payload]);
+}
+
 /** Records the bytes with which an HTTP/2 client opens a stream, so that every connection can replay them. */
 async function recordHttp2() {
   /** @type {Buffer[]} */
   const chunks = [];
   const server = createServer((socket) => socket.on('data', (chunk) => chunks.push(chunk)).on('error', () => {}));
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const session = connectHttp2(`http://${addressOf(server)}`);
+  const session = connectHttp2(`http://127.0.0.1:${server.address().port}`);
   session.on('error', () => {});
-  session.request(pipelineHeaders).on('error', () => {});
+  const headers = {
+    ':method': 'POST',
+    ':path': '/kv.v1.KV/Pipeline',
+    'content-type': 'application/grpc',
+    te: 'trailers',
+    'user-agent': 'crowd',
+  };
+  session.request(headers).on('error', () => {});
   while (!hasHeaders(Buffer.concat(chunks))) await sleep(10);
   session.destroy();
   server.close();
@@ -94,7 +112,9 @@ function http2Message(payload) {
   const head = Buffer.alloc(9);
   head.writeUIntBE(payload.length + 5, 0, 3);
   head[8] = 1;
-  return Buffer.concat([head, grpcMessage(payload)]);
+  const prefix = Buffer.alloc(5);
+  prefix.writeUInt32BE(payload.length, 1);
+  return Buffer.concat([head, prefix, payload]);
 }
 
 /**
