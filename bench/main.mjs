@@ -26,7 +26,7 @@ const benchmarks = {
   memory: 'peak memory and event-loop pauses with many keys, large values and churn',
   'large-state': 'pauses of a large defineStateMachine during a snapshot, a backup, a check and a join',
   objects: 'snapshots of 100 MB in defineObjects, with viewers and steady writes',
-  versions: 'write throughput with versions and alarms, a migration of 100,000 objects, and their alarms',
+  versions: 'a version switch with 100,000 objects, and their alarms',
   storage: 'append rate and recovery time of a storage backend',
   'idle-groups': 'CPU time, memory and messages of thousands of idle Raft groups',
   'active-groups': 'throughput, CPU time and messages of writes to up to 1,000 Raft groups, on both transports',

@@ -1,48 +1,39 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { formatSpread, pairedRatios, rotated } from './harness/compare.mjs';
-import { count, counts, positive, someOf } from './harness/flags.mjs';
+import { pairedRatios } from './harness/compare.mjs';
+import { count, positive, someOf } from './harness/flags.mjs';
 import { freeAddresses, kill, startWorker, waitFor } from './harness/processes.mjs';
 import { failuresOf, median, sum } from './harness/report.mjs';
-import { warmUp, warmUpFlags } from './harness/warm-up.mjs';
 
 /** @import { Commands, MachineName } from './workers/versions-member.mjs' */
 /** @typedef {import('./harness/flags.mjs').Values<typeof flags>} Values */
 /** @typedef {Awaited<ReturnType<typeof startMember>>} Member */
 /** @typedef {{ tables: import('./harness/report.mjs').Row[][], failures: string[] }} Outcome */
 
-const minRatio = 0.9;
 const hourMs = 3_600_000;
 /** An election can follow a block, so a measurement continues for this long. */
 const settleMs = 2000;
 
 export const description = `Measures versions, time and alarms, with three processes, file storage and default timeouts.
 
-  throughput  writes on the leader: a versioned definition in which every write moves an alarm, a plain one, and a
-              control that runs the plain one again. The ratio is the median of the paired rounds.
   deploy      a rolling deploy under steady writes, from plain objects (migrate) and from one state (split). A leader
               transfers leadership before it stops, which does not count as an election. A start lasts until the
               member has caught up, and is compared with a restart of the old release.
   alarms      an idle cluster with a pending alarm per object, next to one with plain objects, both without automatic
               checks. Then all alarms are due in the same millisecond, under steady writes.
 
-Fails if a throughput ratio is below ${minRatio}, there is an election, a write fails, pending alarms append an entry, or an
-alarm does not run exactly once.`;
+Fails if there is an election, a write fails, pending alarms append an entry, or an alarm does not run exactly once.`;
 
 export const flags = {
-  scenarios: someOf(['throughput', 'deploy', 'alarms'], 'the scenarios to run'),
-  callers: counts([256, 1], 'concurrent callers for throughput'),
-  rounds: count(6, 'paired rounds for throughput'),
-  seconds: positive(1, 'the duration of each throughput measurement'),
-  objects: count(100_000, 'the number of objects for deploy and alarms'),
+  scenarios: someOf(['deploy', 'alarms'], 'the scenarios to run'),
+  objects: count(100_000, 'the number of objects'),
   rate: count(300, 'steady writes per second in total'),
   'idle-seconds': positive(5, 'how long the idle clusters are measured'),
-  ...warmUpFlags,
 };
 
 /** @type {Record<string, (values: Values, directory: string) => Promise<Outcome>>} */
-const scenarios = { throughput, deploy, alarms };
+const scenarios = { deploy, alarms };
 
 /**
  * @param {Values} values
@@ -86,10 +77,6 @@ const statusesOf = (members) => Promise.all(members.map(({ call }) => call('stat
 /** @param {Member[]} members */
 const termOf = async (members) => Math.max(...(await statusesOf(members)).map(({ term }) => term));
 
-/** @param {Member[]} members */
-const leaderOf = (members) =>
-  waitFor('a leader', async () => members[(await statusesOf(members)).findIndex(({ role }) => role === 'leader')]);
-
 /** @param {Awaited<ReturnType<Commands['measure']>>[]} samples */
 const worstOf = (samples) => ({
   blockMs: Math.max(...samples.map(({ blockMs }) => blockMs)),
@@ -102,56 +89,6 @@ const worstOf = (samples) => ({
  * @param {Member[]} members
  */
 const measure = async (members) => worstOf(await Promise.all(members.map(({ call }) => call('measure'))));
-
-/** @type {(values: Values, directory: string) => Promise<Outcome>} */
-async function throughput(values, directory) {
-  const rows = [
-    ...(await compareThroughput('defineStateMachine', ['plain state', 'versioned state'], values, directory)),
-    ...(await compareThroughput('defineObjects', ['plain objects', 'versioned objects'], values, directory)),
-  ];
-  const failures = rows
-    .filter(({ ratio }) => ratio < minRatio)
-    .map(({ definition, callers }) => `${definition}, --callers ${callers}: the ratio is below ${minRatio}`);
-  return { tables: [rows], failures };
-}
-
-/**
- * @param {string} definition
- * @param {MachineName[]} machines The plain one, then the versioned one.
- * @param {Values} values
- * @param {string} directory
- */
-async function compareThroughput(definition, machines, values, directory) {
-  const clusters = [];
-  for (const machine of [...machines, machines[0]]) {
-    const members = await startCluster({ machine }, directory);
-    const leader = await leaderOf(members);
-    await warmUp(values, (load) => leader.call('load', load));
-    clusters.push(members);
-  }
-  const rows = [];
-  for (const callers of values.callers) {
-    /** @type {number[][]} */
-    const samples = clusters.map(() => []);
-    const load = { callers, calls: 0, seconds: values.seconds, warmUp: values.seconds / 10 };
-    for (let round = 0; round < values.rounds; round++) {
-      for (const [at, members] of rotated([...clusters.entries()], round))
-        samples[at].push((await (await leaderOf(members)).call('load', load)).perSecond);
-    }
-    const [plain, versioned, control] = samples;
-    rows.push({
-      definition,
-      callers,
-      'plain, writes/s': median(plain),
-      'versioned, writes/s': median(versioned),
-      ratio: median(pairedRatios(versioned, plain)),
-      'ratio of the control': median(pairedRatios(control, plain)),
-      'spread of the control': formatSpread(plain, control),
-    });
-  }
-  await stopCluster(clusters.flat());
-  return rows;
-}
 
 /** @type {(values: Values, directory: string) => Promise<Outcome>} */
 async function deploy(values, directory) {

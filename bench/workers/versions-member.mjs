@@ -5,7 +5,6 @@ import { defineObjects, defineStateMachine, startNode } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
 import { tcpTransport } from '@raft/transport-tcp';
 import { serve } from '../../scripts/child.mjs';
-import { runClosedLoop } from './closed-loop.mjs';
 
 /** @typedef {keyof typeof machines} MachineName */
 /** @typedef {{ name: string, visits: number, expiresAt: number }} Account */
@@ -73,8 +72,6 @@ const migrate = (account) => ({ ...account, name: account.name.toUpperCase() });
 const plainObjects = defineObjects(plain);
 
 const machines = {
-  'plain state': () => defineStateMachine(plain),
-  'versioned state': () => defineStateMachine(timed),
   'plain objects': () => plainObjects,
   'versioned objects': () => defineObjects(timed),
   'migrated objects': () => defineObjects({ ...timed, previous: plainObjects, migrate }),
@@ -121,8 +118,6 @@ const commands = {
       alarms,
     };
   },
-  /** @param {import('../harness/warm-up.mjs').WarmUpLoad} load */
-  load: (load) => runClosedLoop({ ...load, operation: 'set' }, (key) => node.propose(['visit', key])),
   /**
    * Creates all objects, or sets their deadlines again.
    * @param {number} expiresAt
