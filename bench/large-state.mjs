@@ -1,22 +1,25 @@
 import { join } from 'node:path';
 import { againstFlag, checkoutsOf } from './harness/compare.mjs';
-import { count } from './harness/flags.mjs';
+import { count, someOf } from './harness/flags.mjs';
 import { freeAddresses, kill, startWorker } from './harness/processes.mjs';
 import { failuresOf } from './harness/report.mjs';
 
 /** @typedef {import('./workers/large-state-member.mjs').Commands} Commands */
 
-export const description = `Measures a large defineStateMachine in joinCluster, with three processes, directories and default election timeouts.
+export const description = `Measures a large state in joinCluster, with three processes, directories and default election timeouts.
+defineStateMachine keeps all records in one object, and defineObjects has an object for each.
 
-Every process proposes commands steadily. The leader takes a snapshot, streams a backup and runs a check, and then a
-fourth process joins. The longest block of an event loop and the longest wait of a command are measured in the first three.
+Every process proposes commands steadily. The leader takes a snapshot, streams a backup and runs a check. A fourth process
+then joins, is killed, and restarts. Each of its starts lasts until it has completed a write. The longest block of an event
+loop, the longest wait of a command and the peak memory so far are measured in the first three.
 Commands have a long timeout, so that the whole wait is measured.
 
 Fails if this build has an election, or if one of its commands or operations fails.`;
 
 export const flags = {
   against: againstFlag,
-  records: count(300_000, 'records of about 80 bytes, in one object'),
+  machines: someOf(['defineStateMachine', 'defineObjects'], 'state machines'),
+  records: count(300_000, 'records of about 80 bytes'),
   rate: count(60, 'commands per second in total'),
 };
 
@@ -29,8 +32,10 @@ export const flags = {
 export async function run(values, directory) {
   const results = [];
   for (const [at, [build, checkout]] of [...checkoutsOf(values.against, directory)].entries()) {
-    for (const row of await measureBuild(values, checkout, join(directory, `data-${at}`)))
-      results.push({ build, ...row });
+    for (const machine of values.machines) {
+      const rows = await measureCluster(values, { checkout, machine }, join(directory, `${machine}-${at}`));
+      results.push(...rows.map((row) => ({ build, machine, ...row })));
+    }
   }
   const own = results.filter(({ build }) => build === 'this' || build === 'control');
   const failures = failuresOf({
@@ -42,16 +47,17 @@ export async function run(values, directory) {
 
 /**
  * @param {Values} values
- * @param {string} checkout
+ * @param {{ checkout: string, machine: string }} subject
  * @param {string} directory
  */
-async function measureBuild({ records, rate }, checkout, directory) {
+async function measureCluster({ records, rate }, subject, directory) {
   const addresses = await freeAddresses(4);
   const discover = addresses.slice(0, 3);
   /** @type {(at: number) => ReturnType<typeof startWorker<Commands>>} */
   const start = (at) =>
     startWorker('large-state-member', {
-      checkout,
+      ...subject,
+      records,
       discover,
       listen: addresses[at],
       directory: join(directory, String(at)),
@@ -59,25 +65,30 @@ async function measureBuild({ records, rate }, checkout, directory) {
   const members = await Promise.all([0, 1, 2].map(start));
   const children = members.map(({ child }) => child);
   const measure = () => Promise.all(members.map(({ call }) => call('measure')));
-  await members[0].call('fill', records);
+  await members[0].call('fill');
   await Promise.all(members.map(({ call }) => call('startWriting', rate / members.length)));
   const rows = [];
-  for (const operation of /** @type {const} */ (['snapshot', 'backup', 'check', 'new member'])) {
+  for (const operation of /** @type {const} */ (['snapshot', 'backup', 'check', 'new member', 'restart'])) {
     const before = await measure();
     const leader = members.find((_, at) => before[at].role === 'leader') ?? members[0];
+    if (operation === 'restart') await kill(children.slice(members.length));
+    const startedAt = performance.now();
     let failed = 0;
     try {
-      if (operation === 'new member') children.push((await start(3)).child);
+      if (operation === 'new member' || operation === 'restart') children.push((await start(3)).child);
       else await leader.call(operation);
     } catch (error) {
       console.error(String(error));
       failed++;
     }
+    const seconds = (performance.now() - startedAt) / 1000;
     const after = await measure();
     rows.push({
       operation,
+      'time, s': seconds,
       'longest block, ms': Math.max(...after.map(({ blockMs }) => blockMs)),
       'longest wait, ms': Math.max(...after.map(({ waitMs }) => waitMs)),
+      'peak RSS, MiB': Math.max(...after.map(({ peakMiB }) => peakMiB)),
       elections: after[0].term - before[0].term,
       failed: after.reduce((sum, member) => sum + member.failed, failed),
     });

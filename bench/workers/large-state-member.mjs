@@ -1,33 +1,64 @@
 // One process of the large-state benchmark.
-import { join } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { pathToFileURL } from 'node:url';
 import { serve } from '../../scripts/child.mjs';
+import { importFrom } from '../harness/processes.mjs';
 
-/** @type {{ checkout: string, discover: string[], listen: string, directory: string }} */
-const { checkout, ...options } = JSON.parse(process.argv[2]);
-/** @param {string} name */
-const load = (name) => import(pathToFileURL(join(checkout, 'packages', name, 'dist/index.js')).href);
-/** @type {[typeof import('@raft/core'), typeof import('@raft/embedded')]} */
-const [{ defineStateMachine }, { joinCluster }] = await Promise.all([load('core'), load('embedded')]);
+/** @type {{ checkout: string, machine: keyof typeof workloads, records: number, discover: string[], listen: string, directory: string }} */
+const { checkout, machine, records, ...options } = JSON.parse(process.argv[2]);
+/** @type {typeof import('@raft/core')} */
+const { defineObjects, defineStateMachine } = await importFrom('@raft/core', checkout);
+/** @type {typeof import('@raft/embedded')} */
+const { joinCluster } = await importFrom('@raft/embedded', checkout);
 
 const patient = { timeoutMs: 120_000 };
-/** @type {Record<string, object>} */
-const users = {};
-const stateMachine = defineStateMachine({
-  initial: { visits: 0, users },
-  commands: {
-    add(state, /** @type {number} */ from, /** @type {number} */ to) {
-      for (let id = from; id < to; id++)
-        state.users[`user-${id}`] = { id, name: `name ${id}`, tags: ['a', 'b'], balance: 3 * id };
-    },
-    visit: (state) => ++state.visits,
+/** @param {number} id */
+const userOf = (id) => ({ id, name: `name ${id}`, tags: ['a', 'b'], balance: 3 * id });
+
+/** @typedef {(from: number, to: number) => Promise<unknown>} AddRecords */
+
+const workloads = {
+  async defineStateMachine() {
+    /** @type {Record<string, object>} */
+    const users = {};
+    const stateMachine = defineStateMachine({
+      initial: { visits: 0, users },
+      commands: {
+        add(state, /** @type {number} */ from, /** @type {number} */ to) {
+          for (let id = from; id < to; id++) state.users[`user-${id}`] = userOf(id);
+        },
+        visit: (state) => ++state.visits,
+      },
+      queries: {},
+    });
+    const { app, node, ready } = await joinCluster({ ...options, stateMachine, logger() {} });
+    /** @type {AddRecords} */
+    const add = (from, to) => app.propose(['add', from, to], patient);
+    return { node, ready, add, write: () => app.propose(['visit'], patient) };
   },
-  queries: {},
-});
-const { app, node, ready } = await joinCluster({ ...options, stateMachine, logger() {} });
+  async defineObjects() {
+    const stateMachine = defineObjects({
+      initial: userOf(0),
+      commands: {
+        add: (user, /** @type {number} */ id) => void Object.assign(user, userOf(id)),
+        visit: (user) => ++user.balance,
+      },
+      queries: {},
+    });
+    const { app, node, ready } = await joinCluster({ ...options, stateMachine, logger() {} });
+    /** @type {AddRecords} */
+    const add = (from, to) =>
+      Promise.all(
+        Array.from({ length: to - from }, (_, at) => app.propose(['add', `user-${from + at}`, from + at], patient)),
+      );
+    const write = () => app.propose(['visit', `user-${Math.floor(Math.random() * records)}`], patient);
+    return { node, ready, add, write };
+  },
+};
+
+const { node, ready, add, write } = await workloads[machine]();
 await ready(patient);
+await write();
 
 const delays = monitorEventLoopDelay({ resolution: 1 });
 delays.enable();
@@ -36,7 +67,7 @@ const waits = [];
 
 async function visit() {
   const startedAt = performance.now();
-  return app.propose(['visit'], patient).then(
+  return write().then(
     () => performance.now() - startedAt,
     () => Number.NaN,
   );
@@ -44,10 +75,8 @@ async function visit() {
 
 /** @typedef {typeof commands} Commands */
 const commands = {
-  /** @param {number} records */
-  async fill(records) {
-    for (let from = 0; from < records; from += 2000)
-      await app.propose(['add', from, Math.min(records, from + 2000)], patient);
+  async fill() {
+    for (let from = 0; from < records; from += 2000) await add(from, Math.min(records, from + 2000));
   },
   /** @param {number} rate */
   startWriting: (rate) => void setInterval(() => waits.push(visit()), 1000 / rate),
@@ -71,6 +100,7 @@ const commands = {
       role,
       term,
       blockMs,
+      peakMiB: process.resourceUsage().maxRSS / 1024,
       waitMs: Math.max(...all.filter(Number.isFinite)),
       failed: all.filter(Number.isNaN).length,
     };
