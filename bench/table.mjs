@@ -8,7 +8,7 @@ import { coldSeconds, warmUp, warmUpFlags } from './harness/warm-up.mjs';
 
 /** @import { Load, LoadResult } from './harness/cluster.mjs' */
 /** @typedef {Omit<Awaited<ReturnType<typeof startEtcd>>, 'clientUrls' | 'leaderUrl'>} Target */
-/** @typedef {Omit<LoadResult, 'errors' | 'clientCpuMs'> & { serverCpuUs?: number, clientCpuUs?: number }} Measurement */
+/** @typedef {Omit<LoadResult, 'clientCpuMs'> & { serverCpuUs?: number, clientCpuUs?: number }} Measurement */
 /** @typedef {Measurement & { cluster: string, operation: string, callers: number, round: number }} Result */
 
 /**

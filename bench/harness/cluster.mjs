@@ -18,7 +18,7 @@ import { clientProgram, cpuMs, freeAddresses, kill, root, runNode, start, startW
  */
 
 /**
- * @typedef {{ perSecond: number, p50Ms: number, p99Ms: number, errors: number, clientCpuMs?: number }} LoadResult
+ * @typedef {{ perSecond: number, p50Ms: number, p99Ms: number, clientCpuMs?: number }} LoadResult
  * @typedef {{ leader: string, load: Load }} LoadRequest
  */
 

@@ -54,7 +54,7 @@ export function start(program, args, stdio = ['pipe', 'ignore', 'inherit']) {
  */
 export async function startWorker(name, options) {
   /** @type {Child<Commands>} */
-  const worker = startChild(workerProgram(name), [JSON.stringify(options)], { execArgv: ['--expose-gc'] });
+  const worker = startChild(workerProgram(name), [JSON.stringify(options)]);
   track(worker.child);
   await worker.ready();
   return worker;
@@ -137,13 +137,6 @@ export function cpuMs({ pid }) {
   const msPerTick = 10;
   return msPerTick * (Number(user) + Number(system));
 }
-
-/**
- * Requires /proc.
- * @param {ChildProcess} child
- */
-export const residentMiB = ({ pid }) =>
-  Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
 
 /**
  * The highest resident memory so far. Requires /proc.

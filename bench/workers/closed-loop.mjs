@@ -37,5 +37,5 @@ export async function runClosedLoop({ callers, seconds, warmUp, operation, keys 
   maxRequests = operation === 'fill' ? keys : calls;
   await loops;
   const [p50Ms, p99Ms] = [50, 99].map((percentile) => latency.percentile(percentile) / 1000);
-  return { perSecond, p50Ms, p99Ms, errors: 0 };
+  return { perSecond, p50Ms, p99Ms };
 }
