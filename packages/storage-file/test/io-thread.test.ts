@@ -1,4 +1,3 @@
-import assert from 'node:assert/strict';
 import { constants, fstatSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -6,7 +5,7 @@ import { fileStorage } from '@raft/storage-file';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { IoThread } from '../src/disk/io-thread.js';
 import { createNodeFileSystem } from '../src/disk/node-file-system.js';
-import { failAt, startFaultyThread } from './support/faulty-thread.js';
+import { failAt, startFaultyThread, stopThread } from './support/faulty-thread.js';
 import { entry, identity } from './support/model.js';
 
 let directory: string;
@@ -19,10 +18,7 @@ beforeEach(async () => {
 });
 afterEach(async () => {
   await thread.call('close', fd);
-  if (!thread.isStopped) {
-    await failAt(thread, 1, 'exit');
-    await assert.rejects(thread.call('readdir', directory), /the I\/O thread stopped/);
-  }
+  await stopThread(thread);
 });
 
 test('errors keep the fields of system errors', async () => {

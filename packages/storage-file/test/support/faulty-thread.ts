@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { ioProgram } from '../../src/disk/io-program.js';
 import { IoThread } from '../../src/disk/io-thread.js';
 
@@ -31,4 +32,10 @@ export const startFaultyThread = (): Promise<IoThread> => IoThread.start(injecto
 export async function failAt(thread: IoThread, at: number, fault: ThreadFault): Promise<boolean> {
   const [left] = await thread.call('readdir', `fault ${at} ${fault}`);
   return Number(left) <= 0;
+}
+
+export async function stopThread(thread: IoThread): Promise<void> {
+  if (thread.isStopped) return;
+  await failAt(thread, 1, 'exit');
+  await assert.rejects(thread.call('readdir', '.'), /the I\/O thread stopped/);
 }
