@@ -11,6 +11,7 @@ import { readManifest } from '../src/leveldb/manifest.js';
 import { findUnreadable } from '../src/leveldb/table-check.js';
 import { savable } from '../src/leveldb/table-salvage.js';
 import { fixedAndNewSeeds } from '../../../tests/support/seed.js';
+import { isLong } from '../../../tests/support/tier.js';
 import { filesOf, writeFiles } from './support/corruption.js';
 
 // Compacting a block with corrupt keys aborts the process with a LevelDB assertion, so a regression fails this whole
@@ -106,7 +107,8 @@ describe.each(['compressed', 'not compressed'])('storage-level: corrupt tables, 
     for (const path of tables) assert.equal(findUnreadable(Buffer.from(files.get(path)!).fill(0x80, 0, 1000)), 0);
     const keys = await merge(directory);
     const outcomes = { read: 0, saved: 0 };
-    for (const seed of fixedAndNewSeeds(100)) {
+    const seeds = isLong ? 100 : 10;
+    for (const seed of fixedAndNewSeeds(seeds)) {
       const random = seededRandom(seed);
       const path = tables[seed % tables.length]!;
       const table = Buffer.from(files.get(path)!);
@@ -123,7 +125,7 @@ describe.each(['compressed', 'not compressed'])('storage-level: corrupt tables, 
       if (isReadable) assert.ok(found > keys / 2, `seed ${seed}: ${found} of ${keys} keys are left`);
       outcomes[isReadable ? 'read' : 'saved']++;
     }
-    assert.ok(outcomes.read > 5 && outcomes.saved > 30, JSON.stringify(outcomes));
+    assert.ok(outcomes.read > 0.05 * seeds && outcomes.saved > 0.3 * seeds, JSON.stringify(outcomes));
   });
 });
 
@@ -170,7 +172,7 @@ describe('storage-level: adjacent tables', () => {
     const places = [
       end + 100,
       intact.length - 60,
-      ...Array.from({ length: 20 }, () => end + 20 + random() * (intact.length - end - 20)),
+      ...Array.from({ length: isLong ? 20 : 1 }, () => end + 20 + random() * (intact.length - end - 20)),
     ];
     for (const place of places.map(Math.floor)) {
       const table = Buffer.from(intact);
@@ -241,7 +243,7 @@ describe('storage-level: adjacent tables', () => {
       (at: number) => [0, 8, 0x80, 0x80, 0x10][at % 5]!,
       (at: number) => [0, 9, 1][at % 3]!,
     ]) {
-      const table = Buffer.alloc(2 ** 20);
+      const table = Buffer.alloc(isLong ? 2 ** 20 : 2 ** 16);
       for (let at = 0; at < table.length; at++) table[at] = fill(at);
       assert.equal(savable(table).length, 0);
     }

@@ -3,17 +3,17 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ClassicLevel } from 'classic-level';
 import { beforeEach, describe, test } from 'vitest';
-import { decodeConfiguration, seededRandom, StorageError } from '@raft/core';
+import { decodeConfiguration } from '@raft/core';
 import type { StorageInspector } from '@raft/core';
 import { inspectLevelStorage, levelDatabase, levelStorage } from '@raft/storage-level';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { levelOptions } from '../src/leveldb/options.js';
+import { footerBytes } from '../src/leveldb/table.js';
 import { GroupKeys, Kind, lastSnapshot } from '../src/format/keys.js';
-import { fixedAndNewSeeds } from '../../../tests/support/seed.js';
-import { damage, filesOf, isDiagnosticFile, kinds, openContent, writeFiles, written } from './support/corruption.js';
+import { filesOf, isDiagnosticFile, openContent, writeFiles, written } from './support/corruption.js';
 import type { Files } from './support/corruption.js';
-import { contentOf, entries, entry, identity, takeSnapshot } from './support/model.js';
-import type { Content } from './support/model.js';
+import { flip, openGroups, recordsIn, storeId, term, withInspector, writtenGroups } from './support/inspection.js';
+import { entries, entry, identity, takeSnapshot } from './support/model.js';
 
 let root: string;
 let directory: string;
@@ -23,14 +23,8 @@ beforeEach(() => {
   directory = join(root, 'data');
 });
 
-async function inspecting<T>(work: (inspector: StorageInspector) => Promise<T>, groupId?: string): Promise<T> {
-  const inspector = await inspectLevelStorage(groupId === undefined ? { directory } : { directory, groupId });
-  try {
-    return await work(inspector);
-  } finally {
-    await inspector.close();
-  }
-}
+const inspecting = <T>(work: (inspector: StorageInspector) => Promise<T>, groupId?: string): Promise<T> =>
+  withInspector(directory, work, groupId);
 
 async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
   const found: T[] = [];
@@ -42,10 +36,6 @@ async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
 function dataOf(files: Files): Files {
   return new Map([...files].filter(([path]) => !isDiagnosticFile(path) && !path.includes('inspect.tmp-')));
 }
-
-const term = (content: Content): number =>
-  (JSON.parse(content.state) as { hardState: { term: number } }).hardState.term;
-const storeId = (content: Content): string => (JSON.parse(content.state) as { storeId: string }).storeId;
 
 describe('storage-level: inspector', () => {
   test('lists all records and entries of an intact database, reports no problems, and modifies nothing', async () => {
@@ -196,6 +186,24 @@ describe('storage-level: inspector', () => {
     });
   });
 
+  test('repair keeps the entries of a table whose index block is corrupt', async () => {
+    const storage = levelStorage({ directory });
+    await storage.open(identity);
+    await storage.append({ entries: entries(1, 20, 2), hardState: { term: 2, votedFor: 'n1', commitIndex: 20 } });
+    await storage.close();
+    // Opening the database makes LevelDB convert its WAL to a table.
+    const { content } = await openContent(directory);
+    const files = filesOf(directory);
+    // The index block comes just before the footer.
+    for (const [path, bytes] of files)
+      if (path.endsWith('.ldb')) bytes.subarray(-footerBytes - 20, -footerBytes).fill(0xff);
+    writeFiles(directory, files);
+    await inspecting(async (inspector) => {
+      assert.equal((await inspector.repair({ apply: true, copyTo: join(root, 'copy') })).applied, true);
+    });
+    assert.deepEqual((await openContent(directory)).content.entries, content.entries);
+  });
+
   test('reports the missing files of a deleted database, and repair recreates it', async () => {
     await written(directory, 'closed');
     rmSync(join(directory, 'db'), { recursive: true });
@@ -312,116 +320,6 @@ describe('storage-level: inspector', () => {
     });
     assert.deepEqual((await openContent(directory)).content.entries, []);
   });
-
-  test('repair lets every group start after each of 30 random table corruptions', { timeout: 240_000 }, async () => {
-    await writtenGroups(directory);
-    const whole = await openGroups(directory);
-    const files = filesOf(directory);
-    const records = recordsIn(files);
-    const tables = [...files.keys()].filter((path) => path.endsWith('.ldb'));
-    const counts = { whole: 0, cut: 0, empty: 0 };
-    for (const seed of fixedAndNewSeeds(30)) {
-      const random = seededRandom(seed);
-      const below = (limit: number): number => Math.floor(random() * limit);
-      const record = records[below(records.length)]!;
-      const bit = below(8 * record.bytes);
-      const path = tables[below(tables.length)]!;
-      const sector = 512 * below(files.get(path)!.length / 512);
-      const zeroed = Buffer.from(files.get(path)!);
-      zeroed.subarray(sector, sector + 512).fill(0);
-      const [damaged, what] =
-        seed % 2 === 0
-          ? [new Map([...files, [path, zeroed]]), `seed ${seed}, ${path} zeroed at ${sector}`]
-          : [flip(files, record, bit), `seed ${seed}, bit ${bit} from ${record.path} at ${record.offset} on`];
-      writeFiles(directory, damaged);
-      const copyTo = join(root, `copy-${seed}`);
-      await inspecting(async (inspector) => {
-        const plan = await inspector.repair({ apply: true, copyTo });
-        const { problems } = await inspector.verify();
-        // A snapshot may be unrepairable, in which case the node fetches one from the leader.
-        const wrong = problems.filter(({ kind }) => kind !== 'snapshot').map(({ message }) => message);
-        assert.deepEqual(wrong, [], `${what}: ${plan.steps.join('; ')}`);
-      }, 'group0');
-      const found = await openGroups(directory).catch((error: unknown) => {
-        throw new Error(what, { cause: error });
-      });
-      for (const [groupId, { entries: kept }] of found) {
-        const before = whole.get(groupId)!.entries;
-        assert.deepEqual(kept, before.slice(0, kept.length), `${what}, ${groupId}`);
-        counts[kept.length === before.length ? 'whole' : kept.length > 0 ? 'cut' : 'empty']++;
-      }
-      rmSync(copyTo, { recursive: true, force: true });
-    }
-    console.log(`level, logs of groups: ${counts.whole} whole, ${counts.cut} cut, ${counts.empty} empty`);
-    assert.ok(counts.cut > 0 && counts.empty > 0);
-  });
-
-  test(
-    'reports every random corruption that prevents startup, and either repairs it or refuses to',
-    { timeout: 240_000 },
-    async () => {
-      const whole = await written(directory, 'closed');
-      const files = filesOf(directory);
-      const counts = { intact: 0, repaired: 0, refused: 0 };
-      // The share of corruptions that need a repair depends on how far LevelDB has compacted its files.
-      for (let seed = 1001; counts.repaired < 11; seed++) {
-        assert.ok(seed < 1100, `only ${counts.repaired} repairs`);
-        const { damaged, what } = damage(files, kinds[seed % kinds.length]!, seededRandom(seed));
-        writeFiles(directory, damaged);
-        const reads = await openContent(directory).catch((error: unknown) => error as StorageError);
-        writeFiles(directory, damaged);
-        // Startup does not read snapshot data, because a corrupt snapshot can be fetched from another replica.
-        const starts = await openContent(directory, { snapshots: false }).catch(
-          (error: unknown) => error as StorageError,
-        );
-        writeFiles(directory, damaged);
-        const copyTo = join(root, `copy-${seed}`);
-        const outcome = await inspecting(async (inspector) => {
-          const { problems } = await inspector.verify();
-          const dry = await inspector.repair({ apply: false, copyTo });
-          const plan = await inspector.repair({ apply: true, copyTo });
-          assert.deepEqual(dry.steps.map(anonymous), plan.steps.map(anonymous), `seed ${seed}, ${what}`);
-          const left = (await inspector.verify()).problems.map(({ kind }) => kind);
-          return { problems, plan, left };
-        }).catch((error: unknown) => error as StorageError);
-        if (outcome instanceof Error) {
-          assert.ok(outcome instanceof StorageError, `seed ${seed}, ${what}: ${outcome.stack}`);
-          assert.ok(reads instanceof Error, `seed ${seed}, ${what}: it starts, but ${outcome.message}`);
-          counts.refused++;
-          continue;
-        }
-        const { problems, plan, left } = outcome;
-        // A snapshot may be unrepairable, in which case the node fetches one from the leader.
-        assert.ok(
-          left.every((kind) => kind === 'snapshot'),
-          `seed ${seed}, ${what}: ${left.join()} after the repair`,
-        );
-        if (reads instanceof Error) {
-          assert.ok(problems.length > 0, `seed ${seed}, ${what}: nothing found, but ${reads.message}`);
-        }
-        if (starts instanceof Error) {
-          assert.ok(plan.steps.length > 0, `seed ${seed}, ${what}: nothing to repair, but ${starts.message}`);
-        }
-        const { content } = await openContent(directory, { snapshots: left.length === 0 }).catch((error: unknown) => {
-          throw new Error(`seed ${seed}, ${what}: ${plan.steps.join('; ')}`, { cause: error });
-        });
-        if (plan.forgets) {
-          assert.notEqual(storeId(content), storeId(whole));
-          assert.ok(term(content) > term(whole) || content.entries.length < whole.entries.length);
-        } else {
-          assert.deepEqual(content.entries, whole.entries, `seed ${seed}, ${what}`);
-        }
-        const kept = new Set(whole.entries);
-        assert.ok(
-          content.entries.every((each) => kept.has(each)),
-          `seed ${seed}, ${what}`,
-        );
-        counts[plan.applied ? 'repaired' : 'intact']++;
-        rmSync(copyTo, { recursive: true, force: true });
-      }
-      console.log(`level: ${counts.intact} intact, ${counts.repaired} repaired, ${counts.refused} beyond repair`);
-    },
-  );
 });
 
 /** Returns the files with a corrupt WAL. LevelDB reads up to the corruption and silently drops the rest. */
@@ -432,56 +330,6 @@ function damagedLog(): Files {
   const damaged = Buffer.from(bytes);
   damaged[Math.floor(damaged.length * 0.7)]! ^= 8;
   return new Map([...files, [path, damaged]]);
-}
-
-const groupIds = Array.from({ length: 12 }, (_, i) => `group${i}`);
-
-/** Writes many groups and flushes them to tables. Every third group has a snapshot and a compacted log. */
-async function writtenGroups(directory: string): Promise<void> {
-  const database = levelDatabase({ directory });
-  const storages = groupIds.map((groupId) => ({ groupId, storage: database.storage(groupId) }));
-  for (const [i, { groupId, storage }] of storages.entries()) {
-    await storage.open({ ...identity, groupId });
-    await storage.append({ entries: entries(1, 20, 2, 100), hardState: { term: 2, votedFor: 'n1', commitIndex: 20 } });
-    if (i % 3 > 0) continue;
-    await takeSnapshot(storage, 10, 2000);
-    await storage.compact(10);
-  }
-  for (const { storage } of storages) await storage.close();
-  // Opening the database makes LevelDB convert its WAL to a table.
-  await openGroups(directory);
-}
-
-async function openGroups(directory: string): Promise<Map<string, Content>> {
-  const database = levelDatabase({ directory });
-  const found = new Map<string, Content>();
-  const storages = groupIds.map((groupId) => ({ groupId, storage: database.storage(groupId) }));
-  try {
-    for (const { groupId, storage } of storages) {
-      const restored = await storage.open({ ...identity, groupId });
-      found.set(groupId, await contentOf(storage, restored, { snapshots: false }));
-    }
-  } finally {
-    for (const { storage } of storages) await storage.close();
-  }
-  return found;
-}
-
-interface RecordPlace {
-  readonly path: string;
-  readonly offset: number;
-  readonly bytes: number;
-  readonly storeId: string;
-}
-
-/** Finds the group records in the table files. Each range includes the record's key. */
-function recordsIn(files: Files): RecordPlace[] {
-  const tables = [...files].filter(([path]) => path.endsWith('.ldb'));
-  return tables.flatMap(([path, bytes]) =>
-    Array.from(bytes.toString('latin1').matchAll(/.{24}\{"storeId":"([^"]*)".*?\}\}/gs), (match) => {
-      return { path, offset: match.index, bytes: match[0].length, storeId: match[1]! };
-    }),
-  );
 }
 
 /**
@@ -495,15 +343,4 @@ function damageRecord(id: string): void {
     directory,
     records.reduce((damaged, record) => flip(damaged, record, 8 * 40), files),
   );
-}
-
-function flip(files: Files, { path, offset }: RecordPlace, bit: number): Files {
-  const bytes = Buffer.from(files.get(path)!);
-  bytes[offset + (bit >>> 3)]! ^= 1 << (bit & 7);
-  return new Map([...files, [path, bytes]]);
-}
-
-/** Strips paths from a step, because they contain the random name of the scratch directory. */
-function anonymous(step: string): string {
-  return step.replaceAll(/\/[^ ]*/g, '');
 }
