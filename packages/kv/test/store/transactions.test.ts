@@ -101,6 +101,18 @@ describe('a rolling upgrade', () => {
     expect(store.changes(1)).toMatchObject({ latestDeletion: 100 });
   });
 
+  it('starts counting key versions at the upgrade, because earlier snapshots do not store them', async () => {
+    const [running, restored] = [new Store({ isUpgraded: false }), new Store({ isUpgraded: false })];
+    for (const store of [running, restored]) {
+      for (const value of ['x', 'y']) store.apply({ set: { key: 'a', value } });
+      if (store === restored) await store.restart();
+      store.machine.upgraded(1);
+      store.run(set('a'));
+    }
+    expect(restored.contents()).toMatchObject({ items: [{ createRevision: 2, version: 2 }] });
+    expect(running.contents()).toEqual(restored.contents());
+  });
+
   it('gives version 1 to exactly the new commands', () => {
     const { commandVersions } = new Store().machine;
     const versionsOf = (...names: string[]): number[] =>

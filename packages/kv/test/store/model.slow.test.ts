@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { isLong } from '../../../../tests/support/tier.js';
 import { collect } from '../support/machine.js';
 import { type Command, type Compare, Model, type Operation } from './model.js';
 import { readable, Store } from './store.js';
@@ -125,5 +126,5 @@ it('matches a naive model on replicas that restore snapshots at different points
     // These snapshots are read only now, and must not contain anything that happened after they were taken.
     for (const [snapshot, expected] of unread) expect((await collect(snapshot)).equals(expected)).toBe(true);
   });
-  await fc.assert(property, { numRuns: 100, endOnFailure: true });
+  await fc.assert(property, { numRuns: isLong ? 100 : 10, endOnFailure: true });
 });

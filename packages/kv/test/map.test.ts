@@ -1,62 +1,28 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { skipStalls } from '../../../tests/support/stall-free-clock.js';
+import { isLong } from '../../../tests/support/tier.js';
 import { hashSpan } from '../src/state-machine/arena/hash.js';
 import type { Metadata, Stored } from '../src/state-machine/arena/record.js';
 import type { MapView } from '../src/state-machine/arena/view.js';
-import { KvMap, pairOf } from '../src/state-machine/map.js';
-
-skipStalls();
-
-const MiB = 1024 * 1024;
+import { KvMap } from '../src/state-machine/map.js';
+import { filled, generator, numbered, Writer } from './support/map.js';
 
 const lineOf = (key: string, value: string, { revision, createRevision, version, lease }: Metadata): string =>
   [key, value, revision, createRevision, version, lease].join();
 const storedLine = (stored: Stored): string => lineOf(stored.key, stored.value, stored);
-const numbered = (n: number): string => String(n).padStart(16, '0');
-
-/** Returns a function that draws integers below its argument. */
-function generator(seed: number): (bound: number) => number {
-  let state = seed;
-  return (bound) => {
-    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
-    return Math.floor((state / 2 ** 32) * bound);
-  };
-}
-
-class Writer {
-  readonly map: KvMap;
-  revision = 0;
-
-  constructor(map = new KvMap()) {
-    this.map = map;
-  }
-
-  set(key: string, value: string, extra: Partial<Metadata> = {}): Metadata {
-    const metadata = { revision: ++this.revision, createRevision: 1, version: 1, lease: 0, ...extra };
-    const stored = this.map.get(key);
-    if (stored === undefined) this.map.add(pairOf(key, value), metadata);
-    else this.map.replace(stored, pairOf(key, value), metadata);
-    return metadata;
-  }
-
-  delete(key: string): void {
-    const stored = this.map.get(key);
-    if (stored !== undefined) this.map.delete(stored);
-  }
-}
-
-function filled(count: number, valueBytes = 100): Writer {
-  const writer = new Writer();
-  for (let n = 0; n < count; n++) writer.set(numbered(n), 'v'.repeat(valueBytes));
-  return writer;
-}
 
 function listed(map: KvMap, lowestKey: string, limit = Infinity): string[] {
   const lines: string[] = [];
   const cursor = map.seek(Buffer.from(lowestKey, 'latin1'));
   for (let stored = cursor.next(); stored && lines.length < limit; stored = cursor.next())
     lines.push(storedLine(stored));
+  return lines;
+}
+
+function readRest(view: MapView): string[] {
+  const lines: string[] = [];
+  do view.read((stored) => lines.push(storedLine(stored)) > 0);
+  while (!view.isDone);
   return lines;
 }
 
@@ -103,13 +69,11 @@ it('behaves like a Map, and its views never change, while it grows, shrinks and 
     }
     for (const key of keys) writer.delete(key);
     for (const { view, taken, lines } of readers) {
-      do view.read((item) => lines.push(storedLine(item)) > 0);
-      while (!view.isDone);
-      expect(lines).toEqual(taken);
+      expect([...lines, ...readRest(view)]).toEqual(taken);
     }
     expect([map.size, map.allocatedBytes]).toEqual([0, 0]);
   });
-  fc.assert(property, { numRuns: 15, endOnFailure: true });
+  fc.assert(property, { numRuns: isLong ? 15 : 2, endOnFailure: true });
 });
 
 it('distinguishes keys with the same hash, which another seed separates', () => {
@@ -126,80 +90,22 @@ it('distinguishes keys with the same hash, which another seed separates', () => 
   expect(keys.map((key) => writer.map.get(key)?.value)).toEqual(keys);
 });
 
-describe('memory', () => {
-  it('is not allocated for an empty map, and is under 2 KiB for one key', () => {
-    expect(new KvMap().allocatedBytes).toBe(0);
-    expect(filled(1).map.allocatedBytes).toBeLessThan(2048);
-  });
-
-  it.each([
-    ['sorted', 1, 52],
-    ['scattered', 7919, 56],
-  ])('per key is bounded for %s insertions', (_, stride, overheadBytes) => {
-    const writer = new Writer();
-    const count = 100_000;
-    for (let n = 0; n < count; n++) writer.set(numbered((n * stride) % count), 'v'.repeat(100));
-    const { allocatedBytes } = writer.map;
-    expect(allocatedBytes).toBeGreaterThan(count * (116 + 52));
-    expect(allocatedBytes).toBeLessThan(count * (116 + overheadBytes) + 1.25 * MiB);
-  });
-
-  it('is reused in place by a value that fits', () => {
-    const writer = filled(100);
-    const before = writer.map.get(numbered(5))!;
-    for (const length of [100, 97, 40]) {
-      writer.set(numbered(5), 'w'.repeat(length));
-      const { segment, at } = writer.map.get(numbered(5))!;
-      expect([segment === before.segment, at]).toEqual([true, before.at]);
-    }
-  });
-
-  it('stays within 4/3 of the live records under churn with mixed sizes, and while keys are deleted', () => {
-    const draw = generator(1);
-    const count = 10_000;
-    const writer = new Writer();
-    const sizes = new Map<string, number>();
-    let liveBytes = 0;
-    let worstExcess = 0;
-    const note = (key: string): void => {
-      const size = writer.map.get(key)?.recordBytes ?? 0;
-      liveBytes += size - (sizes.get(key) ?? 0);
-      sizes.set(key, size);
-      worstExcess = Math.max(worstExcess, writer.map.allocatedBytes - (4 / 3) * liveBytes);
-    };
-    for (let step = 0; step < 6 * count; step++) {
-      const key = numbered(draw(count));
-      writer.set(key, 'v'.repeat(draw(2 ** (8 + draw(9)))));
-      note(key);
-    }
-    expect(liveBytes).toBeGreaterThan(50 * MiB);
-    for (let n = 0; n < count; n++) {
-      writer.delete(numbered(n));
-      note(numbered(n));
-    }
-    expect(worstExcess).toBeLessThan(3 * MiB + 32 * count);
-  });
-
-  it('is compacted a few records at a time, even if all segments become sparse together', () => {
-    const count = 4000;
-    const writer = filled(count);
-    const probes = Array.from({ length: count / 10 }, (_, n) => numbered(10 * n));
-    const segments = (): unknown[] => probes.map((key) => writer.map.get(key)!.segment);
-    let [before, mostMoved] = [segments(), 0];
-    for (const remainder of [1, 3, 5, 7]) {
-      for (let n = remainder; n < count; n += 10) {
-        writer.delete(numbered(n));
-        const after = segments();
-        mostMoved = Math.max(mostMoved, after.filter((segment, at) => segment !== before[at]).length);
-        before = after;
-      }
-    }
-    expect(mostMoved).toBeGreaterThan(0);
-    expect(mostMoved).toBeLessThan(10);
-  });
-});
-
 describe('a view', () => {
+  it.each<[string, (writer: Writer) => unknown]>([
+    ['a key is added', (writer) => writer.set(`${numbered(2)}a`, 'new')],
+    ['a later record is overwritten', (writer) => writer.set(numbered(2), 'new')],
+    ['a later record is deleted', (writer) => writer.delete(numbered(2))],
+    ['its next record is overwritten', (writer) => writer.set(numbered(1), 'new')],
+    ['a record that it has read is overwritten', (writer) => writer.set(numbered(0), 'new')],
+  ])('does not change when %s', (_, change) => {
+    const writer = filled(4);
+    const unread = listed(writer.map, numbered(1));
+    const view = writer.map.view();
+    view.read(() => false);
+    change(writer);
+    expect(readRest(view)).toEqual(unread);
+  });
+
   it('copies only the records that change before it reads them, and frees them when it is closed', () => {
     const writer = filled(2000);
     const { allocatedBytes } = writer.map;
@@ -222,5 +128,38 @@ describe('a view', () => {
     let reads = 0;
     for (; !view.isDone; reads++) view.read((stored) => keys.push(stored.key) > 0);
     expect([keys, reads]).toEqual([['z'], 3]);
+  });
+});
+
+describe('a key with a tombstone', () => {
+  function markDeleted(map: KvMap, from: number, to: number): void {
+    const range = { start: numbered(from), end: numbered(to) };
+    map.markDeleted(map.handlesOf(range), range);
+  }
+
+  it('is not found by a lookup', () => {
+    const { map } = filled(3);
+    markDeleted(map, 1, 2);
+    expect([0, 1, 2].filter((n) => map.get(numbered(n)) !== undefined)).toEqual([0, 2]);
+  });
+
+  it.each(['kept', 'purged'])('is only in the views from before its deletion if its record is %s', (record) => {
+    const { map } = filled(3);
+    const all = listed(map, '');
+    const before = map.view();
+    markDeleted(map, 1, 2);
+    const after = map.view();
+    if (record === 'purged') map.delete(map.nextDeleted()!);
+    expect(readRest(before)).toEqual(all);
+    expect(readRest(after)).toEqual([all[0], all[2]]);
+  });
+
+  it('does not hide a new key in the same leaf', () => {
+    const writer = filled(3);
+    markDeleted(writer.map, 0, 3);
+    // This scan records that the whole leaf can be skipped.
+    expect(listed(writer.map, '')).toEqual([]);
+    const metadata = writer.set('key', 'new');
+    expect(listed(writer.map, '')).toEqual([lineOf('key', 'new', metadata)]);
   });
 });
