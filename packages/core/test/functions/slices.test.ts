@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { seed } from '../../../../tests/support/seed.js';
 import { decodeJson, encodeJson } from '../../src/serializer/json.js';
 import { describeValues, encodeInSlices, finish } from '../../src/serializer/slices.js';
@@ -53,6 +53,17 @@ test.each<[string, () => unknown]>([
 
 test('a small state takes one step', () => {
   expect(encodeInSlices(entries.slice(0, 1000), false).next().done).toBe(true);
+});
+
+test('rejects a state that could not be parsed as one string', () => {
+  // Discard the output, which would take 512 MiB.
+  const encode = vi.spyOn(TextEncoder.prototype, 'encode').mockReturnValue(new Uint8Array());
+  onTestFinished(() => encode.mockRestore());
+  const text = 'x'.repeat(2 ** 15);
+  const state = Array.from({ length: 2 ** 14 }, () => text);
+  expect(() => finish(encodeInSlices(state, false))).toThrow(
+    'state is too large or too deeply nested to encode: Invalid string length',
+  );
 });
 
 function valuesOf(state: unknown) {

@@ -244,6 +244,29 @@ test('a query never sees the state that a node carries over to a new cluster bef
   expect(seen).toEqual(['new']);
 });
 
+test('a survivor heals with an acknowledged command that it does not know to be committed', async () => {
+  cluster = testCluster({ options, storage: () => tappedStorage(undefined, { hasIdentity: true }) });
+  const leader = await cluster.elect();
+  const survivor = cluster.member('3');
+  // The survivor receives the command, but is cut off before the other two nodes commit it.
+  cluster.network.cutOneWay('3', '1');
+  cluster.member('2').storage.hold();
+  const write = watch(leader.node.propose('a'));
+  await cluster.clock.settle();
+  cluster.network.isolate('3');
+  cluster.member('2').storage.release();
+  await cluster.clock.settle();
+  expect([write.end, texts(survivor)]).toEqual(['done', []]);
+
+  const control = membershipControlOf(survivor.node)!;
+  control.expectCluster('new');
+  await cluster.clock.advance(100);
+  const configuration = { ...control.raft.configuration, voters: ['3'], clusterUuid: 'new' };
+  void control.found(1000, configuration, { hasPredecessor: true });
+  await cluster.clock.advance(100);
+  expect([survivor.node.status().clusterUuid, texts(survivor)]).toEqual(['new', ['a']]);
+});
+
 test.each(['recovered', 'snapshot', 'restore'])(
   'a survivor keeps its data and can retry healing if %s throws',
   async (method) => {

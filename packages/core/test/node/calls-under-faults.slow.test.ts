@@ -1,4 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
+import { isLong } from '../../../../tests/support/tier.js';
 import { RaftError } from '../../src/index.js';
 import type { Applied, Session } from '../../src/index.js';
 import { testCluster } from './support/cluster.js';
@@ -13,6 +14,8 @@ afterEach(() => cluster.end());
 
 const turns = 16;
 const lastTurnOfCalls = 8;
+/** When the fault occurs. The merge gate tries one point, in the middle of the calls. */
+const faultTurns = isLong ? Array.from({ length: turns }, (_, turn) => turn) : [5];
 
 interface Fault {
   /** The node that fails. Defaults to the leader, node 1. Node 2 is a follower. */
@@ -119,8 +122,8 @@ async function begin(): Promise<Run> {
 }
 
 for (const [how, { victim = '1', inject, apply }] of Object.entries(faults)) {
-  test(`every call ends with a correct outcome when a ${how} at any point`, async () => {
-    for (let at = 0; at < turns; at++) {
+  test(`every call ends with a correct outcome when a ${how}`, async () => {
+    for (const at of faultTurns) {
       let isInjected = false;
       const machine = apply && recorder(apply(() => isInjected));
       cluster = testCluster({ options: (id) => (id === victim && machine ? { stateMachine: machine } : {}) });
