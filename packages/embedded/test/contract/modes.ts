@@ -113,7 +113,7 @@ async function remove(root: string): Promise<void> {
   await rm(root, { recursive: true, force: true });
 }
 
-async function importRelease(commit: string): Promise<typeof current> {
+export async function importRelease(commit: string): Promise<typeof current> {
   return import(pathToFileURL(join(await builtRelease(commit), 'packages/embedded/dist/index.js')).href);
 }
 

@@ -3,10 +3,11 @@ import { buffer } from 'node:stream/consumers';
 import * as current from '@raft/embedded';
 import type { JoinOptions } from '@raft/embedded';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { knowsCommit } from '../../../../scripts/earlier.mjs';
 import { freeBasePort } from '../../../../tests/support/ports.js';
 import { temporaryDirectory } from '../../../../tests/support/cleanup.js';
 import { variants } from '../../../../tests/support/tier.js';
-import { modes, previous } from './modes.js';
+import { importRelease, modes, previous } from './modes.js';
 import { take, text } from './support.js';
 
 const stateMachine = new URL('counter-machine.mjs', import.meta.url);
@@ -65,19 +66,30 @@ describe('a single instance with a state machine', () => {
     expect(text((await kv.get('quiet'))?.value)).toBe('on');
   });
 
-  it('can be rolled back and upgraded again', async ({ skip }) => {
-    skip(previous === undefined, 'this clone does not have the previous release');
+  async function rollBackAndUpgrade(release: typeof current): Promise<void> {
     const options = { directory: temporaryDirectory() };
     const first = await join(options);
     const from = await write(first);
     await first.close();
-    const old = await join(options, previous);
+    const old = await join(options, release);
     expect(text((await old.kv.get('quiet'))?.value)).toBe('on');
     await write(old);
-    // This snapshot has a copy of the first one's history, which lacks the latest changes.
     await old.kv.snapshot('1');
     await old.close();
-    await expect(expectChanges(await join(options), from)).rejects.toMatchObject({ code: 'RAFT_HISTORY_GONE' });
+    await expectChanges(await join(options), from);
+  }
+
+  it('keeps the watch history through a rollback and the next upgrade', async ({ skip }) => {
+    skip(previous === undefined, 'this clone does not have the previous release');
+    await rollBackAndUpgrade(previous!);
+  });
+
+  // That release copies the history from the snapshot that it restored, so the copy lacks the latest changes.
+  it('reports a gap in the watch history after a rollback to 3c7cd8d6', async ({ skip }) => {
+    skip(!knowsCommit('3c7cd8d6'), 'this clone does not have that commit');
+    await expect(rollBackAndUpgrade(await importRelease('3c7cd8d6'))).rejects.toMatchObject({
+      code: 'RAFT_HISTORY_GONE',
+    });
   });
 });
 
