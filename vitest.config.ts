@@ -13,6 +13,8 @@ const long = `${folders}/**/*.long.test.ts`;
 const commands = '{apps/client,apps/server,examples,tests/docs,tests/platforms,tests/process}/**';
 const mocksModules = 'apps/server/test/storage-ownership.slow.test.ts';
 const contract = 'packages/embedded/test/contract/*.test.ts';
+// These force full garbage collections, which take seconds in the large heap of a shared process.
+const measuresHeap = 'packages/transport-*/test/conformance.slow.test.ts';
 // These need a lot of CPU time, and their results do not depend on when they get it.
 const background = [
   'packages/storage-{file,level}/test/{faults,change-faults,random-corruption}.long.test.ts',
@@ -77,7 +79,7 @@ export default defineConfig({
       // A worker thread can load only the build. The cases mostly wait for timers, so they can run concurrently.
       { extends: true, test: { name: 'contract', include: [contract], ...fromBuild, maxConcurrency: 50, execArgv } },
       // Long tests measure their heap or spawn many processes, which takes longer from a worker with a large heap.
-      { ...fromSource, test: { name: 'isolated', include: [long], exclude } },
+      { ...fromSource, test: { name: 'isolated', include: [long, measuresHeap], exclude } },
       {
         ...fromSource,
         test: {
@@ -94,7 +96,7 @@ export default defineConfig({
         test: {
           name: 'shared',
           include: [`${folders}/**/*.test.ts`],
-          exclude: [...exclude, long],
+          exclude: [...exclude, long, measuresHeap],
           ...sharesProcess,
         },
       },

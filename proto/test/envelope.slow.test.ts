@@ -1,6 +1,7 @@
 import type { AppendEntries, Entry, Message } from '@raft/core';
 import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { isLong } from '../../tests/support/tier.js';
 import { DecodeError, decodeEnvelope, encodeEnvelope, PROTOCOL_VERSION, raftV1 } from '../src/index.js';
 import { corrupted, integer, message, text, unexpectedError } from './arbitraries.js';
 
@@ -117,7 +118,7 @@ describe('AppendEntries and their acknowledgments', () => {
       fc.property(corrupted(envelopes.map((each) => encodeEnvelope(...each))), (bytes) => {
         expect(outcome(() => decodeEnvelope(bytes))).toEqual(outcome(() => byGeneratedCode(bytes)));
       }),
-      { numRuns: 2000 },
+      { numRuns: isLong ? 2000 : 500 },
     );
   });
 
@@ -238,7 +239,7 @@ describe('decodeEnvelope throws DecodeError for', () => {
       fc.property(corrupted(fc.array(message, { maxLength: 4 }).map((each) => encodeEnvelope('g', each))), (bytes) => {
         expect(unexpectedError(() => decodeEnvelope(bytes))).toBeUndefined();
       }),
-      { numRuns: 2000 },
+      { numRuns: isLong ? 2000 : 500 },
     );
   });
 

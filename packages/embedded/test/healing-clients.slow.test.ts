@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { defineStateMachine, type RaftError } from '@raft/core';
 import type { HistoryGoneError, KvClient } from '@raft/kv';
 import { expect, it, onTestFinished } from 'vitest';
@@ -90,6 +91,8 @@ function keepWriting(write: () => Promise<unknown>): () => Promise<{ acknowledge
         () => counts.acknowledged++,
         (error: RaftError) => (counts.unknown += Number(error.maybeDone)),
       );
+      // Unthrottled writers would use most of this test's CPU time.
+      if (!isLong) await sleep(20);
     }
   });
   return async () => {

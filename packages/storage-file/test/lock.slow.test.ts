@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'vitest';
 import { fileStorage } from '@raft/storage-file';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
+import { isLong } from '../../../tests/support/tier.js';
 import { identity } from './support/model.js';
 
 let directory: string;
@@ -52,7 +53,7 @@ describe('storage-file: directory lock', () => {
   });
 
   test('is granted to only one of several competing processes, even after the previous holder was killed', async () => {
-    for (let round = 0; round < 3; round++) {
+    for (let round = 0; round < (isLong ? 3 : 2); round++) {
       const racers = await Promise.all(Array.from({ length: 5 }, () => otherProcess()));
       const output = await Promise.all(racers.map(outputOf));
       assert.deepEqual(output.toSorted(), [...Array.from({ length: 4 }, () => 'RAFT_STORAGE_IN_USE'), 'open']);

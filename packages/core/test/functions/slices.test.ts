@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { seed } from '../../../../tests/support/seed.js';
+import { isLong } from '../../../../tests/support/tier.js';
 import { decodeJson, encodeJson } from '../../src/serializer/json.js';
 import { describeValues, encodeInSlices, finish } from '../../src/serializer/slices.js';
 import { edited, edits, trees } from './random-values.js';
@@ -30,7 +31,7 @@ test(`sliced and whole encodings have the same bytes and the same errors (seed $
       kinds.add(whole[0]!);
     },
   );
-  fc.assert(property, { seed, numRuns: 5000 });
+  fc.assert(property, { seed, numRuns: isLong ? 5000 : 1000 });
   expect([...kinds].toSorted()).toEqual(['\0', '\x01', '[', 't']);
 });
 
