@@ -15,9 +15,9 @@ jobs:
         # The oldest and the newest supported Node.js. long.yml covers the versions between them.
         # The newest runs every test here, so .ci/run does not need micromamba. Keep it equal to `newest` in that script.
         include:
-          - { os: ubuntu-latest, node: 20 }
-          - { os: ubuntu-latest, node: 26 }
-          - { os: macos-latest, node: 24 }
+          - { os: ubuntu-24.04, node: 20 }
+          - { os: ubuntu-24.04, node: 26 }
+          - { os: macos-26, node: 24 }
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
@@ -32,7 +32,7 @@ jobs:
 
   # Most other tests need POSIX signals, file modes or shells.
   windows:
-    runs-on: windows-latest
+    runs-on: windows-2025
     timeout-minutes: 20
     steps:
       - uses: actions/checkout@v6

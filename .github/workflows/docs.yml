@@ -12,7 +12,7 @@ permissions:
 
 jobs:
   site:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 15
     steps:
       - uses: actions/checkout@v6
@@ -31,7 +31,7 @@ jobs:
   publish:
     if: vars.PUBLISH_SITE == 'true' && github.ref == 'refs/heads/main'
     needs: site
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 15
     concurrency: pages
     permissions:

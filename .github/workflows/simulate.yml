@@ -24,7 +24,7 @@ jobs:
           - --level memory --seeds 1000
           - --level node-versions --seeds 1000 --demand-coverage
           - --level membership-versions --seeds 500 --demand-coverage
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v6
