@@ -56,7 +56,7 @@ async function check(command: string): Promise<string | undefined> {
   const [first = '', ...rest] = words(
     command
       .replace(/^npx -y pnpm@\S+/, 'pnpm')
-      .replace(/^pnpm -s /, 'pnpm ')
+      .replace(/^pnpm (-s|--dir \S+) /, 'pnpm ')
       .replace(/^\.\/(?=raft-)/, '')
       .replace(/ (> \S+|\| .*)$/, ''),
   );
