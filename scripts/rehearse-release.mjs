@@ -5,12 +5,12 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { counterProgram } from './counter.mjs';
 import { environment, packages as published, root } from './packages.mjs';
+import { freeBasePort } from './ports.mjs';
 
 const folder = mkdtempSync(join(tmpdir(), 'raft-release-'));
 const clone = join(folder, 'clone');
@@ -46,9 +46,11 @@ try {
   await usePrevious(first);
   await usePrograms('raft-server, raft-client', emptyFolder('programs', ['raft-server', 'raft-client']));
   await runByName();
-  for (const manager of ['npm', 'pnpm']) await useRepository(`from Git by ${manager}`, manager, `git+file://${root}`);
+  await useRepository('from Git by npm', 'npm', 'install', '--allow-git=root', `git+file://${root}`);
+  await useRepository('from Git by pnpm', 'pnpm', 'add', `git+file://${root}`);
   execFileSync('git', ['clone', '--quiet', root, join(folder, 'bare-clone')]);
-  await useRepository('from a folder', 'npm', '../bare-clone');
+  run(join(folder, 'bare-clone'), 'pnpm', 'install');
+  await useRepository('from a folder', 'npm', 'install', '../bare-clone');
 } finally {
   server?.kill('SIGTERM');
   rmSync(folder, { recursive: true, force: true, maxRetries: 10 });
@@ -182,17 +184,17 @@ async function usePrevious(before) {
 }
 
 /**
- * Tests installing the repository as a single package, which npm and pnpm build during installation.
+ * Tests installing the repository as a single package.
  * @param {string} what
  * @param {string} manager
- * @param {string} address
+ * @param {string[]} args
  */
-async function useRepository(what, manager, address) {
+async function useRepository(what, manager, ...args) {
   const directory = join(folder, what.replaceAll(' ', '-'));
   mkdirSync(directory);
   writeFileSync(join(directory, 'package.json'), JSON.stringify({ private: true, type: 'module' }));
   writeFileSync(join(directory, 'pnpm-workspace.yaml'), 'dangerouslyAllowAllBuilds: true\n');
-  run(directory, manager, manager === 'npm' ? 'install' : 'add', address);
+  run(directory, manager, ...args);
   const program = counterProgram('storage-file', 'transport-tcp', await freeBasePort(), 'raft-for-typescript');
   writeFileSync(join(directory, 'counter.js'), program);
   expectOutput(what, run(directory, 'node', 'counter.js'), '3 3 3');
@@ -243,23 +245,4 @@ async function runByName() {
 function expectOutput(what, output, expected) {
   if (output !== expected) throw new Error(`${what}: expected ${expected}, but got ${output}`);
   log(`installed ${what}: the cluster returned ${output}`);
-}
-
-/** Finds a base port for a cluster, which needs three consecutive ports and three more at an offset of 100. */
-async function freeBasePort() {
-  for (;;) {
-    // Stay below the ephemeral port range, so that the ports are still free when they are used.
-    const base = 10_000 + Math.floor(Math.random() * 20_000);
-    const free = await Promise.all([0, 1, 2, 100, 101, 102].map((offset) => isFree(base + offset)));
-    if (free.every(Boolean)) return base;
-  }
-}
-
-/** @param {number} port */
-async function isFree(port) {
-  const probe = createServer();
-  return new Promise((resolve) => {
-    probe.once('error', () => resolve(false));
-    probe.listen(port, '127.0.0.1', () => probe.close(() => resolve(true)));
-  });
 }

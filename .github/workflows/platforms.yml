@@ -1,4 +1,5 @@
 # Tests the packed packages on Bun, Deno, Jest, Next.js, and Node.js for Windows under Wine.
+# Also runs the documented install commands with npm 10 and 12.
 name: platforms
 on:
   schedule:

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join, resolve, sep } from 'node:path';
 import { parseArgs } from 'node:util';
 import { environment, packages, packAll, root, tarballName } from '../packages.mjs';
+import { testInstalls } from './installs.mjs';
 import { runScenario } from './scenario.mjs';
 
 /** @type {Record<string, string>} */
@@ -20,8 +21,8 @@ const versions = {
   'react-dom': '19.3.1',
 };
 const windowsNode = '22.22.2';
-/** On Node.js 24, Jest can require ES modules. */
-const jestNode = '24.16.0';
+/** On Node.js 24, Jest can require ES modules. npm 12 also supports this version. */
+const node24 = '24.16.0';
 
 const env = {
   ...environment,
@@ -48,7 +49,7 @@ const platforms = {
   },
 
   'jest-node24'(cwd) {
-    const node = join(installNode(jestNode), 'bin/node');
+    const node = join(installNode(node24), 'bin/node');
     install(cwd, ['jest']);
     runJest(cwd, node, 'cjs', { NODE_OPTIONS: jestRecipes().flag });
   },
@@ -66,6 +67,9 @@ const platforms = {
       isNext: true,
     });
   },
+
+  npm10: (cwd) => testNpm(cwd, '10.9.11'),
+  npm12: (cwd) => testNpm(cwd, '12.2.3'),
 
   async wine(cwd) {
     if (process.platform !== 'linux' || process.arch !== 'x64') throw new Skip('needs Linux on x64');
@@ -172,6 +176,17 @@ async function testRuntime(cwd, title, [name, ...flags]) {
   });
 }
 
+/** @type {(cwd: string, version: string) => Promise<void>} */
+async function testNpm(cwd, version) {
+  const PATH = [join(cwd, 'bin'), join(installNode(node24), 'bin'), process.env.PATH].join(delimiter);
+  run(directory, ['npm', 'install', '--global', '--prefix', cwd, `npm@${version}`], { PATH });
+  const data = join(cwd, 'data');
+  remove(data);
+  mkdirSync(data);
+  // pnpm sets this variable for scripts. It would keep the README's commands from installing their dependencies.
+  await testInstalls(data, { ...env, PATH, pnpm_config_verify_deps_before_run: undefined });
+}
+
 function jestRecipes() {
   const page = readFileSync(join(root, 'docs/coordination/testing-applications.md'), 'utf8');
   /** @param {RegExp} pattern */
@@ -215,7 +230,8 @@ const usage = `Usage: pnpm test:platforms [--directory DIR] [--fail-on-skip] [NA
   --directory DIR  install in DIR, which must be outside the repository, and keep it for the next run
   --fail-on-skip   fail if this machine cannot install a platform
 
-jest-node24 and wine need micromamba. If Wine is missing and you are root, it is installed with apt-get.`;
+npm10 and npm12 run the documented install commands on a clone of the last commit.
+jest-node24, npm10, npm12 and wine need micromamba. If Wine is missing and you are root, it is installed with apt-get.`;
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { directory: { type: 'string' }, 'fail-on-skip': { type: 'boolean' }, help: { type: 'boolean' } },
