@@ -97,6 +97,22 @@ describe('leases (thesis, section 6.4.1)', () => {
     expect(cluster.reads.has(cluster.read('1', 'lease'))).toBe(false);
   });
 
+  it('a leader without Check Quorum has no lease, even if its followers would honor one', () => {
+    const cluster = withLeader({ own: { 1: { checkQuorum: false } } });
+    expect(cluster.reads.has(cluster.read('1', 'lease'))).toBe(false);
+  });
+
+  it("clock drift also shortens the leader's own timeout, if its followers promise more", () => {
+    const longer = { electionTimeoutMs: { min: 1.5 * ELECTION_MS.min, max: 1.5 * ELECTION_MS.max } };
+    const cluster = withLeader({ own: { 2: longer, 3: longer } });
+    cluster.timeout('1');
+    cluster.settle();
+    cluster.pass(LEASE_MS - 1);
+    expect(cluster.reads.has(cluster.read('1', 'lease'))).toBe(true);
+    cluster.pass(1);
+    expect(cluster.reads.has(cluster.read('1', 'lease'))).toBe(false);
+  });
+
   it('a new leader has no lease until it has committed an entry in its term', () => {
     const cluster = new Cluster({ logs: { 1: [1, 1], 2: [1, 1], 3: [1, 1] }, preVote: false });
     cluster.pass(ELECTION_MS.max);
@@ -158,6 +174,17 @@ describe('leases (thesis, section 6.4.1)', () => {
     cluster.inject(ask);
     expect(cluster.view('2')).toMatchObject({ term: 1, votedFor: '1' });
     cluster.pass(ELECTION_MS.min);
+    cluster.inject(ask);
+    expect(cluster.raft('2').votedFor).toBe('3');
+  });
+
+  it('a restarted voter also rejects candidates if an earlier release wrote its hard state, without a promise', () => {
+    const cluster = new Cluster({ logs: { 1: [1, 1], 2: [1, 1], 3: [1, 1] }, checked: false });
+    const ask = requestVote({ lastLogIndex: 2 });
+    cluster.pass(ELECTION_MS.min - 1);
+    cluster.inject(ask);
+    expect(cluster.view('2')).toMatchObject({ term: 1, votedFor: undefined });
+    cluster.pass(1);
     cluster.inject(ask);
     expect(cluster.raft('2').votedFor).toBe('3');
   });
