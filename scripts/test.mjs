@@ -42,6 +42,11 @@ const seed = process.env['RAFT_SEED'];
 if (seed !== undefined) console.log(`RAFT_SEED=${seed}`);
 
 const journal = inputs && openJournal(inputs);
+const fresh = args.includes('--fresh');
+if (fresh && journal === undefined) {
+  console.error('cannot use --fresh: this run does not record its results');
+  process.exit(2);
+}
 
 /**
  * Returns undefined if an option, such as -t, --bail or --retry, could make a file pass that would otherwise fail.
@@ -61,7 +66,10 @@ function openJournal(files) {
 class ResumingSequencer extends Sequencer {
   /** @override @param {import('vitest/node').TestSpecification[]} files */
   async sort(files) {
-    return super.sort(journal?.resume(files, { fresh: args.includes('--fresh') }) ?? files);
+    const remaining = journal?.resume(files, { fresh }) ?? files;
+    // In any other run, this option would also let an empty suite pass.
+    if (files.length > 0 && remaining.length === 0) this.ctx.config.passWithNoTests = true;
+    return super.sort(remaining);
   }
 }
 
@@ -83,8 +91,7 @@ const vitest = await createVitest('test', {
   // The tests of several packages can run at the same time.
   outputFile: { json: resolve('reports', folder, 'tests.json') },
   ...others,
-  // Every file may have passed already. The journal fails a run that selects no files.
-  ...(journal && { passWithNoTests: true, onUnhandledError: (error) => journal.onUnhandledError(error) }),
+  ...(journal && { allowOnly: false, onUnhandledError: (error) => journal.onUnhandledError(error) }),
   globalSetup: ['./scripts/test-run/global-setup.mjs'],
   watch: false,
 });
@@ -110,9 +117,9 @@ if (journal !== undefined) {
 }
 
 const failed = vitest.state.getTestModules().filter((module) => module.state() === 'failed');
-const selections = failed.map(
-  ({ moduleId }) => relative(process.cwd(), moduleId) + (isExhaustive ? ' --exhaustive' : ''),
-);
+// If the failure was not recorded, an earlier pass would skip the file.
+const flags = (isExhaustive ? ' --exhaustive' : '') + (isLong && journal === undefined ? ' --fresh' : '');
+const selections = failed.map(({ moduleId }) => relative(process.cwd(), moduleId) + flags);
 // An unhandled error belongs to no file, so only the whole run repeats it.
 if (vitest.state.getUnhandledErrors().length > 0) selections.push(args.filter((arg) => arg !== '--long').join(' '));
 if (selections.length > 0) console.log('To repeat the failures:');

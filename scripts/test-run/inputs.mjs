@@ -8,7 +8,10 @@ import { root } from '../packages.mjs';
 export const hash = (...parts) => createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 12);
 
 /** Matches a test that reads the manual or other tests. */
-const readsRepository = /\.md\b|(?<!function )repositoryFiles\(/;
+const readsRepository = /\.md\b|docs:site|(?<!function )repositoryFiles\(/;
+
+/** Matches a file in the root folder that is neither code nor configuration, such as the redirected output of this run. */
+const strayFile = /^[^/]+\.(txt|out|err)$|^(?!raft-|LICENSE)[^/.]+$/;
 
 /** @param {string} path */
 const modifiedAt = (path) => statSync(join(root, path), { throwIfNoEntry: false })?.mtimeMs;
@@ -20,7 +23,7 @@ const modifiedAt = (path) => statSync(join(root, path), { throwIfNoEntry: false 
 export class Inputs {
   #all = repositoryFiles()
     .toSorted()
-    .filter((path) => statSync(join(root, path)).isFile())
+    .filter((path) => !strayFile.test(path) && statSync(join(root, path)).isFile())
     .map((path) => ({
       path,
       isCode: !/\.(md|test\.ts)$/.test(path),

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync 
 import { join, relative } from 'node:path';
 import { root } from '../packages.mjs';
 import { hash } from './inputs.mjs';
+import { watchWorkerExits } from './worker-exits.mjs';
 
 /** @import { TestCase, TestModule, TestSpecification } from 'vitest/node' */
 /** @import { Inputs } from './inputs.mjs' */
@@ -45,7 +46,7 @@ export class Journal {
 
   /**
    * @param {Inputs} inputs
-   * @param {unknown[]} conditions Whatever else decides a result, such as the seed.
+   * @param {unknown[]} conditions The settings that a result depends on, such as the seed.
    */
   constructor(inputs, conditions) {
     this.#inputs = inputs;
@@ -76,6 +77,10 @@ export class Journal {
   onInit() {
     // Ctrl-C also stops the servers that the tests have started. The resulting failures say nothing about the code.
     for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => (this.#isInterrupted = true));
+    watchWorkerExits((moduleId, cause) => {
+      if (this.#running.has(moduleId) && !/^SIG(INT|TERM|HUP)$/.test(cause))
+        this.#fail(moduleId, 'outside any test', { message: `the worker exited with ${cause}` });
+    });
   }
 
   /** @param {TestModule} module */
@@ -96,7 +101,8 @@ export class Journal {
     this.#lastEnded = moduleId;
     for (const error of [module, ...children.allSuites()].flatMap((suite) => suite.errors()))
       this.#fail(moduleId, 'outside any test', error);
-    if (!module.ok()) return;
+    // Vitest reports no result for a test that it rejects before the run, such as `test.only`.
+    if (!module.ok()) return this.#record(moduleId, { failure: 'a test was rejected before it ran' });
     const skipped = [...children.allTests()].flatMap((test) => {
       const result = test.result();
       return result.state === 'skipped' ? `${test.fullName}: ${result.note ?? 'no reason given'}` : [];
@@ -105,7 +111,7 @@ export class Journal {
   }
 
   /**
-   * Fails the file that the error came from. Vitest does not always know that file, for example if a worker has crashed.
+   * Fails the file that the error came from. Vitest does not always know that file, for example if a string was thrown.
    * The error then fails every file that may have caused it.
    * @param {Failure} error
    */
@@ -147,6 +153,7 @@ export class Journal {
       if (state === 'flaky')
         console.log(`FLAKY ${file} passed, but has also failed with the same code and seed: ${result.failure}`);
     }
+    if (counts.flaky > 0) console.log('Fix each flaky test. If the cause was elsewhere, rerun its file with --fresh.');
     const parts = Object.entries(counts).map(([state, count]) => `${count} ${state}`);
     console.log(`Test files with this code and seed: ${parts.join(', ')}`);
     return counts.passed > 0 && counts.passed === this.#entries.size;

@@ -20,7 +20,7 @@ function repository(bodies: Record<string, string>) {
     append(
       `${name}.test.ts`,
       `import fs from 'node:fs';
-      import { afterAll, test } from 'vitest';
+      import { afterAll, describe, test } from 'vitest';
       const broken = fs.existsSync('reports/broken');
       const forever = () => new Promise(() => console.log('waiting'));
       fs.appendFileSync('reports/ran', '${name}');
@@ -91,6 +91,8 @@ test.for([
   ['an unhandled error', `test('a', () => void (broken && Promise.reject(new Error('x'))));`],
   ['an unhandled string', `test('a', () => void (broken && Promise.reject('x')));`],
   ['a crashed worker', `test('a', () => broken && process.kill(process.pid, 'SIGKILL'));`],
+  ['an empty suite', `describe('a', () => test.for(broken ? [] : [1])('a', () => {}));`],
+  ['a focused test', `(broken ? test.only : test)('a', () => {}); ${passes}`],
   ['a failed import', `if (broken) throw new Error('x'); ${passes}`],
   ['a failed hook', `afterAll(() => { if (broken) throw new Error('x'); }); ${passes}`],
 ] as const)('records %s as a failure of its file', async ([, a]) => {
@@ -100,11 +102,25 @@ test.for([
   expect(await run()).toMatchObject({ status: 1, ran: 'a', output: expect.stringContaining('FLAKY a.test.ts') });
 });
 
+test('remembers a crashed worker if the run is killed afterward', async () => {
+  const { start, run, repair } = repository({
+    a: `test('a', () => broken && process.kill(process.pid, 'SIGKILL'));`,
+    b: `test('b', () => broken && forever());`,
+  });
+  const first = start();
+  await expect.poll(first.output).toContain('waiting');
+  expect(first.output()).toContain('the worker exited with SIGKILL');
+  first.kill('SIGKILL');
+  await first.ended;
+  repair();
+  expect(await run()).toMatchObject({ status: 1, output: expect.stringContaining('1 passed, 0 failed, 1 flaky') });
+});
+
 test('runs a file again only if its inputs, seed or size have changed', async () => {
   const { run, edit } = repository({ a: passes, b: passes, c: `test('c', () => fs.readFileSync('page.md'));` });
   const seed = { RAFT_SEED: '7' };
   expect(await run([], seed)).toMatchObject({ status: 0, ran: 'abc' });
-  for (const [path, ran] of Object.entries({ 'page.md': 'c', 'a.test.ts': 'ac', 'code.js': 'abc' })) {
+  for (const [path, ran] of Object.entries({ 'nohup.out': '', 'page.md': 'c', 'a.test.ts': 'ac', 'code.js': 'abc' })) {
     edit(path);
     expect(await run([], seed)).toMatchObject({ status: 0, ran });
   }
@@ -121,6 +137,7 @@ test('does not count a part of a file, or a run during which the code changed', 
   expect(await run(['a.test', '-t', 'other'])).toMatchObject({ status: 0, ran: 'a' });
   expect(await run(['a.test'])).toMatchObject({ status: 0, ran: 'a' });
   expect(await run()).toMatchObject({ status: 1, ran: 'b', output: expect.stringContaining('code.js was edited') });
+  expect(await run(['--fresh', '--bail=1'])).toMatchObject({ status: 2, ran: '' });
   expect(await run(['no-such-file'])).toMatchObject({ status: 1, ran: '' });
 });
 
