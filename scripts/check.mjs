@@ -7,7 +7,7 @@ import { availableParallelism } from 'node:os';
 
 // Each additional checker repeats most of the work, and other steps or tests need the cores.
 const tsc = 'tsc --checkers 1 -p';
-const tests = ['layering and repository conventions', 'vitest run --reporter=dot tests/repo'];
+const tests = ['layering and the API record', 'node scripts/test.mjs --all --reporter=dot tests/repo'];
 const tarballs = ['packages as published', 'node scripts/check-packages.mjs'];
 const build = ['build', 'node scripts/build.mjs'];
 // Steps run in parallel, so start the slowest first.

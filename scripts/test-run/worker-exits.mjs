@@ -8,7 +8,6 @@ import { ForksPoolWorker } from 'vitest/node';
 export function watchWorkerExits(listener) {
   /** @type {WeakMap<ForksPoolWorker, string[]>} */
   const filesOf = new WeakMap();
-  // oxlint-disable-next-line typescript/unbound-method -- it is called with its worker
   const { send } = ForksPoolWorker.prototype;
   ForksPoolWorker.prototype.send = function (message) {
     if (!filesOf.has(this)) {
