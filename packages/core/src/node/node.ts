@@ -67,7 +67,7 @@ import { StallWatch } from './stall-watch.js';
 import { MachineLease, NO_QUERY } from './machine/lease.js';
 import type { LeasedMachine } from './machine/lease.js';
 import { traitsOf } from './machine/traits.js';
-import { commandVersionsOf, versionedUse } from './machine/versions.js';
+import { commandVersionsOf } from './machine/versions.js';
 import { MachineWarnings } from './machine/warnings.js';
 import { prepareStartup } from './start/startup.js';
 import type { Startup } from './starting.js';
@@ -120,7 +120,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   constructor(options: RaftNodeOptions<Command, Result, Query, Answer>) {
     // `validateParts` reports a missing state machine.
     const stateMachine = options.stateMachine as typeof options.stateMachine | undefined;
-    const traits = traitsOf(Object(stateMachine), { mayHideVersions: versionedUse.hasNewInstance });
+    const traits = traitsOf(Object(stateMachine));
     this.#commandVersions = commandVersionsOf(
       traits.versions,
       options.commandVersions ?? stateMachine?.commandVersions,

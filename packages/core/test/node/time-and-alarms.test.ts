@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import { defineObjects, defineStateMachine } from '../../src/index.js';
 import type { Applied, CommandContext, ObjectCommandContext } from '../../src/index.js';
 import { HOLD_MS, startTickets, v0, v1, v2, v2With } from './support/tickets.js';
@@ -411,7 +411,6 @@ describe('behind a wrapper', () => {
   });
 
   test.each([
-    ['hides the definition', hide, "must keep the definition's codec"],
     [
       'replaces the codec',
       (machine: Machine) => ({ ...machine, codec: hide(machine).codec }),
@@ -437,10 +436,14 @@ describe('behind a wrapper', () => {
     await expect(t.propose(t.leader(), 'hold', 'a', '1')).rejects.toThrow('must pass on the index of each entry');
   });
 
-  test('that was created earlier and hides the definition, no command runs', async () => {
-    const hidden = thrice(v2).map((release) => hide(release()));
-    await new Promise((resolve) => setImmediate(resolve));
-    await start(() => hidden.pop()!);
+  test('that hides the definition, no command runs', async () => {
+    await start(() => hide(v2()));
     await expect(t.propose(t.leader(), 'sell', 'a', '1')).rejects.toThrow('cannot apply commands without a node');
   });
+});
+
+test('a versioned definition does not make the node take a snapshot of another state machine', async () => {
+  const snapshot = vi.fn(async function* () {});
+  await start(() => (v2(), { apply: () => [], query() {}, snapshot, async restore() {} }));
+  expect(snapshot).not.toHaveBeenCalled();
 });

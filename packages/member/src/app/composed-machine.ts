@@ -19,7 +19,6 @@ import {
   MAX_SECOND_VERSION,
   secondVersion,
   traitsOf,
-  versionedUse,
   versionPair,
   withTraits,
 } from '@raft/core/internal';
@@ -86,7 +85,7 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
   constructor(store: KvStateMachine, app: AppMachine, given: AppMachine['commandVersions'] = app.commandVersions) {
     this.#store = store;
     this.#app = app;
-    const traits = traitsOf(app, { mayHideVersions: versionedUse.hasInstance });
+    const traits = traitsOf(app);
     const versions = commandVersionsOf(traits.versions, given);
     const { commandNames: names, limitedDigest, pause, scopeOf, valueDigest } = traits;
     this.#token = traits.identity;

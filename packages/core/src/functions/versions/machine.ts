@@ -1,13 +1,12 @@
 import { CommandRejectedError, CommandVersionError, InvalidArgumentError } from '../../errors.js';
 import type { Scope } from '../../node/machine/changes.js';
 import { offerTraits } from '../../node/machine/traits.js';
-import { KEEP_CODEC, versionedUse, wrapperError } from '../../node/machine/versions.js';
+import { KEEP_CODEC, wrapperError } from '../../node/machine/versions.js';
 import type { Versions } from '../../node/machine/versions.js';
 import { joined } from '../../node/snapshots/format/chunks.js';
 import { copyThrown } from '../../serializer/deep-copy.js';
 import type { LogIndex } from '../../types.js';
 import { keepCode } from '../../util/kept-code.js';
-import { realTime } from '../../util/real-time.js';
 import { dispatchCalls } from '../calls.js';
 import type { CallKind } from '../calls.js';
 import { definitionTraits } from '../definition.js';
@@ -78,10 +77,7 @@ export function createVersionedMachine(chain: Chain): object {
       execute,
       query,
     }),
-    snapshot() {
-      versionedUse.snapshots++;
-      return snapshot();
-    },
+    snapshot,
     restore: (chunks: AsyncIterable<Uint8Array>) => state.restore(chunks),
     // The digest of a version must not depend on which other versions a member has.
     ...(chain.some(hasDigest) && { digest: () => state.store.digest?.() ?? bytesOf(snapshot()) }),
@@ -124,7 +120,6 @@ export function createVersionedMachine(chain: Chain): object {
     scopeOf: (call) => scopeOf(state, call),
     versions,
   });
-  recordInstance();
   return machine;
 }
 
@@ -138,11 +133,6 @@ function scopeOf({ model }: VersionedState, query: unknown): Scope | undefined {
 
 const hasDigest = ({ definition, format }: Model): boolean =>
   definition.digest !== undefined || format.canonical !== undefined;
-
-function recordInstance(): void {
-  versionedUse.hasInstance = versionedUse.hasNewInstance = true;
-  realTime.setImmediate(() => (versionedUse.hasNewInstance = false));
-}
 
 async function bytesOf(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
   const parts: Uint8Array[] = [];

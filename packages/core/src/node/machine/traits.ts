@@ -5,7 +5,7 @@ import type { Attachment } from './attachment.js';
 import type { Changes, Scope } from './changes.js';
 import type { LimitedSource, ValueSource } from './digest-source.js';
 import type { MachineHosts } from './hosts.js';
-import { KEEP_CODEC, rejectHiddenVersions, wrapperError } from './versions.js';
+import { KEEP_CODEC, wrapperError } from './versions.js';
 import type { Versions } from './versions.js';
 
 /** What this project's own state machines offer a node beyond the `StateMachine` interface. */
@@ -55,14 +55,10 @@ const codecsOf = ({ codec, resultCodec, queryCodec, answerCodec }: StateMachineC
 
 /**
  * Spread syntax copies the offer from the state machine. Any other wrapper has to forward a codec. Throws for a wrapper
- * behind which a definition with a `version` cannot work. `mayHideVersions` also looks behind one without an offer.
+ * behind which a definition with a `version` cannot work.
  */
-export function traitsOf(
-  machine: object,
-  { mayHideVersions = false }: { mayHideVersions?: boolean } = {},
-): MachineTraits {
+export function traitsOf(machine: object): MachineTraits {
   const offer = offerOf(machine) ?? offerOf(codecsOf(machine).find((codec) => OFFER in codec) ?? {});
-  if (offer === undefined && mayHideVersions) rejectHiddenVersions(machine);
   return offer?.traitsFor(machine) ?? { identity: machine };
 }
 

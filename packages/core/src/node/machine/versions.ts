@@ -1,7 +1,7 @@
 import { coveringVersion } from '../../consensus/extensions/version-pairs.js';
 import type { SwitchKind } from '../../consensus/extensions/version-switch.js';
 import { InvalidArgumentError } from '../../errors.js';
-import type { AttachContext, StateMachine } from '../../state-machine.js';
+import type { AttachContext } from '../../state-machine.js';
 import type { CommandVersions } from '../commands/command-versions.js';
 import type { LogTime } from './log-time.js';
 
@@ -64,24 +64,3 @@ export function wrapperError(problem: string): InvalidArgumentError {
 }
 
 export const KEEP_CODEC = "must keep the definition's codec, as in { ...machine, apply }";
-
-/** Whether this process has created an instance with a `version`: ever, or in this event-loop iteration. */
-export const versionedUse: { hasInstance: boolean; hasNewInstance: boolean; snapshots: number } = {
-  hasInstance: false,
-  hasNewInstance: false,
-  snapshots: 0,
-};
-
-/**
- * Throws if a state machine without traits hides a definition with a `version`, which would never learn the time. Every
- * wrapper has to pass on `snapshot`, so this starts one. Call it only if `versionedUse` gives a reason to suspect that.
- */
-export function rejectHiddenVersions(machine: Partial<StateMachine<never>>): void {
-  if (machine.appliedIndex !== undefined) return;
-  const { snapshots } = versionedUse;
-  const begin = async (): Promise<void> => {
-    for await (const chunk of machine.snapshot!()) return void chunk;
-  };
-  begin().catch(() => 'the node reports this error when it needs a snapshot');
-  if (versionedUse.snapshots > snapshots) throw wrapperError(KEEP_CODEC);
-}
