@@ -74,12 +74,32 @@ export function definitionTraits(definition: object, commands: object): Omit<Mac
 const isRecord = (value: unknown): value is Record<string, unknown> =>
   isObject(value) && (prototypeOf(value) ?? Object.prototype) === Object.prototype;
 
-/** Returns the paths of the fields of `initial` that the state lacks, also in nested objects. */
-export function missingFields(initial: unknown, state: unknown, seen: Set<unknown> = new Set()): string[] {
-  if (!isRecord(initial) || !isObject(state) || seen.has(initial)) return [];
+/** A field of `initial`. A restore looks for it in every object, so that search must not allocate. */
+interface Field {
+  readonly key: string;
+  readonly path: string;
+  readonly nested: readonly Field[];
+}
+
+export function fieldsOf(initial: unknown, prefix: string = '', seen: Set<unknown> = new Set()): Field[] {
+  if (!isRecord(initial) || seen.has(initial)) return [];
   seen.add(initial);
-  return Object.entries(initial).flatMap(([key, value]) => {
-    if (!(key in state)) return value === undefined ? [] : key;
-    return isRecord(value) ? missingFields(value, Reflect.get(state, key), seen).map((field) => `${key}.${field}`) : [];
-  });
+  return Object.entries(initial)
+    .filter(([, value]) => value !== undefined)
+    .map(([key, value]) => ({ key, path: prefix + key, nested: fieldsOf(value, `${prefix}${key}.`, seen) }));
+}
+
+export function addMissingFields(expected: readonly Field[], state: unknown, paths: Set<string>): void {
+  if (!isObject(state)) return;
+  for (const { key, nested, path } of expected) {
+    if (!(key in state)) paths.add(path);
+    else if (nested.length > 0) addMissingFields(nested, Reflect.get(state, key), paths);
+  }
+}
+
+/** Returns the paths of the fields of `initial` that the state lacks, also in nested objects. */
+export function missingFields(initial: unknown, state: unknown): string[] {
+  const paths = new Set<string>();
+  addMissingFields(fieldsOf(initial), state, paths);
+  return [...paths];
 }

@@ -5,7 +5,7 @@ import type { PauseLimit, ValueDigest } from '../../node/machine/digest-source.j
 import { finish } from '../../serializer/slices.js';
 import { createHash } from '../../node/snapshots/digests/hash.js';
 import { digestOf, runCommand, runQuery } from '../calls.js';
-import { missingFields } from '../definition.js';
+import { addMissingFields, fieldsOf, missingFields } from '../definition.js';
 import { copyState } from '../format.js';
 import type { Model, Store, StoreOwner } from '../model.js';
 import { hashValues, valueSource } from '../value-digest.js';
@@ -94,10 +94,10 @@ export function openObjectStore(model: Model, { changes, hosts, time }: StoreOwn
     snapshot: () => snapshot(),
     async restore(chunks) {
       const restored = new ObjectTable<unknown>();
-      const missing = new Set<string>();
+      const [expected, missing] = [fieldsOf(definition.initial), new Set<string>()];
       await readObjects(chunks, hosts.first?.clock, (key, bytes) => {
         const state = format.decode(bytes);
-        for (const field of missingFields(definition.initial, state)) missing.add(field);
+        addMissingFields(expected, state, missing);
         restored.add(key, state);
       });
       hosts.first?.fieldsMissing([...missing]);
